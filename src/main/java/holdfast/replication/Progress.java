@@ -1,7 +1,6 @@
 package holdfast.replication;
 
 import holdfast.check.Check;
-import holdfast.replication.flow.SendWindow;
 import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
 

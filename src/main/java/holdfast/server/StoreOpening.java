@@ -5,7 +5,7 @@ import holdfast.config.ClusterSecret;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
-import holdfast.server.founding.ClusterFounding;
+import holdfast.server.cluster.ClusterFounding;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.snapshot.NewDirectories;

@@ -1,8 +1,8 @@
 package holdfast.server;
 
-import holdfast.server.backup.ScheduledBackups;
+import holdfast.server.cluster.ScheduledBackups;
+import holdfast.server.cluster.SnapshotManager;
 import holdfast.server.request.AdminHandler;
-import holdfast.server.snapshot.SnapshotManager;
 import java.time.Duration;
 
 /// Components whose threads read the store. They must be closed before it.

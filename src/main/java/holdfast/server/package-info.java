@@ -1,8 +1,8 @@
 /// A running server. [Server] creates the parts, connects them and closes them; `docs/DESIGN.md`
 /// lists the threads.
 ///
-/// The sub-packages, lowest first: `session` (client connections), `cluster` (shared state),
-/// `event` (events for clients), `snapshot`, `founding`, `placement`, `backup`, `replica` (the
-/// replica thread), `login`, `request` (the handlers of requests), `json`, `irc`, `web` (the page,
-/// health checks and metrics). Each uses only those before it.
+/// The sub-packages, lowest first: `cluster` (shared state, snapshots, founding, backups),
+/// `session` (client connections and their events), `replica` (the replica thread), `request`
+/// (login, and the handlers of requests), `irc` and `web` (the protocols). Each uses only those
+/// before it.
 package holdfast.server;

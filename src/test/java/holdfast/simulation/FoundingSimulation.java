@@ -4,7 +4,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.ChangeResult;
-import holdfast.server.founding.ClusterFounding;
+import holdfast.server.cluster.ClusterFounding;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

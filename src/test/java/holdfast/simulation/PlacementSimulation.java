@@ -3,7 +3,7 @@ package holdfast.simulation;
 import holdfast.replication.Event;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.log.ServerId;
-import holdfast.server.placement.PrimaryPlacement;
+import holdfast.server.replica.PrimaryPlacement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

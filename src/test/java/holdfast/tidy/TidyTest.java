@@ -182,11 +182,7 @@ class TidyTest {
     check(
         noClasses()
             .that()
-            .resideInAnyPackage(
-                "holdfast.server.session..",
-                "holdfast.server.request..",
-                "holdfast.server.event..",
-                "holdfast.server.login..")
+            .resideInAnyPackage("holdfast.server.session..", "holdfast.server.request..")
             .should()
             .dependOnClassesThat()
             .haveFullyQualifiedName("holdfast.wire.ClientCodec")
@@ -195,7 +191,7 @@ class TidyTest {
             .haveFullyQualifiedName("holdfast.transport.LineChannel")
             .orShould()
             .dependOnClassesThat()
-            .resideInAnyPackage("holdfast.server.json..", "tools.jackson.."));
+            .resideInAnyPackage("holdfast.server.web..", "tools.jackson.."));
     check(
         noClasses()
             .that()

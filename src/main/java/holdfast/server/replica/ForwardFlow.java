@@ -1,6 +1,6 @@
 package holdfast.server.replica;
 
-import holdfast.replication.flow.SendWindow;
+import holdfast.replication.SendWindow;
 import java.util.concurrent.TimeUnit;
 
 /// Paces the writes that are forwarded to another primary: how many bytes of them may be under way,

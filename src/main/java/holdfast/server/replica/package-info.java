@@ -4,4 +4,6 @@
 /// Start with [ReplicaLoop], then [ReplicaDriver]. [PeriodicTasks] does what no message starts.
 /// [PendingWrites] sends writes to the primary; [Proposals] passes them to the core there. Other
 /// threads use [ReplicaExecutor], and [ReadConsistency] before they read.
+///
+/// [PrimaryPlacement] moves the primary to where writes take least time.
 package holdfast.server.replica;

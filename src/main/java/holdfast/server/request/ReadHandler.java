@@ -5,8 +5,6 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ReadLevel;
 import holdfast.api.RequestHeader;
-import holdfast.server.login.LoginHandler;
-import holdfast.server.login.PasswordVerifier;
 import holdfast.server.replica.ReadConsistency;
 import holdfast.server.session.ClientConnection;
 import holdfast.server.session.Login;

@@ -5,8 +5,6 @@ import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
-import holdfast.server.login.LoginHandler;
-import holdfast.server.login.LoginTickets;
 import holdfast.server.session.ClientConnection;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.Responder;

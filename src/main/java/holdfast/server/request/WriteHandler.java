@@ -9,7 +9,6 @@ import holdfast.api.RequestHeader;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
-import holdfast.server.login.LoginHandler;
 import holdfast.server.replica.ReadConsistency;
 import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.ClientConnection;

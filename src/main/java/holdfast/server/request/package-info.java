@@ -2,5 +2,5 @@
 /// reads are answered from this server's copy, writes become commands and go through the replica
 /// thread.
 ///
-/// Runs on I/O threads and virtual threads.
+/// [LoginHandler] checks passwords and tokens. Runs on I/O threads and virtual threads.
 package holdfast.server.request;

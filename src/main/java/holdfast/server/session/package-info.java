@@ -1,5 +1,6 @@
-/// One client connection: its state, its replies, its limits. Knows no protocol: requests are
-/// dispatched in `server.request`.
+/// Client connections: their state, replies and limits, and the events pushed to them, each once
+/// and in log order. Knows no protocol: requests are dispatched in `server.request`.
 ///
-/// Start with [ClientConnection].
+/// Start with [ClientConnection] and [EventPublisher]. [CatchUp] brings a client up to date after a
+/// reconnect.
 package holdfast.server.session;

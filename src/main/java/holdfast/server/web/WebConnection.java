@@ -1,8 +1,6 @@
 package holdfast.server.web;
 
 import holdfast.api.service.ClientChannel;
-import holdfast.server.json.JsonConnection;
-import holdfast.server.json.JsonFormat;
 import holdfast.transport.LineHandler;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
-/// The web port: the page's files over HTTP, and the JSON protocol over WebSocket
-/// (docs/OPERATING.md). Both stand on the I/O threads, budgets and limits of all client
-/// connections. Start with [WebConnection].
+/// The JSON protocol (docs/PROTOCOL.md) over TCP and WebSocket, and the page's files over HTTP. All
+/// share the I/O threads, budgets and limits of client connections. Start with [JsonConnection] and
+/// [WebConnection].
 ///
-/// And the port for operators, with health checks and metrics: [HttpPort]. [ServerMetrics] lists
-/// the metrics.
+/// [HttpPort] serves health checks and metrics to operators. [ServerMetrics] lists the metrics.
 package holdfast.server.web;

@@ -4,11 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.server.irc.line.Capability;
-import holdfast.server.irc.line.ClientLine;
-import holdfast.server.irc.line.MessageId;
-import holdfast.server.irc.line.MessageText;
-import holdfast.server.irc.line.ServerLine;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

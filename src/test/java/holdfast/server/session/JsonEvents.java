@@ -3,7 +3,7 @@ package holdfast.server.session;
 import holdfast.api.service.Answer;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.SharedEvent;
-import holdfast.server.json.JsonFormat;
+import holdfast.server.web.JsonFormat;
 import java.util.Optional;
 
 /// What a client of the JSON protocol is told, without a connection that reads requests.

@@ -1,0 +1,433 @@
+package holdfast.server.cluster;
+
+import holdfast.chat.model.EntryId;
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
+import holdfast.storage.Store;
+import holdfast.storage.snapshot.SnapshotCursor;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerFrame.SnapshotAck.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/// Decides about snapshots on the replica thread: on the primary, which member gets one and which
+/// log entries are kept for it; on a backup, whether to accept one. Also owns log compaction and
+/// the comparison of digests. Owned by the replica thread.
+public final class SnapshotManager {
+  /// A transfer without an answer for this long is aborted.
+  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+
+  /// The same if the receiver cannot be reached and another member waits for a snapshot, which a
+  /// quorum may need. Longer than the restart that installs one.
+  private static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  /// A receiver that is ahead waits for so long while nothing is applied.
+  private static final long STANDSTILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+  /// What it means for the cluster that a member needs a snapshot.
+  private static final String NOT_IN_SYNC =
+      "; until it has caught up it is not in sync: it acknowledges no writes and stands in for no other server";
+
+  private static final int PERCENT = 100;
+
+  private final ServerId self;
+  private final Replica replica;
+  private final Store store;
+  private final Applier applier;
+  private final Peers peers;
+  private final Workers workers;
+  private final LongSupplier nanoTime;
+  private final Predicate<ServerId> linked;
+  private final boolean survives;
+  private final LogCompaction compaction;
+  private final DigestComparison digests;
+  private final SnapshotBackoff backoff = new SnapshotBackoff();
+  private final SnapshotReceiver receiver;
+  private Optional<Sending> sending = Optional.empty();
+
+  /// Why the last transfer has failed on this server, until one begins to succeed.
+  private Optional<Warning> failure = Optional.empty();
+
+  /// The worker of the previous transfer, which may still be ending.
+  private Optional<Workers.Worker> last = Optional.empty();
+
+  /// The member that has installed a snapshot and still needs the log after it.
+  private Optional<CatchingUp> catchingUp = Optional.empty();
+
+  /// While the receiver has rows that this server has not applied yet.
+  private Optional<Standstill> standstill = Optional.empty();
+
+  /// The commit index at the last `onTime`: a member that has reached it keeps up.
+  private long commitIndexBefore;
+
+  /// @param heardNanos when the receiver was heard last, or the transfer began
+  private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long heardNanos) {
+    /// The receiver needs the log after the snapshot. Before its last part is read nothing need be
+    /// kept.
+    long pin() {
+      return transfer.position().map(LogPosition::index).orElse(Long.MAX_VALUE);
+    }
+
+    Sending heard(long nowNanos) {
+      return new Sending(transfer, worker, nowNanos);
+    }
+  }
+
+  private record Standstill(long appliedIndex, long sinceNanos) {}
+
+  private record CatchingUp(ServerId peer, long matchIndex, long movedNanos) {}
+
+  /// @param linked whether there is a link to a server
+  /// @param appliedByAll the last log index that every member is known to have applied
+  /// @param survives whether `survivor.takeover` is on: then snapshots include the log, so that a
+  ///   server that moves to a later timeline can find the writes that only it has
+  /// @param restart called on any thread to restart this server with a received snapshot
+  public SnapshotManager(
+      ServerId self,
+      Replica replica,
+      Store store,
+      Applier applier,
+      Peers peers,
+      Workers workers,
+      LongSupplier nanoTime,
+      Predicate<ServerId> linked,
+      LongSupplier appliedByAll,
+      long logKeepBytes,
+      boolean survives,
+      Runnable restart) {
+    this.self = self;
+    this.replica = replica;
+    this.store = store;
+    this.applier = applier;
+    this.peers = peers;
+    this.workers = workers;
+    this.nanoTime = nanoTime;
+    this.linked = linked;
+    this.survives = survives;
+    this.compaction = new LogCompaction(store, logKeepBytes, appliedByAll, nanoTime);
+    this.digests = new DigestComparison(self);
+    this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, restart);
+  }
+
+  /// Compacts the log as part of the store's open transaction.
+  public void compact() {
+    compaction.run(replica, applier.appliedIndex());
+  }
+
+  /// Whether log entries should be deleted although nothing is written.
+  public boolean compactionDue() {
+    return compaction.isDue();
+  }
+
+  /// Whether the log has reached its limit while it is kept for a member without a vote.
+  public boolean logIsFull() {
+    return compaction.isFull();
+  }
+
+  // ---- the primary
+
+  /// Compares a backup's digest with this primary's.
+  public void compare(ServerId from, PeerFrame.Report report) {
+    digests.compare(from, report, applier::digestAt, replica.membership());
+  }
+
+  /// Any thread: on the primary, the number of servers whose databases differ from its own.
+  public int differing() {
+    return digests.differing();
+  }
+
+  /// Whether a member is being sent a snapshot, or catches up after one.
+  public boolean isSending() {
+    return sending.isPresent() || catchingUp.isPresent();
+  }
+
+  /// Starts and ends transfers. Returns an event for the core, if there is one.
+  public Optional<Event> onTime(long nowNanos) {
+    compaction.onTime(nowNanos, replica, applier.appliedIndex());
+    if (replica.role() != Role.PRIMARY) {
+      endSending();
+      backoff.clear();
+      catchingUp = Optional.empty();
+      standstill = Optional.empty();
+      failure = Optional.empty();
+      digests.clear();
+      compaction.pin(Long.MAX_VALUE);
+      return Optional.empty();
+    }
+    sending.filter(s -> isOver(s, nowNanos)).ifPresent(_ -> endSending());
+    updateProgress(nowNanos);
+    if (sending.isEmpty() && last.map(Workers.Worker::hasEnded).orElse(true)) {
+      backoff.next(candidates(), nowNanos).ifPresent(peer -> begin(peer, nowNanos));
+    }
+    compaction.pin(
+        Math.min(
+            sending.map(Sending::pin).orElse(Long.MAX_VALUE),
+            catchingUp.map(f -> replica.matchIndex(f.peer())).orElse(Long.MAX_VALUE)));
+    // A primary with wrong tables must not send them to others (DESIGN, rule 19).
+    return digests.isSelfDivergent() && !replica.handingOver()
+        ? Optional.of(new Event.TakeOverRequested(Optional.empty()))
+        : Optional.empty();
+  }
+
+  private List<ServerId> candidates() {
+    List<ServerId> wanting = new ArrayList<>(replica.lacking());
+    if (!digests.isSelfDivergent()) {
+      digests.divergent().stream().filter(Predicate.not(wanting::contains)).forEach(wanting::add);
+    }
+    wanting.removeIf(Predicate.not(this::isReachable));
+    return wanting;
+  }
+
+  /// A server of another timeline acknowledges no heartbeats, so it is never up.
+  private boolean isReachable(ServerId peer) {
+    return replica.isUp(peer) || (replica.strayed(peer) && linked.test(peer));
+  }
+
+  private void begin(ServerId peer, long nowNanos) {
+    backoff.begun(peer, nowNanos);
+    boolean replaces = !replica.lacking().contains(peer);
+    long logIndex =
+        replica.strayed(peer)
+            ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
+            : replaces ? digests.differsAt(peer) : replica.compacted().index();
+    PeerFrame.SnapshotOffer offer =
+        new PeerFrame.SnapshotOffer(replica.term(), replica.compacted().term(), logIndex, replaces);
+    SnapshotTransfer transfer =
+        new SnapshotTransfer(peer, offer, survives, store.snapshots(), peers, nanoTime);
+    sending =
+        Optional.of(new Sending(transfer, workers.start("snapshot-send", transfer), nowNanos));
+  }
+
+  /// Whether the transfer is finished or has failed. Only the match index proves success: after a
+  /// broken link a member briefly seems to lack nothing.
+  private boolean isOver(Sending current, long nowNanos) {
+    SnapshotTransfer transfer = current.transfer();
+    long silenceMax =
+        isReachable(transfer.to()) || candidates().isEmpty()
+            ? SILENCE_NANOS_MAX
+            : ABSENCE_NANOS_MAX;
+    boolean silent = nowNanos - current.heardNanos() > silenceMax;
+    boolean installed = !transfer.replaces() && replica.matchIndex(transfer.to()) >= current.pin();
+    if (installed) {
+      follow(transfer.to());
+    }
+    return installed
+        || silent
+        || transfer.failure().isPresent()
+        || transfer.term() != replica.term()
+        || replica.membership().member(transfer.to()).isEmpty();
+  }
+
+  private void follow(ServerId peer) {
+    catchingUp = Optional.of(new CatchingUp(peer, replica.matchIndex(peer), nanoTime.getAsLong()));
+  }
+
+  private void endSending() {
+    sending
+        .map(Sending::transfer)
+        .ifPresent(transfer ->
+            failure =
+                transfer
+                    .failure()
+                    .map(why ->
+                        new Warning(
+                            Warning.Kind.SNAPSHOT_FAILED,
+                            transfer.to(),
+                            "server %s needs a snapshot, but server %s cannot send one: %s"
+                                .formatted(transfer.to(), self, why))));
+    sending.ifPresent(current -> current.worker().end());
+    last = sending.map(Sending::worker).or(() -> last);
+    sending = Optional.empty();
+  }
+
+  private void updateProgress(long nowNanos) {
+    replica
+        .membership()
+        .members()
+        .forEach(member -> {
+          if (replica.isUp(member.id()) && replica.matchIndex(member.id()) >= commitIndexBefore) {
+            if (digests.isConsistent(member.id())) {
+              backoff.caughtUp(member.id());
+            }
+            catchingUp = catchingUp.filter(f -> !f.peer().equals(member.id()));
+          }
+        });
+    catchingUp =
+        catchingUp
+            .map(f ->
+                replica.matchIndex(f.peer()) > f.matchIndex()
+                    ? new CatchingUp(f.peer(), replica.matchIndex(f.peer()), nowNanos)
+                    : f)
+            .filter(f -> nowNanos - f.movedNanos() < SILENCE_NANOS_MAX);
+    commitIndexBefore = replica.commitIndex();
+  }
+
+  /// Handles the receiver's answer. Returns an event for the core, if there is one.
+  public Optional<Event> onAck(ServerId from, PeerFrame.SnapshotAck ack) {
+    if (sending.filter(s -> s.transfer().to().equals(from)).isEmpty()
+        || ack.term() != replica.term()) {
+      return Optional.empty();
+    }
+    Sending current = sending.orElseThrow();
+    sending = Optional.of(current.heard(nanoTime.getAsLong()));
+    switch (ack.state()) {
+      case RECEIVING -> answer(current, ack.reached());
+      case PREPARING, INSTALLING -> {}
+      case REFUSED -> endSending();
+      case ENDED -> {
+        endSending();
+        digests.forget(from);
+        follow(from);
+        compaction.pin(Math.min(current.pin(), replica.matchIndex(from)));
+        return Optional.of(new Event.SnapshotEnded(from, ack.lastIndex()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Has the next part sent. The parts before may be from another primary, and read when it had
+  /// applied more than this one has. This one waits then, but not for ever: its next commit may
+  /// need the very member that waits for the copy. So the copy begins anew if nothing was applied
+  /// for long, although check quorum still holds.
+  private void answer(Sending current, String reached) {
+    SnapshotCursor cursor = SnapshotCursor.parse(reached);
+    long applied = applier.appliedIndex();
+    if (!cursor.isAheadOf(applied, replica.term())) {
+      standstill = Optional.empty();
+    } else if (standstill.filter(s -> s.appliedIndex() == applied).isEmpty()) {
+      standstill = Optional.of(new Standstill(applied, nanoTime.getAsLong()));
+    }
+    if (standstill
+        .filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STANDSTILL_NANOS_MAX)
+        .isEmpty()) {
+      boolean continues =
+          cursor.canBeContinuedBy(store.memberKey(), replica.term(), applier::digestAt);
+      current.transfer().onRequest(reached, continues);
+      current.worker().wake();
+    }
+  }
+
+  /// The warnings for STATUS and the log.
+  public List<Warning> warnings() {
+    List<Warning> warnings = new ArrayList<>();
+    sending
+        .map(Sending::transfer)
+        .ifPresent(transfer ->
+            warnings.add(
+                new Warning(
+                    Warning.Kind.SNAPSHOT_SENDING,
+                    transfer.to(),
+                    "server %s is %s and is being sent a snapshot (%d %% received)%s"
+                        .formatted(
+                            transfer.to(),
+                            state(transfer),
+                            PERCENT * transfer.reachedIndex() / Math.max(1, applier.appliedIndex()),
+                            transfer.replaces() ? "" : NOT_IN_SYNC))));
+    if (replica.role() == Role.PRIMARY) {
+      for (ServerId peer : replica.lacking()) {
+        if (sending.filter(current -> current.transfer().to().equals(peer)).isEmpty()) {
+          warnings.add(
+              new Warning(
+                  Warning.Kind.SNAPSHOT_SENDING,
+                  peer,
+                  "server %s is too far behind for the log and waits for a snapshot%s"
+                      .formatted(peer, NOT_IN_SYNC)));
+        }
+        if (backoff.timesTried(peer) > 1) {
+          warnings.add(
+              new Warning(
+                  Warning.Kind.SNAPSHOT_REPEATED,
+                  peer,
+                  "server %s does not catch up: %d snapshots were sent to it; check its disk and its network, or raise log.keep"
+                      .formatted(peer, backoff.timesTried(peer))));
+        }
+      }
+    }
+    if (receiver.isBusy()) {
+      warnings.add(
+          new Warning(
+              Warning.Kind.SNAPSHOT_RECEIVING,
+              self,
+              "server %s is too far behind for the log: it is receiving a snapshot"
+                  .formatted(self)));
+    }
+    receiver
+        .refusal()
+        .ifPresent(why ->
+            warnings.add(
+                new Warning(
+                    Warning.Kind.SNAPSHOT_REFUSED,
+                    self,
+                    "server %s cannot use the snapshot it received: %s".formatted(self, why))));
+    failure.ifPresent(warnings::add);
+    digests.warning().ifPresent(warnings::add);
+    return warnings;
+  }
+
+  private String state(SnapshotTransfer transfer) {
+    if (replica.strayed(transfer.to())) {
+      return "in an earlier timeline";
+    }
+    return transfer.replaces() ? "different from the others" : "too far behind for the log";
+  }
+
+  // ---- the backup
+
+  /// Whether the offer is of a later timeline that parted from this one before this server's log
+  /// begins: `from` was away for longer than the log is kept.
+  public boolean isFromLongAgo(ServerId from, PeerFrame.SnapshotOffer offer) {
+    return isMove(from, offer.term()) && offer.logIndex() < replica.compacted().index();
+  }
+
+  public void onOffer(ServerId from, PeerFrame.SnapshotOffer offer) {
+    boolean moves = isMove(from, offer.term());
+    if (!moves && !isFollowing(from, offer.term())) {
+      return;
+    }
+    if (moves || isWanted(offer)) {
+      receiver.onReceived(from, offer.term(), store.clusterId(), Optional.empty());
+      return;
+    }
+    peers.send(
+        from, new PeerFrame.SnapshotAck(offer.term(), State.ENDED, "", replica.last().index()));
+  }
+
+  public void onRows(ServerId from, PeerFrame.SnapshotRows rows) {
+    if (isMove(from, rows.term()) || isFollowing(from, rows.term())) {
+      receiver.onReceived(from, rows.term(), store.clusterId(), Optional.of(rows.part()));
+    }
+  }
+
+  private boolean isFollowing(ServerId from, long term) {
+    return term == replica.term() && replica.primary().equals(Optional.of(from));
+  }
+
+  /// Whether `from` is the primary of a later timeline, which this server is joining (survivor rule
+  /// 7).
+  private boolean isMove(ServerId from, long term) {
+    return replica.superseded().equals(Optional.of(from))
+        && Timeline.of(term).compareTo(Timeline.of(replica.term())) > 0;
+  }
+
+  private boolean isWanted(PeerFrame.SnapshotOffer offer) {
+    return offer.replaces()
+        ? store.snapshots().installed() < offer.logIndex()
+        : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));
+  }
+
+  /// Ends the worker threads that use the store, and waits for each.
+  public void close(Duration atMost) {
+    endSending();
+    last.ifPresent(worker -> worker.close(atMost));
+    receiver.end(atMost);
+  }
+}

@@ -1,0 +1,104 @@
+package holdfast.server.session;
+
+import holdfast.api.EventCursor;
+import holdfast.chat.ChatEvent;
+import holdfast.storage.chat.MissedEvents;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/// The newest events, in memory. Clients that reconnect soon after a failover get their missed
+/// events from here, without a database read. Owned by the replica thread.
+final class RecentEvents {
+  /// Capacity in events.
+  private static final int EVENTS_MAX = 4_096;
+
+  /// Capacity in characters of messages and request ids. Fewer events are kept if messages are
+  /// long.
+  private static final int CHARACTERS_MAX = 768 * 1_024;
+
+  private final EventRing events;
+
+  /// Extended only when a client resumes, so that writes alone do not pay for it.
+  private final EventIndex eventIndex = new EventIndex(EVENTS_MAX);
+
+  private long nextChained;
+
+  private final LastEventIndex newest;
+
+  RecentEvents(long appliedId) {
+    EventCursor.Position floor = new EventCursor.Position(appliedId, MissedEvents.WHOLE_COMMAND);
+    events = new EventRing(EVENTS_MAX, CHARACTERS_MAX, floor);
+    newest = new LastEventIndex(floor);
+  }
+
+  void add(ChatEvent event) {
+    newest.add(event);
+    events.add(event);
+  }
+
+  /// Whether memory holds every event after the position that concerns any of `parties`. Also true
+  /// if there were no such events.
+  boolean coversAfter(EventCursor.Position position, Collection<EventIndex.Party> parties) {
+    return position.compareTo(events.floor()) >= 0
+        || parties.stream().allMatch(party -> newest.hasNoneAfter(position, party));
+  }
+
+  /// The events after the position that concern any of `parties`, oldest first.
+  List<ChatEvent> after(EventCursor.Position position, Collection<EventIndex.Party> parties) {
+    long from = numberAfter(position.id(), position.part());
+    chain();
+    SortedSet<Long> numbers = new TreeSet<>();
+    for (EventIndex.Party party : parties) {
+      for (long n = eventIndex.newest(party); n >= from; n = eventIndex.before(n, party)) {
+        numbers.add(n);
+      }
+    }
+    return numbers.stream().map(events::at).toList();
+  }
+
+  private void chain() {
+    if (nextChained < events.first()) {
+      eventIndex.clear();
+      nextChained = events.first();
+    }
+    for (; nextChained < events.next(); nextChained++) {
+      eventIndex.add(nextChained, events.parties(nextChained));
+    }
+  }
+
+  /// The position of the newest event, or `position` if no event follows it.
+  EventCursor.Position endAfter(EventCursor.Position position) {
+    boolean isEnd = numberAfter(position.id(), position.part()) == events.next();
+    return isEnd ? position : events.position(events.next() - 1);
+  }
+
+  /// Updates the stored event of message `id`, if it is still here, so that clients that resume get
+  /// the message's current text.
+  void revise(long id, UnaryOperator<ChatEvent.MessageSent> change) {
+    long number = numberAfter(id, -1);
+    if (number < events.next()
+        && events.id(number) == id
+        && events.at(number) instanceof ChatEvent.MessageSent sent) {
+      events.replace(number, change.apply(sent));
+    }
+  }
+
+  /// The number of the first event after the position.
+  private long numberAfter(long id, int part) {
+    long low = events.first();
+    long high = events.next();
+    while (low < high) {
+      long middle = (low + high) / 2;
+      long found = events.id(middle);
+      if (found < id || (found == id && events.part(middle) <= part)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+}

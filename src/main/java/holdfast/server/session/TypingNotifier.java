@@ -1,0 +1,59 @@
+package holdfast.server.session;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.replication.log.ServerId;
+import holdfast.server.cluster.Peers;
+import holdfast.wire.peer.PeerFrame;
+import java.util.Collection;
+import java.util.concurrent.TimeUnit;
+
+/// Sends typing notifications to the other accounts of a conversation, on this server and through
+/// the other servers. They are never stored, and silently dropped when there are too many. Owned by
+/// the replica thread.
+public final class TypingNotifier {
+  /// TYPING frames sent to the other servers per second.
+  private static final int FRAMES_PER_SECOND_MAX = 256;
+
+  private final EventPublisher publisher;
+  private final Peers peers;
+  private final Collection<ServerId> linked;
+  private long secondBegan = System.nanoTime();
+  private int framesInSecond;
+
+  /// @param linked live set of the servers with an open link
+  TypingNotifier(EventPublisher publisher, Peers peers, Collection<ServerId> linked) {
+    this.publisher = publisher;
+    this.peers = peers;
+    this.linked = linked;
+  }
+
+  /// Handles TYPING. The caller has checked that the account may write in `conversation`.
+  public void onRequest(ClientConnection connection, ConversationId conversation) {
+    long now = System.nanoTime();
+    long account = connection.accountOrZero();
+    if (account != 0 && connection.typingLimit().take(conversation, now)) {
+      publisher.pushTyping(account, conversation);
+      sendToPeers(account, conversation, now);
+    }
+  }
+
+  private void sendToPeers(long account, ConversationId conversation, long now) {
+    if (now - secondBegan >= TimeUnit.SECONDS.toNanos(1)) {
+      secondBegan = now;
+      framesInSecond = 0;
+    }
+    if (framesInSecond >= FRAMES_PER_SECOND_MAX) {
+      return;
+    }
+    framesInSecond++;
+    PeerFrame frame = new PeerFrame.Typing(0, account, conversation);
+    for (ServerId peer : linked) {
+      peers.send(peer, frame);
+    }
+  }
+
+  /// A user of another server is typing.
+  void onFrame(PeerFrame.Typing frame) {
+    publisher.pushTyping(frame.account(), frame.conversation());
+  }
+}

@@ -1,4 +1,0 @@
-/// Sends and receives snapshots, compacts the log, and compares the replicas' digests.
-///
-/// Start with [SnapshotManager].
-package holdfast.server.snapshot;

@@ -1,0 +1,94 @@
+package holdfast.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import org.junit.jupiter.api.Test;
+
+/// A sender that always has more to send, on lines with a rate, a distance and a queue. Time is in
+/// milliseconds.
+final class SendWindowTest {
+  private static final long MAX = 8 << 20;
+  private static final long QUEUE_MS = 100;
+
+  /// 10 Mbit/s.
+  private static final long NARROW = 1_250;
+
+  private record Message(long number, long arrivesMs) {}
+
+  private final SendWindow window = new SendWindow(MAX, QUEUE_MS);
+  private final ArrayDeque<Message> underWay = new ArrayDeque<>();
+  private long now;
+  private long number;
+  private double freeMs;
+
+  /// How long the last message sent waits before the line.
+  private double queueMs;
+
+  /// Sends as much as the window allows. Returns the number of bytes that arrive.
+  private long run(long ms, long bytesPerMs, long roundTripMs) {
+    long arrived = 0;
+    for (long end = now + ms; now < end; now++) {
+      while (!underWay.isEmpty() && underWay.getFirst().arrivesMs() <= now) {
+        long before = window.bytesInFlight();
+        window.onAcknowledged(underWay.removeFirst().number(), now);
+        arrived += before - window.bytesInFlight();
+      }
+      for (long room = window.room(); room > 0; room = window.room()) {
+        queueMs = Math.max(freeMs, (double) now) - (double) now;
+        freeMs = (double) now + queueMs + (double) room / bytesPerMs;
+        window.onSent(++number, room, now);
+        underWay.add(new Message(number, (long) Math.ceil(freeMs) + roundTripMs));
+      }
+    }
+    return arrived;
+  }
+
+  @Test
+  void aNarrowLineIsBusyAndItsQueueShort() {
+    run(2_000, NARROW, 80);
+    assertEquals(NARROW, run(5_000, NARROW, 80) / 5_000.0, NARROW / 20.0);
+    assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
+  }
+
+  @Test
+  void aFastLineIsFullAfterAFewRoundTrips() {
+    run(50, 100_000, 1);
+    assertEquals(100_000, run(1_000, 100_000, 1) / 1_000.0, 5_000);
+  }
+
+  @Test
+  void aLongLineIsFullAfterAFewRoundTripsToo() {
+    run(5_000, 10_000, 300);
+    assertEquals(10_000, run(4_000, 10_000, 300) / 4_000.0, 1_500);
+    assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
+  }
+
+  @Test
+  void aLineThatBecomesNarrowHasAShortQueueAgainSoon() {
+    run(2_000, 10 * NARROW, 80);
+    run(5_000, NARROW, 80);
+    assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
+  }
+
+  /// A disk that has become slow, or a longer route, is no queue of the line.
+  @Test
+  void lateAnswersDoNotCostThroughputForLong() {
+    run(2_000, NARROW, 5);
+    run(15_000, NARROW, 300);
+    assertEquals(NARROW, run(5_000, NARROW, 300) / 5_000.0, NARROW / 10.0);
+  }
+
+  /// The receiver answers nothing for seconds, and then everything at once.
+  @Test
+  void aPauseOfTheReceiverChangesNeitherThroughputNorQueue() {
+    run(5_000, NARROW, 80);
+    for (int pause = 0; pause < 5; pause++) {
+      now += 6_000;
+      run(1_000, NARROW, 80);
+      assertEquals(NARROW, run(2_000, NARROW, 80) / 2_000.0, NARROW / 10.0);
+    }
+    assertTrue(queueMs <= 2 * QUEUE_MS, queueMs + " ms");
+  }
+}

@@ -1,0 +1,95 @@
+package holdfast.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.peer.PeerFrame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// This is server 1, and its digest at every index is "01".
+final class DigestComparisonTest {
+  private final DigestComparison digests = new DigestComparison(id(1));
+
+  private static ServerId id(int number) {
+    return new ServerId(number);
+  }
+
+  private static Membership members(int voters) {
+    List<Member> members = new ArrayList<>();
+    for (int i = 1; i <= voters; i++) {
+      members.add(new Member(id(i), "localhost", i, i, true, Optional.empty()));
+    }
+    return new Membership(1, members);
+  }
+
+  private void report(int server, int voters, long index, String digest) {
+    digests.compare(
+        id(server),
+        new PeerFrame.Report(0, 0, index, digest, 0, "1", Optional.empty(), 0, Optional.empty()),
+        at -> at == 0 ? Optional.empty() : Optional.of(new byte[] {1}),
+        members(voters));
+  }
+
+  @Test
+  void equalDigestsGiveNoWarning() {
+    report(2, 3, 1_000, "01");
+    report(3, 3, 2_000, "01");
+    assertEquals(List.of(), digests.divergent());
+    assertFalse(digests.isSelfDivergent());
+    assertEquals(Optional.empty(), digests.warning());
+  }
+
+  @Test
+  void serverThatDiffersFromTheMajorityIsDivergent() {
+    report(3, 3, 2_000, "02");
+    assertEquals(List.of(), digests.divergent(), "one against one");
+    assertTrue(digests.warning().isPresent());
+    report(2, 3, 1_000, "01");
+    assertEquals(List.of(), digests.divergent(), "equality at 1,000 proves nothing about 2,000");
+    report(2, 3, 3_000, "01");
+    assertEquals(List.of(id(3)), digests.divergent());
+    assertFalse(digests.isSelfDivergent());
+    assertFalse(digests.isConsistent(id(3)));
+  }
+
+  @Test
+  void twoServersHaveNoMajorityToDecideWhichIsRight() {
+    report(2, 2, 1_000, "02");
+    assertEquals(List.of(), digests.divergent());
+    assertFalse(digests.isSelfDivergent());
+  }
+
+  @Test
+  void primaryThatDiffersFromAMajorityIsDivergentItself() {
+    report(2, 3, 1_000, "02");
+    report(3, 3, 1_000, "03");
+    assertFalse(digests.isSelfDivergent(), "servers 2 and 3 differ from each other, too");
+    report(3, 3, 1_000, "02");
+    assertTrue(digests.isSelfDivergent());
+    assertEquals(List.of(), digests.divergent());
+  }
+
+  @Test
+  void afterASnapshotAServerIsConsistentOnceItsDigestIsEqual() {
+    report(2, 3, 1_000, "01");
+    report(3, 3, 1_000, "02");
+    digests.forget(id(3));
+    assertEquals(List.of(), digests.divergent());
+    assertFalse(digests.isConsistent(id(3)), "not verified yet");
+    report(3, 3, 2_000, "01");
+    assertTrue(digests.isConsistent(id(3)));
+  }
+
+  @Test
+  void digestAtAForgottenIndexIsIgnored() {
+    report(2, 3, 0, "");
+    assertEquals(Optional.empty(), digests.warning());
+  }
+}
