@@ -36,14 +36,17 @@ public sealed interface ClientRequest {
   /// Changes replicated state.
   sealed interface Write extends ClientRequest {}
 
-  /// A write about an account.
+  /// A write that checks a password or a code, or ends a login.
   sealed interface AccountWrite extends Write {}
 
+  /// A write whose command follows from the request and the ids of what it names.
+  sealed interface PlainWrite extends Write {}
+
   /// A write about messages, or how far they are read.
-  sealed interface MessageWrite extends Write {}
+  sealed interface MessageWrite extends PlainWrite {}
 
   /// A write about a room.
-  sealed interface RoomWrite extends Write {}
+  sealed interface RoomWrite extends PlainWrite {}
 
   /// Answered from this server's copy.
   sealed interface Read extends ClientRequest {}
@@ -182,7 +185,7 @@ public sealed interface ClientRequest {
       implements AccountWrite {}
 
   /// `session`: its id as SESSIONS has it.
-  record EndSession(RequestHeader header, long session) implements AccountWrite {
+  record EndSession(RequestHeader header, long session) implements PlainWrite {
     public EndSession {
       Rules.count("session", session);
     }
@@ -211,20 +214,20 @@ public sealed interface ClientRequest {
 
   /// Without a value the preference is removed.
   record SetPreference(RequestHeader header, String name, Optional<String> value)
-      implements AccountWrite {
+      implements PlainWrite {
     public SetPreference {
       Rules.preferenceName(name);
       Rules.preferenceValue(value);
     }
   }
 
-  record Block(RequestHeader header, String username) implements AccountWrite {
+  record Block(RequestHeader header, String username) implements PlainWrite {
     public Block {
       username = Rules.account("username", username);
     }
   }
 
-  record Unblock(RequestHeader header, String username) implements AccountWrite {
+  record Unblock(RequestHeader header, String username) implements PlainWrite {
     public Unblock {
       username = Rules.account("username", username);
     }

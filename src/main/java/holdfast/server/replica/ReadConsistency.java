@@ -70,7 +70,7 @@ public final class ReadConsistency {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
     if (!tasks.offer(() -> driver.readIndexes().confirm(done, deadline))) {
-      throw ReplicaExecutor.shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     ReplicaExecutor.await(done, within.plus(ReplicaExecutor.RESPONSE_MAX));
   }
@@ -148,7 +148,7 @@ public final class ReadConsistency {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
     if (!tasks.offer(() -> driver.readIndexes().await(index.getAsLong(), done, deadline))) {
-      throw ReplicaExecutor.shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     ReplicaExecutor.await(done, within.plus(ReplicaExecutor.RESPONSE_MAX));
   }

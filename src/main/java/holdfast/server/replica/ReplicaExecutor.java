@@ -53,7 +53,7 @@ public final class ReplicaExecutor {
 
   public void submit(WriteSession session, PendingWrite write) {
     if (!tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length)) {
-      write.reply.failed(shuttingDown());
+      write.reply.failed(RequestRefused.shuttingDown());
     }
   }
 
@@ -73,7 +73,7 @@ public final class ReplicaExecutor {
   public void failEarly(
       WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
     if (!tasks.offer(() -> driver.pendingWrites().failEarly(session, requestId, reply, refusal))) {
-      reply.failed(shuttingDown());
+      reply.failed(RequestRefused.shuttingDown());
     }
   }
 
@@ -149,14 +149,14 @@ public final class ReplicaExecutor {
           ok.run();
         });
     if (!isQueued) {
-      throw shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
   }
 
   /// Runs `task` on the replica thread, after the events of everything that was answered before.
   public void afterEvents(Runnable task) throws RequestRefused {
     if (!tasks.offer(task)) {
-      throw shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
   }
 
@@ -215,7 +215,7 @@ public final class ReplicaExecutor {
   public CompletableFuture<ChangeResult> survive() throws RequestRefused {
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     if (!tasks.offer(() -> driver.takeover().survive(result))) {
-      throw shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     return result;
   }
@@ -224,7 +224,7 @@ public final class ReplicaExecutor {
   public void forgetUnreplayable(long position) throws RequestRefused, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (!tasks.offer(() -> driver.rescue().forget(position, done))) {
-      throw shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     await(done, RESPONSE_MAX);
   }
@@ -242,7 +242,7 @@ public final class ReplicaExecutor {
   private <T> T call(Supplier<T> work) throws RequestRefused, InterruptedException {
     CompletableFuture<T> result = new CompletableFuture<>();
     if (!tasks.offer(() -> result.complete(work.get()))) {
-      throw shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     return await(result, RESPONSE_MAX);
   }
@@ -262,10 +262,5 @@ public final class ReplicaExecutor {
           ErrorCode.BUSY,
           "timed out: this server is overloaded; repeat the request, or use another server");
     }
-  }
-
-  public static RequestRefused shuttingDown() {
-    return new RequestRefused(
-        ErrorCode.SHUTTING_DOWN, "this server is stopping; repeat the request at another server");
   }
 }

@@ -1,5 +1,7 @@
 package holdfast.server.request;
 
+import static holdfast.server.request.WriteHandler.UNSTAMPED;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -20,15 +22,14 @@ import holdfast.storage.Reads;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Handles writes about the user's own account. Some need more than building a command, such as
-/// checking a password. Thread-safe; blocks the calling virtual thread.
+/// Handles the writes that need more than a command: they check a password or a code, or end a
+/// login. Thread-safe; blocks the calling virtual thread.
 final class AccountWrites {
   private final RequestGate gate;
   private final DiskBudget diskBudget;
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
   private final WriteHandler writeHandler;
-  private final NameResolver names;
   private final Reads reads;
   private final PasswordVerifier passwords;
   private final RegistrationGate registrations;
@@ -39,7 +40,6 @@ final class AccountWrites {
       ReplicaExecutor replicaExecutor,
       ReadConsistency consistency,
       WriteHandler writeHandler,
-      NameResolver names,
       Reads reads,
       PasswordVerifier passwords,
       RegistrationGate registrations) {
@@ -48,7 +48,6 @@ final class AccountWrites {
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
     this.writeHandler = writeHandler;
-    this.names = names;
     this.reads = reads;
     this.passwords = passwords;
     this.registrations = registrations;
@@ -62,48 +61,14 @@ final class AccountWrites {
       case ClientRequest.Logout logout when (logout.all() || logout.end()) && isGuest(login) ->
           deleteGuest(responder, logout, login);
       case ClientRequest.Logout logout when logout.all() -> {
-        writeHandler.submit(
-            responder,
-            logout,
-            login,
-            (_, _, key) -> new Command.LogoutAll(WriteHandler.UNSTAMPED, key));
+        writeHandler.submit(responder, logout, login, key -> new Command.LogoutAll(UNSTAMPED, key));
         WriteHandler.awaitAnswered(responder.connection().lastWrite());
       }
       case ClientRequest.Logout logout when logout.end() -> endOwnSession(responder, logout, login);
       case ClientRequest.Logout _ -> logout(responder);
-      case ClientRequest.EndSession end ->
-          writeHandler.submit(
-              responder,
-              end,
-              login,
-              (_, _, key) ->
-                  new Command.EndSession(
-                      WriteHandler.UNSTAMPED, key, end.session(), login.session()));
       case ClientRequest.SetPassword set -> setPassword(responder, set);
       case ClientRequest.DeleteAccount delete -> deleteAccount(responder, delete, login);
-      case ClientRequest.SetPreference set ->
-          writeHandler.submit(
-              responder,
-              set,
-              login,
-              (_, _, key) ->
-                  new Command.SetPreference(WriteHandler.UNSTAMPED, key, set.name(), set.value()));
-      case ClientRequest.Block block ->
-          writeHandler.submit(
-              responder,
-              block,
-              login,
-              (_, _, key) ->
-                  new Command.Block(WriteHandler.UNSTAMPED, key, names.account(block.username())));
       case ClientRequest.UseInviteCode use -> useInviteCode(responder, use, login);
-      case ClientRequest.Unblock unblock ->
-          writeHandler.submit(
-              responder,
-              unblock,
-              login,
-              (_, _, key) ->
-                  new Command.Unblock(
-                      WriteHandler.UNSTAMPED, key, names.account(unblock.username())));
     }
   }
 
@@ -115,10 +80,9 @@ final class AccountWrites {
           responder,
           use,
           login,
-          (_, _, key) -> {
+          key -> {
             registrations.checkCode(use.inviteCode(), responder.connection().origin());
-            return new Command.UseInviteCode(
-                WriteHandler.UNSTAMPED, key, InviteCode.digest(use.inviteCode()));
+            return new Command.UseInviteCode(UNSTAMPED, key, InviteCode.digest(use.inviteCode()));
           });
     }
   }
@@ -140,13 +104,10 @@ final class AccountWrites {
           responder,
           set,
           owner,
-          (_, _, key) -> {
+          key -> {
             Account account = attempt.check(owner);
             return new Command.SetPassword(
-                WriteHandler.UNSTAMPED,
-                key,
-                passwords.hash(set.password(), origin),
-                account.passwordDigest());
+                UNSTAMPED, key, passwords.hash(set.password(), origin), account.passwordDigest());
           });
     }
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
@@ -192,9 +153,7 @@ final class AccountWrites {
         responder,
         delete,
         login,
-        (_, _, key) ->
-            new Command.DeleteAccount(
-                WriteHandler.UNSTAMPED, key, attempt.check(login).passwordDigest()));
+        key -> new Command.DeleteAccount(UNSTAMPED, key, attempt.check(login).passwordDigest()));
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 
@@ -209,8 +168,7 @@ final class AccountWrites {
         responder,
         logout,
         login,
-        (_, _, key) ->
-            new Command.DeleteAccount(WriteHandler.UNSTAMPED, key, Digest.of(Digest.bytesOf(""))));
+        key -> new Command.DeleteAccount(UNSTAMPED, key, Digest.of(Digest.bytesOf(""))));
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 
@@ -221,8 +179,7 @@ final class AccountWrites {
         responder,
         logout,
         login,
-        (_, _, key) ->
-            new Command.EndSession(WriteHandler.UNSTAMPED, key, login.session(), login.session()));
+        key -> new Command.EndSession(UNSTAMPED, key, login.session(), login.session()));
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 
@@ -259,21 +216,19 @@ final class AccountWrites {
       diskBudget.checkUninvited();
     }
     String hash = passwords.hash(register.password(), origin);
-    WriteFuture pending = new WriteFuture();
-    writeHandler.submitCommand(
-        responder.connection(),
-        register.header(),
-        key,
-        new Command.Register(
-            WriteHandler.UNSTAMPED,
+    WriteFuture.Result result =
+        writeHandler.submitAndWait(
+            responder.connection(),
+            register.header(),
             key,
-            hash,
-            register.inviteCode().map(InviteCode::digest),
-            isOwnName ? login.account() : 0,
-            register.general()),
-        pending,
-        begun);
-    WriteFuture.Result result = pending.await();
+            new Command.Register(
+                UNSTAMPED,
+                key,
+                hash,
+                register.inviteCode().map(InviteCode::digest),
+                isOwnName ? login.account() : 0,
+                register.general()),
+            begun);
     if (result.repeat() && result.outcome() instanceof Outcome.Done done) {
       answerRepeatedRegister(responder, register, done);
     } else {

@@ -148,7 +148,7 @@ public final class AdminHandler {
     checkTarget(target);
     awaitInSync(target);
     if (!replicaExecutor.transferRole(Optional.of(target))) {
-      throw ReplicaExecutor.shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     if (!await(() -> isPrimary(target), ELECTED_MAX)) {
       throw new RequestRefused(

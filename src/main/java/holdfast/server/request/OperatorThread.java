@@ -1,7 +1,6 @@
 package holdfast.server.request;
 
 import holdfast.api.ErrorCode;
-import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.RequestRefused;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -44,7 +43,7 @@ final class OperatorThread {
       case RejectedReadException e -> new RequestRefused(ErrorCode.BUSY, e.getMessage());
       case IOException e -> unreadable(e);
       case DiskFailedException e -> unreadable(e);
-      case InterruptedException e -> ReplicaExecutor.shuttingDown();
+      case InterruptedException e -> RequestRefused.shuttingDown();
       default -> throw new IllegalStateException("operator request failed", cause);
     };
   }

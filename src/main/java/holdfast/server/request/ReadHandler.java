@@ -36,10 +36,7 @@ final class ReadHandler {
   private final RateLimits limits;
   private final ReadConsistency consistency;
   private final LoginHandler loginHandler;
-  private final AccountQueries accounts;
-  private final MessageQueries messages;
-  private final RoomQueries rooms;
-  private final SyncHandler syncHandler;
+  private final Queries queries;
   private final LongPredicate isGuest;
   private final Turns turns = new Turns();
 
@@ -78,56 +75,44 @@ final class ReadHandler {
       RateLimits limits,
       ReadConsistency consistency,
       LoginHandler loginHandler,
-      AccountQueries accounts,
-      MessageQueries messages,
-      RoomQueries rooms,
-      SyncHandler syncHandler,
+      Queries queries,
       LongPredicate isGuest) {
     this.gate = gate;
     this.limits = limits;
     this.consistency = consistency;
     this.loginHandler = loginHandler;
-    this.accounts = accounts;
-    this.messages = messages;
-    this.rooms = rooms;
-    this.syncHandler = syncHandler;
+    this.queries = queries;
     this.isGuest = isGuest;
   }
 
   /// Answers on a virtual thread of its own, so that a slow read does not delay later requests.
   void read(Responder responder, ClientRequest.Read request) {
     ClientConnection connection = responder.connection();
-    RequestAction.answer(
-        responder,
-        () -> {
-          Login login = RequestGate.requireLogin(connection);
-          limits.onRequest(connection.allowance());
-          gate.refuseWhenStopping();
-          CompletableFuture<Void> writesBefore = connection.lastWrite();
-          connection.beginRead();
-          Thread.ofVirtual()
-              .name("client-" + connection.number() + "-read")
-              .start(() -> {
-                RequestAction.answer(
-                    responder, () -> answerWhenReady(responder, request, login, writesBefore));
-                connection.endRead();
-              });
-        });
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(connection);
+      limits.onRequest(connection.allowance());
+      gate.refuseWhenStopping();
+      CompletableFuture<Void> writesBefore = connection.lastWrite();
+      connection.beginRead();
+      Thread.ofVirtual()
+          .name("client-" + connection.number() + "-read")
+          .start(() -> {
+            responder.answer(() -> answerWhenReady(responder, request, login, writesBefore));
+            connection.endRead();
+          });
+    });
   }
 
   /// Answers EXISTS, which needs no login. Blocks the calling virtual thread.
   void exists(Responder responder, ClientRequest.Exists request) {
-    RequestAction.answer(
-        responder,
-        () -> {
-          limits.onRequest(responder.connection().allowance());
-          limits.onExists(responder.connection().allowance());
-          gate.refuseWhenStopping();
-          awaitState(request.header());
-          responder.ok(
-              consistency.confirmed(
-                  () -> accounts.exists(request), existence -> !existence.exists()));
-        });
+    responder.answer(() -> {
+      limits.onRequest(responder.connection().allowance());
+      limits.onExists(responder.connection().allowance());
+      gate.refuseWhenStopping();
+      awaitState(request.header());
+      responder.ok(
+          consistency.confirmed(() -> queries.exists(request), existence -> !existence.exists()));
+    });
   }
 
   private void answerWhenReady(
@@ -167,7 +152,7 @@ final class ReadHandler {
             : Long.toString(login.account());
     switch (request) {
       case ClientRequest.AccountRead read ->
-          responder.ok(inTurn(reader, () -> accounts.answer(read, login)));
+          responder.ok(inTurn(reader, () -> queries.answer(read, login)));
       case ClientRequest.Ticket ticket -> {
         PasswordVerifier.Attempt attempt =
             loginHandler.passwords().attempt(ticket.password(), responder.connection().origin());
@@ -176,13 +161,12 @@ final class ReadHandler {
       }
       case ClientRequest.MessageRead read ->
           responder.ok(
-              consistency.confirmed(() -> inTurn(reader, () -> messages.answer(read, login))));
+              consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));
       case ClientRequest.RoomRead read ->
           responder.ok(
-              consistency.confirmed(() -> inTurn(reader, () -> rooms.answer(read, login))));
+              consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));
       case ClientRequest.Sync sync ->
-          responder.ok(
-              inTurn(reader, () -> syncHandler.answer(responder.connection(), sync, login)));
+          responder.ok(inTurn(reader, () -> queries.answer(responder.connection(), sync, login)));
     }
   }
 

@@ -4,6 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
+import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
@@ -17,7 +18,6 @@ import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.ClientConnection;
 import holdfast.server.session.ClientConnections;
 import holdfast.server.session.DiskBudget;
-import holdfast.server.session.EventEncoder;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;
 import holdfast.server.session.Presence;
@@ -30,6 +30,7 @@ import holdfast.storage.RejectedReadException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,11 +63,9 @@ public final class RequestDispatcher implements ChatService {
   private final NameResolver names;
   private final ReadHandler readHandler;
   private final WriteHandler writeHandler;
-  private final TicketLogin ticketLogin;
-  private final GuestLogin guestLogin;
+  private final LoginWrites loginWrites;
   private final AccountWrites accountWrites;
-  private final MessageWrites messageWrites;
-  private final RoomWrites roomWrites;
+  private final WriteCommands commands;
   private final AdminHandler admin;
 
   /// Settings of the request handlers.
@@ -102,29 +101,13 @@ public final class RequestDispatcher implements ChatService {
     this.ownWarnings = ownWarnings;
     this.loginHandler = loginHandler;
     this.names = new NameResolver(nameCache, reads);
-    PageBudget budget = PageBudget.ofFrame();
+    Queries queries = new Queries(reads, nameCache, names, presence, Queries.PageBudget.ofFrame());
     this.readHandler =
-        new ReadHandler(
-            gate,
-            limits,
-            consistency,
-            loginHandler,
-            new AccountQueries(reads, presence),
-            new MessageQueries(reads, nameCache, names, budget),
-            new RoomQueries(reads, names, presence, budget),
-            new SyncHandler(
-                reads,
-                new EventEncoder(
-                    reads::clusterId,
-                    nameCache::accountName,
-                    nameCache::roomName,
-                    nameCache::isGuest)),
-            nameCache::isGuest);
+        new ReadHandler(gate, limits, consistency, loginHandler, queries, nameCache::isGuest);
     this.writeHandler =
         new WriteHandler(gate, diskBudget, replicaExecutor, consistency, loginHandler);
-    this.ticketLogin = new TicketLogin(loginHandler, writeHandler);
-    this.guestLogin =
-        new GuestLogin(loginHandler, writeHandler, limits, diskBudget, reads, presence);
+    this.loginWrites =
+        new LoginWrites(loginHandler, writeHandler, limits, diskBudget, reads, presence);
     this.accountWrites =
         new AccountWrites(
             gate,
@@ -132,46 +115,40 @@ public final class RequestDispatcher implements ChatService {
             replicaExecutor,
             consistency,
             writeHandler,
-            names,
             reads,
             loginHandler.passwords(),
             loginHandler.registrations());
-    this.messageWrites = new MessageWrites(names, nameCache, reads);
-    this.roomWrites = new RoomWrites(names, nameCache);
+    this.commands = new WriteCommands(names, nameCache, reads);
   }
 
   @Override
   public ChatSession open(ClientChannel channel, ClientProtocol protocol) {
     return new ClientSession(
-        connections.open(channel, protocol, limits.allowance(channel.origin())), this);
+        connections.open(channel, protocol, limits.allowance(channel.origin())));
   }
 
   private void invitation(Responder responder, ClientRequest.Invitation request) {
-    RequestAction.answer(
-        responder,
-        () -> {
-          limits.onRequest(responder.connection().allowance());
-          gate.refuseWhenStopping();
-          responder.ok(
-              loginHandler
-                  .registrations()
-                  .invitation(request.inviteCode(), responder.connection().origin()));
-        });
+    responder.answer(() -> {
+      limits.onRequest(responder.connection().allowance());
+      gate.refuseWhenStopping();
+      responder.ok(
+          loginHandler
+              .registrations()
+              .invitation(request.inviteCode(), responder.connection().origin()));
+    });
   }
 
   /// Handles an operator's request, which may take long and delays only its own connection.
   private void answerOperator(Responder responder, ClientRequest.Operator request) {
-    RequestAction.answer(
-        responder,
-        () -> {
-          gate.refuseWhenStopping();
-          responder.ok(admin.answer(responder.connection(), request));
-        });
+    responder.answer(() -> {
+      gate.refuseWhenStopping();
+      responder.ok(admin.answer(responder.connection(), request));
+    });
   }
 
   /// Runs a request after the earlier ones of its connection. Returns whether more requests may be
   /// read.
-  boolean dispatch(Responder responder, ClientRequest request) {
+  private boolean dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
       case ClientRequest.Ping _ -> responder.ok(new OkPayload.Pong(applied()));
@@ -202,33 +179,12 @@ public final class RequestDispatcher implements ChatService {
           connection.run(() -> answerOperator(responder, operator), false);
       case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing), false);
       case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read), true);
+      // While stopping, a refused write may be a repeat. Checking that blocks.
       case ClientRequest.Write write ->
-          connection.run(() -> write(responder, write), isQuick(write));
+          connection.run(
+              () -> write(responder, write), !gate.isStopping() && commands.isQuick(write));
     }
     return connection.allowsMore();
-  }
-
-  /// Answers once the events of the connection's earlier requests are queued. Returns whether more
-  /// requests may be read.
-  boolean afterEvents(Responder responder) {
-    return responder
-        .connection()
-        .run(
-            () ->
-                RequestAction.answer(
-                    responder,
-                    () -> replicaExecutor.afterEvents(() -> responder.ok(new OkPayload.Empty()))),
-            false);
-  }
-
-  /// The connection is closed.
-  ///
-  /// @param why for the log
-  void onClosed(ClientConnection connection, String why) {
-    log.debug("client {} disconnected: {}", connection.number(), why);
-    admin.onClosed(connection);
-    replicaExecutor.onClosed(connection);
-    connections.onClosed(connection);
   }
 
   /// The results of all logins.
@@ -240,12 +196,10 @@ public final class RequestDispatcher implements ChatService {
 
   /// Answers a request from memory, without blocking.
   private void answer(Responder responder, Supplier<OkPayload> answer) {
-    RequestAction.answer(
-        responder,
-        () -> {
-          limits.onRequest(responder.connection().allowance());
-          responder.ok(answer.get());
-        });
+    responder.answer(() -> {
+      limits.onRequest(responder.connection().allowance());
+      responder.ok(answer.get());
+    });
   }
 
   private OkPayload hello() {
@@ -279,20 +233,18 @@ public final class RequestDispatcher implements ChatService {
   }
 
   private void login(Responder responder, ClientRequest.Login request) {
-    RequestAction.answer(
-        responder,
-        () -> {
-          limits.onRequest(responder.connection().allowance());
-          gate.refuseWhenStopping();
-          if (request.guest()) {
-            checkNewName(responder.connection(), request.username().orElseThrow());
-            guestLogin.login(responder, request);
-          } else if (request.ticket().isPresent()) {
-            ticketLogin.login(responder, request, request.ticket().get());
-          } else {
-            loginHandler.login(responder, request);
-          }
-        });
+    responder.answer(() -> {
+      limits.onRequest(responder.connection().allowance());
+      gate.refuseWhenStopping();
+      if (request.guest()) {
+        checkNewName(responder.connection(), request.username().orElseThrow());
+      }
+      if (request.guest() || request.ticket().isPresent()) {
+        loginWrites.login(responder, request);
+      } else {
+        loginHandler.login(responder, request);
+      }
+    });
   }
 
   // ---- with login
@@ -300,28 +252,14 @@ public final class RequestDispatcher implements ChatService {
   /// Handles TYPING: notifies the others if the account may write in the conversation.
   private void typing(Responder responder, ClientRequest.Typing request) {
     ClientConnection connection = responder.connection();
-    RequestAction.answer(
-        responder,
-        () -> {
-          Login login = RequestGate.requireLogin(connection);
-          limits.onRequest(connection.allowance());
-          gate.refuseWhenStopping();
-          ConversationId conversation =
-              consistency.confirmed(() -> names.place(request.conversation(), login));
-          replicaExecutor.typing(
-              connection, conversation, () -> responder.ok(new OkPayload.Empty()));
-        });
-  }
-
-  /// Whether the write can be submitted without blocking.
-  private boolean isQuick(ClientRequest.Write write) {
-    // While stopping, check first whether a refused write is a repeat. That blocks.
-    return !gate.isStopping()
-        && switch (write) {
-          case ClientRequest.AccountWrite account -> false;
-          case ClientRequest.MessageWrite message -> messageWrites.isQuick(message);
-          case ClientRequest.RoomWrite room -> roomWrites.isQuick(room);
-        };
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(connection);
+      limits.onRequest(connection.allowance());
+      gate.refuseWhenStopping();
+      ConversationId conversation =
+          consistency.confirmed(() -> names.place(request.conversation(), login));
+      replicaExecutor.typing(connection, conversation, () -> responder.ok(new OkPayload.Empty()));
+    });
   }
 
   private void write(Responder responder, ClientRequest.Write write) {
@@ -334,27 +272,30 @@ public final class RequestDispatcher implements ChatService {
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
       return;
     }
-    RequestAction.answer(
-        responder,
-        () -> {
-          Login login =
-              write instanceof ClientRequest.Open
-                  ? connection.login().orElse(Login.NONE)
-                  : RequestGate.requireLogin(connection);
-          try {
-            limits.onRequest(connection.allowance());
-            limits.onWrite(login.account());
-            checkLimits(connection, write, login);
-            dispatchWrite(responder, write, login);
-          } catch (RequestRefused e) {
-            if (!e.code().retry()) {
-              throw e;
-            }
-            writeHandler.refuse(responder, write, e);
-          } catch (RejectedReadException e) {
-            writeHandler.refuse(responder, write, RequestAction.refusalOf(e));
-          }
-        });
+    responder.answer(() -> {
+      Login login =
+          write instanceof ClientRequest.Open
+              ? connection.login().orElse(Login.NONE)
+              : RequestGate.requireLogin(connection);
+      try {
+        limits.onRequest(connection.allowance());
+        limits.onWrite(login.account());
+        checkLimits(connection, write, login);
+        switch (write) {
+          case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
+          case ClientRequest.PlainWrite plain ->
+              writeHandler.submit(
+                  responder, plain, login, key -> commands.command(plain, login, key));
+        }
+      } catch (RequestRefused e) {
+        if (!e.code().retry()) {
+          throw e;
+        }
+        writeHandler.refuse(responder, write, e);
+      } catch (RejectedReadException e) {
+        writeHandler.refuse(responder, write, Responder.refusalOf(e));
+      }
+    });
   }
 
   private void checkLimits(ClientConnection connection, ClientRequest.Write write, Login login)
@@ -376,14 +317,71 @@ public final class RequestDispatcher implements ChatService {
     limits.checkNames(connection.allowance());
   }
 
-  /// Submits a write. If this throws, the write has no reply yet.
-  private void dispatchWrite(Responder responder, ClientRequest.Write write, Login login)
-      throws RequestRefused, InterruptedException {
-    switch (write) {
-      case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
-      case ClientRequest.MessageWrite message ->
-          writeHandler.submit(responder, message, login, messageWrites);
-      case ClientRequest.RoomWrite room -> writeHandler.submit(responder, room, login, roomWrites);
+  /// The session of one client.
+  private final class ClientSession implements ChatSession {
+    private final ClientConnection connection;
+
+    ClientSession(ClientConnection connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    public boolean submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder) {
+      return dispatch(connection.beginRequest(bytes, encoder), request);
+    }
+
+    @Override
+    public boolean submitAfterEvents(int bytes, Function<Answer, byte[]> encoder) {
+      Responder responder = connection.beginRequest(bytes, encoder);
+      return connection.run(
+          () ->
+              responder.answer(
+                  () -> replicaExecutor.afterEvents(() -> responder.ok(new OkPayload.Empty()))),
+          false);
+    }
+
+    @Override
+    public boolean isReady() {
+      return connection.allowsMore();
+    }
+
+    @Override
+    public boolean refuse(
+        Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder) {
+      Responder responder = connection.beginRequest(bytes, encoder);
+      return connection.run(
+          () ->
+              responder.refuse(
+                  needsLogin && connection.login().isEmpty()
+                      ? RequestGate.loginFirst().answer()
+                      : refusal),
+          true);
+    }
+
+    @Override
+    public void end() {
+      connection.endAfterReplies(0, connection::closeAfterFlush);
+    }
+
+    @Override
+    public void endWith(Answer.Refused last, Function<Answer, byte[]> encoder) {
+      connection.endAfterReplies(0, () -> connection.closeWith(last, encoder));
+    }
+
+    @Override
+    public byte[] onEvicted() {
+      return connection.notice(
+          ErrorCode.BUSY,
+          "this server is short of memory and closes the connections that use most of it; reconnect later, or use another server");
+    }
+
+    @Override
+    public void onClosed(String why) {
+      connection.onClosed();
+      log.debug("client {} disconnected: {}", connection.number(), why);
+      admin.onClosed(connection);
+      replicaExecutor.onClosed(connection);
+      connections.onClosed(connection);
     }
   }
 }

@@ -1,7 +1,6 @@
 package holdfast.server.request;
 
 import holdfast.api.ErrorCode;
-import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.ClientConnection;
 import holdfast.server.session.Login;
 import holdfast.server.session.RequestRefused;
@@ -33,7 +32,7 @@ public final class RequestGate {
 
   void refuseWhenStopping() throws RequestRefused {
     if (stopping) {
-      throw ReplicaExecutor.shuttingDown();
+      throw RequestRefused.shuttingDown();
     }
     if (hanging) {
       throw diskHangs();

@@ -47,8 +47,8 @@ final class UserRequests {
   private final ReadConsistency consistency;
   private final Reads reads;
   private final PasswordHasher hasher;
-  private final PageBudget budget;
-  private final MessageQueries messages;
+  private final Queries.PageBudget budget;
+  private final Queries messages;
   private final NameCache nameCache;
   private final Presence presence;
 
@@ -65,9 +65,9 @@ final class UserRequests {
     this.hasher = hasher;
     this.nameCache = nameCache;
     this.presence = presence;
-    this.budget = PageBudget.ofFrame();
+    this.budget = Queries.PageBudget.ofFrame();
     this.messages =
-        new MessageQueries(reads, nameCache, new NameResolver(nameCache, reads), budget);
+        new Queries(reads, nameCache, new NameResolver(nameCache, reads), presence, budget);
   }
 
   /// Logs the change and waits until it is applied here.
@@ -148,7 +148,7 @@ final class UserRequests {
   OkPayload sessions(UserAdmin.AccountSessions request)
       throws RequestRefused, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    return AccountQueries.sessions(reads, account(request.username()).id(), 0);
+    return Queries.sessions(reads, account(request.username()).id(), 0);
   }
 
   /// A page of all accounts, including those that were made before.
@@ -174,8 +174,7 @@ final class UserRequests {
   OkPayload inviteCodes(UserAdmin.AllInviteCodes request)
       throws RequestRefused, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    return RoomQueries.codes(
-        reads.inviteCodes(OptionalLong.empty(), request.after(), request.limit()));
+    return Queries.codes(reads.inviteCodes(OptionalLong.empty(), request.after(), request.limit()));
   }
 
   private long room(String name) throws RequestRefused, InterruptedException {

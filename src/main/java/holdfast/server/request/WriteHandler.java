@@ -51,6 +51,11 @@ final class WriteHandler {
   private final LoginHandler loginHandler;
   private final SecureRandom random = new SecureRandom();
 
+  /// Builds a command without its time. May block, and may be called again after a refusal.
+  interface CommandBuilder {
+    Command.Write build(RequestKey key) throws RequestRefused, InterruptedException;
+  }
+
   WriteHandler(
       RequestGate gate,
       DiskBudget diskBudget,
@@ -66,8 +71,7 @@ final class WriteHandler {
 
   /// Builds the command of a write by `login`, and submits it. The answer follows when the command
   /// is applied.
-  <W extends ClientRequest.Write> void submit(
-      Responder responder, W write, Login login, CommandBuilder<? super W> commandBuilder)
+  void submit(Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
       throws RequestRefused, InterruptedException {
     long begun = System.nanoTime();
     RequestKey key = key(write, login.account(), Optional.empty());
@@ -79,7 +83,7 @@ final class WriteHandler {
       if (!protectsAccount(write)) {
         diskBudget.checkWrite(login.account());
       }
-      command = resolve(write, commandBuilder, login, key, earlier);
+      command = resolve(builder, key, earlier);
     } catch (RequestRefused e) {
       if (!answerRepeat(write, key, reply)) {
         replicaExecutor.failEarly(
@@ -122,6 +126,21 @@ final class WriteHandler {
     } catch (TimeoutException | ExecutionException e) {
       log.debug("no answer to a write", e);
     }
+  }
+
+  /// Submits a command and waits for its outcome.
+  ///
+  /// @param begun as for `submitCommand`
+  WriteFuture.Result submitAndWait(
+      ClientConnection connection,
+      RequestHeader header,
+      RequestKey key,
+      Command.Write command,
+      long begun)
+      throws RequestRefused, InterruptedException {
+    WriteFuture pending = new WriteFuture();
+    submitCommand(connection, header, key, command, pending, begun);
+    return pending.await();
   }
 
   /// Submits a command in its place among the connection's writes.
@@ -170,16 +189,12 @@ final class WriteHandler {
 
   /// Builds the command. What the write names may be the work of the connection's earlier write,
   /// which is on its way, or be missing on this server only.
-  private <W extends ClientRequest.Write> Command.Write resolve(
-      W write,
-      CommandBuilder<? super W> commandBuilder,
-      Login login,
-      RequestKey key,
-      CompletableFuture<Void> earlier)
+  private Command.Write resolve(
+      CommandBuilder builder, RequestKey key, CompletableFuture<Void> earlier)
       throws RequestRefused, InterruptedException {
     if (!earlier.isDone()) {
       try {
-        return commandBuilder.resolve(write, login, key);
+        return builder.build(key);
       } catch (RequestRefused e) {
         if (!e.restsOnAbsence()) {
           throw e;
@@ -187,7 +202,7 @@ final class WriteHandler {
         awaitAnswered(earlier);
       }
     }
-    return consistency.confirmed(() -> commandBuilder.resolve(write, login, key));
+    return consistency.confirmed(() -> builder.build(key));
   }
 
   /// Whether one may always do it. Each of these costs a login or a password.
@@ -282,18 +297,16 @@ final class WriteHandler {
       // Without a login a repeat proves nothing: its token would be for anybody who guesses the id.
       case Outcome.Done(long generation)
           when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
-          RequestAction.answer(
-              responder,
-              () ->
-                  responder.ok(
-                      new OkPayload.PasswordSet(
-                          loginHandler.token(
-                              account,
-                              generation,
-                              responder.connection().login().orElse(Login.NONE),
-                              isRepeat),
-                          index,
-                          acked)));
+          responder.answer(() ->
+              responder.ok(
+                  new OkPayload.PasswordSet(
+                      loginHandler.token(
+                          account,
+                          generation,
+                          responder.connection().login().orElse(Login.NONE),
+                          isRepeat),
+                      index,
+                      acked)));
       case Outcome.Done done -> responder.ok(new OkPayload.Written(index, acked));
       case Outcome.Sent sent -> responder.ok(new OkPayload.Written(index, acked));
     }

@@ -27,6 +27,11 @@ public final class RequestRefused extends Exception {
     return new RequestRefused(ErrorCode.valueOf(refused.code().name()), refused.message());
   }
 
+  public static RequestRefused shuttingDown() {
+    return new RequestRefused(
+        ErrorCode.SHUTTING_DOWN, "this server is stopping; repeat the request at another server");
+  }
+
   public ErrorCode code() {
     return code;
   }

@@ -22,6 +22,7 @@ import holdfast.chat.model.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;
+import holdfast.server.session.Presence;
 import holdfast.server.session.RequestRefused;
 import holdfast.storage.Reads;
 import holdfast.storage.StoreBench;
@@ -37,7 +38,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class MessageQueriesTest {
+final class QueriesTest {
   private static final Login BOB = new Login(2, "bob", 0);
 
   /// Messages of the conversation, and how many of them have one with the wanted word.
@@ -63,12 +64,13 @@ final class MessageQueriesTest {
       for (int i = 0; i < HISTORY; i += BATCH) {
         bench.write(batch(i));
       }
-      MessageQueries real =
-          new MessageQueries(
+      Queries real =
+          new Queries(
               bench.reads(),
               mock(NameCache.class),
               mock(NameResolver.class),
-              new PageBudget(1 << 18));
+              mock(Presence.class),
+              new Queries.PageBudget(1 << 18));
       Optional<String> before = Optional.empty();
       int collected = 0;
       OkPayload.Found page;
@@ -138,16 +140,20 @@ final class MessageQueriesTest {
           when(reads.member(3, BOB.account())).thenReturn(Optional.empty());
           return new Page<>(List.of(), false);
         });
-    MessageQueries real =
-        new MessageQueries(
-            reads, nameCache, new NameResolver(nameCache, reads), new PageBudget(1_000));
+    Queries real =
+        new Queries(
+            reads,
+            nameCache,
+            new NameResolver(nameCache, reads),
+            mock(Presence.class),
+            new Queries.PageBudget(1_000));
     ClientRequest.History history =
         new ClientRequest.History(RequestHeader.PLAIN, "#r", Optional.empty(), Optional.empty(), 5);
     RequestRefused refused = assertThrows(RequestRefused.class, () -> real.answer(history, BOB));
     assertEquals(ErrorCode.NOT_A_MEMBER, refused.code());
   }
 
-  private static OkPayload.Found search(MessageQueries queries, Optional<String> before, int limit)
+  private static OkPayload.Found search(Queries queries, Optional<String> before, int limit)
       throws RequestRefused {
     ClientRequest.Search search =
         new ClientRequest.Search(RequestHeader.PLAIN, "hotel", Optional.empty(), before, limit);

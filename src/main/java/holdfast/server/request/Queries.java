@@ -1,32 +1,50 @@
 package holdfast.server.request;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
+import holdfast.api.RoomRoles;
 import holdfast.api.SearchToken;
+import holdfast.chat.ChatEvent;
 import holdfast.chat.SearchQuery;
+import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Reaction;
 import holdfast.chat.model.Room;
+import holdfast.chat.model.RoomMember;
+import holdfast.chat.model.RoomRole;
+import holdfast.server.session.ClientConnection;
+import holdfast.server.session.EventEncoder;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;
+import holdfast.server.session.Presence;
 import holdfast.server.session.RequestRefused;
 import holdfast.storage.Reads;
+import holdfast.storage.chat.BanRow;
 import holdfast.storage.chat.ConversationRow;
+import holdfast.storage.chat.InviteCodeRow;
+import holdfast.storage.chat.MemberRow;
 import holdfast.storage.chat.MessageWithReactions;
+import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
+import holdfast.storage.chat.RoomRow;
 import holdfast.storage.chat.SearchPage;
+import holdfast.wire.ClientCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// Answers reads about conversations and messages from this server's copy. The caller confirms
-/// refusals that may be due to a lagging copy. Thread-safe; blocks on the read pool.
-final class MessageQueries {
+/// Answers reads from this server's copy. The caller confirms refusals that may be due to a lagging
+/// copy. Thread-safe; blocks on the read pool.
+final class Queries {
   /// Code points of the last message shown by CONVERSATIONS.
   private static final int EXCERPT_CODE_POINTS = 200;
 
@@ -34,17 +52,28 @@ final class MessageQueries {
   /// the screen within 100 ms. Its work is done in steps of 5 ms, between which others read.
   private static final long SEARCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(80);
 
+  private static final OkPayload RESET = new OkPayload.Synced(Optional.empty(), false, true);
+
   private final Reads reads;
   private final NameCache nameCache;
   private final NameResolver names;
+  private final Presence presence;
   private final PageBudget budget;
+  private final EventEncoder events;
 
-  MessageQueries(Reads reads, NameCache nameCache, NameResolver names, PageBudget budget) {
+  Queries(
+      Reads reads, NameCache nameCache, NameResolver names, Presence presence, PageBudget budget) {
     this.reads = reads;
     this.nameCache = nameCache;
     this.names = names;
+    this.presence = presence;
     this.budget = budget;
+    this.events =
+        new EventEncoder(
+            reads::clusterId, nameCache::accountName, nameCache::roomName, nameCache::isGuest);
   }
+
+  // ---- messages
 
   OkPayload answer(ClientRequest.MessageRead read, Login login) throws RequestRefused {
     return switch (read) {
@@ -267,5 +296,239 @@ final class MessageQueries {
         nameCache.isDeleted(message.sender()),
         nameCache.isGuest(message.sender()),
         message.kind() == Message.Kind.NOTICE);
+  }
+
+  // ---- rooms
+
+  OkPayload answer(ClientRequest.RoomRead read, Login login) throws RequestRefused {
+    return switch (read) {
+      case ClientRequest.Rooms rooms -> rooms(rooms, login);
+      case ClientRequest.Members members -> members(members, login);
+      case ClientRequest.Bans bans -> bans(bans, login);
+      case ClientRequest.InviteCodes codes -> codes(codes, login);
+    };
+  }
+
+  private OkPayload rooms(ClientRequest.Rooms request, Login login) {
+    Page<RoomRow> page =
+        reads.rooms(
+            login.account(), roomPattern(request.pattern()), request.after(), request.limit());
+    List<OkPayload.RoomInfo> rooms = new ArrayList<>();
+    long bytes = 0;
+    for (RoomRow row : page.items()) {
+      OkPayload.RoomInfo shown =
+          new OkPayload.RoomInfo(
+              row.room().name(),
+              row.room().topic(),
+              row.room().isPrivate(),
+              row.members(),
+              row.member(),
+              row.invited());
+      bytes += budget.bytesOf(shown);
+      if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
+        return new OkPayload.Rooms(rooms, true);
+      }
+      rooms.add(shown);
+    }
+    return new OkPayload.Rooms(rooms, page.more());
+  }
+
+  private OkPayload members(ClientRequest.Members request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    Page<MemberRow> page = reads.members(room, request.after(), request.limit());
+    // Whoever may join may see who is there.
+    boolean mayJoin =
+        !reads.room(room).map(Room::isPrivate).orElse(false)
+            && !reads.isBanned(room, login.account());
+    if (!mayJoin) {
+      names.requireMember(room, request.room(), login);
+    }
+    List<OkPayload.MemberInfo> members = new ArrayList<>();
+    for (MemberRow row : page.items()) {
+      members.add(
+          new OkPayload.MemberInfo(
+              row.username(),
+              RoomRoles.text(row.role()),
+              presence.isOnline(row.account()),
+              row.guest()));
+    }
+    return new OkPayload.Members(members, page.more());
+  }
+
+  private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    Page<BanRow> page = reads.bans(room, request.after(), request.limit());
+    RoomMember self = names.requireMember(room, request.room(), login);
+    if (self.role().compareTo(RoomRole.MODERATOR) < 0) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only a moderator or an owner of the room can see its bans");
+    }
+    return new OkPayload.Bans(
+        page.items().stream()
+            .map(row -> new OkPayload.BanInfo(row.username(), row.by(), row.time()))
+            .toList(),
+        page.more());
+  }
+
+  private OkPayload codes(ClientRequest.InviteCodes request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    Page<InviteCodeRow> page =
+        reads.inviteCodes(OptionalLong.of(room), request.after(), request.limit());
+    RoomMember self = names.requireMember(room, request.room(), login);
+    if (self.role() != RoomRole.OWNER) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only an owner of the room can see its invite codes");
+    }
+    return codes(page);
+  }
+
+  static OkPayload codes(Page<InviteCodeRow> page) {
+    return new OkPayload.InviteCodes(
+        page.items().stream()
+            .map(row ->
+                new OkPayload.InviteCodeInfo(
+                    row.id(), row.room(), row.uses(), row.until(), row.by()))
+            .toList(),
+        page.more());
+  }
+
+  /// Room names start with `#`, which a pattern may omit.
+  private static String roomPattern(String pattern) {
+    return pattern.startsWith("#") ? pattern : "#" + pattern;
+  }
+
+  // ---- accounts
+
+  OkPayload answer(ClientRequest.AccountRead read, Login login) {
+    return switch (read) {
+      case ClientRequest.Users users -> users(users, login);
+      case ClientRequest.Preferences preferences ->
+          new OkPayload.Preferences(reads.preferences(login.account()));
+      case ClientRequest.Sessions _ -> sessions(reads, login.account(), login.session());
+    };
+  }
+
+  /// @param current the session of the asking connection; 0: none
+  static OkPayload.Sessions sessions(Reads reads, long account, long current) {
+    return new OkPayload.Sessions(
+        reads.sessions(account).stream()
+            .map(session ->
+                new OkPayload.SessionInfo(
+                    session.id(),
+                    session.client(),
+                    session.begin(),
+                    session.lastSeen(),
+                    session.id() == current))
+            .toList());
+  }
+
+  /// The name of a deleted account counts as taken.
+  OkPayload.Existence exists(ClientRequest.Exists request) {
+    return new OkPayload.Existence(reads.accountNamed(request.username()).isPresent());
+  }
+
+  private OkPayload users(ClientRequest.Users request, Login login) {
+    Set<Long> blocked = new TreeSet<>(reads.blocked(login.account()));
+    Page<Account> page = reads.users(request.pattern(), request.after(), request.limit());
+    List<OkPayload.User> users = new ArrayList<>();
+    for (Account account : page.items()) {
+      users.add(
+          new OkPayload.User(
+              account.username(),
+              presence.isOnline(account.id()),
+              account.lastSeen(),
+              blocked.contains(account.id()),
+              account.isGuest()));
+    }
+    return new OkPayload.Users(users, page.more());
+  }
+
+  // ---- missed events
+
+  /// Queues the missed events. Returns the OK that follows them.
+  OkPayload answer(ClientConnection connection, ClientRequest.Sync sync, Login login) {
+    Optional<EventCursor.Position> cursor =
+        EventCursor.positionIn(reads.clusterId(), sync.cursor());
+    if (cursor.isEmpty()) {
+      return RESET;
+    }
+    EventCursor.Position from = cursor.get();
+    EventCursor.Position until = connection.eventsFrom();
+    if (from.compareTo(until) >= 0 && !reads.timelines().isAhead(from.id())) {
+      return new OkPayload.Synced(Optional.of(text(from)), false, false);
+    }
+    return switch (reads.missed(
+        login.account(), from.id(), from.part(), until.id(), sync.limit())) {
+      case MissedEvents.TooOld() -> RESET;
+      case MissedEvents.Page page -> {
+        for (ChatEvent event : page.events()) {
+          if (new EventCursor.Position(event.id(), event.part()).compareTo(until) > 0) {
+            break; // The rest of the command was pushed already.
+          }
+          events.event(event, login.account()).ifPresent(connection::pushNow);
+        }
+        EventCursor.Position last = new EventCursor.Position(page.lastId(), page.lastPart());
+        EventCursor.Position end = last.compareTo(until) < 0 ? last : until;
+        yield new OkPayload.Synced(Optional.of(text(end)), page.more(), false);
+      }
+    };
+  }
+
+  private String text(EventCursor.Position position) {
+    return EventCursor.text(reads.clusterId(), position.id(), position.part());
+  }
+
+  /// Estimates the size of a page's items on the wire, so that the page ends before its frame is
+  /// too large (DESIGN, rule 21).
+  ///
+  /// @param pageBytes limit for all items of a page
+  record PageBudget(long pageBytes) {
+    /// Everything around the items: type, id, `more`.
+    private static final int FRAME_BYTES = 1_024;
+
+    /// Field names, numbers and names of one item.
+    private static final int ITEM_BYTES = 512;
+
+    /// A name with quotes and comma, and the JSON around its emoji.
+    private static final int REACTION_BYTES = 40;
+
+    /// The longest JSON escape sequence.
+    private static final int ESCAPE_BYTES = 6;
+
+    static PageBudget ofFrame() {
+      return new PageBudget(ClientCodec.LINE_BYTES_MAX - FRAME_BYTES);
+    }
+
+    long bytesOf(OkPayload.HistoryMessage message) {
+      long bytes = ITEM_BYTES + textBytes(message.text());
+      for (Map.Entry<String, List<String>> reaction : message.reactions().entrySet()) {
+        bytes += textBytes(reaction.getKey()) + (long) REACTION_BYTES * reaction.getValue().size();
+      }
+      return bytes;
+    }
+
+    long bytesOf(OkPayload.Conversation conversation) {
+      return ITEM_BYTES + conversation.last().map(last -> textBytes(last.text())).orElse(0L);
+    }
+
+    long bytesOf(OkPayload.RoomInfo room) {
+      return ITEM_BYTES + textBytes(room.topic());
+    }
+
+    /// An upper bound for the length of `text` as a JSON string in UTF-8.
+    private static long textBytes(String text) {
+      long bytes = 0;
+      for (int i = 0; i < text.length(); i++) {
+        char c = text.charAt(i);
+        if (c < ' ' || c == '"' || c == '\\' || c == 0x7f) {
+          bytes += ESCAPE_BYTES;
+        } else if (c < 0x80) {
+          bytes += 1;
+        } else {
+          bytes += 3;
+        }
+      }
+      return bytes;
+    }
   }
 }

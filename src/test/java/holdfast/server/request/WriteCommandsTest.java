@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The forms of emoji, against Unicode's emoji-test.txt.
-final class EmojiNormalizerTest {
+final class WriteCommandsTest {
   @ParameterizedTest
   @CsvSource({
     "2764, 2764 FE0F",
@@ -23,7 +23,7 @@ final class EmojiNormalizerTest {
     "2B 31, 2B 31",
   })
   void formsOfAnEmojiAreNormalized(String given, String usual) {
-    assertEquals(text(usual), EmojiNormalizer.normalForm(text(given)));
+    assertEquals(text(usual), WriteCommands.normalForm(text(given)));
   }
 
   private static String text(String signs) {

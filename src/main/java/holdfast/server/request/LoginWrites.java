@@ -20,11 +20,9 @@ import holdfast.storage.Reads;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Handles LOGIN as a guest: a write that makes an account without a password, then a login by
-/// token. It is no repeat of an earlier attempt, whose request_id others could guess: after a lost
-/// answer nobody is connected under the name, and it is free again soon. Thread-safe; blocks the
-/// calling virtual thread.
-final class GuestLogin {
+/// Handles the logins that begin with a write and go on as a login by token: of a guest, and with a
+/// ticket. Thread-safe; blocks the calling virtual thread.
+final class LoginWrites {
   /// Time to wait for the name of a guest who is not connected. The primary frees it within about a
   /// second.
   private static final Duration NAME_WAIT_MAX = Duration.ofSeconds(4);
@@ -42,7 +40,7 @@ final class GuestLogin {
   private final Reads reads;
   private final Presence presence;
 
-  GuestLogin(
+  LoginWrites(
       LoginHandler loginHandler,
       WriteHandler writeHandler,
       RateLimits limits,
@@ -59,9 +57,19 @@ final class GuestLogin {
 
   void login(Responder responder, ClientRequest.Login request)
       throws RequestRefused, InterruptedException {
+    long begun = System.nanoTime();
+    ClientConnection connection = responder.connection();
     String token;
     try {
-      token = loginHandler.token(enter(responder.connection(), request), 0, Login.NONE, false);
+      token =
+          request.guest()
+              ? loginHandler.token(enter(connection, request), 0, Login.NONE, false)
+              : loginHandler
+                  .tickets()
+                  .redeem(
+                      request.ticket().orElseThrow(),
+                      connection.origin(),
+                      valid -> use(connection, request, valid, begun));
     } catch (RequestRefused e) {
       loginHandler.results().error(e.code());
       throw e;
@@ -76,7 +84,9 @@ final class GuestLogin {
             request.cursor()));
   }
 
-  /// Returns the id of the guest's account.
+  /// Makes a guest's account, and returns its id. This is no repeat of an earlier attempt, whose
+  /// request_id others could guess: after a lost answer nobody is connected under the name, and it
+  /// is free again soon.
   private long enter(ClientConnection connection, ClientRequest.Login request)
       throws RequestRefused, InterruptedException {
     String username = request.username().orElseThrow();
@@ -130,14 +140,40 @@ final class GuestLogin {
     RequestKey key =
         new RequestKey(
             0, Optional.of(username), writeHandler.newRequestId(), PayloadDigest.of(request));
-    WriteFuture pending = new WriteFuture();
-    writeHandler.submitCommand(
-        connection,
-        RequestHeader.PLAIN,
-        key,
-        new Command.EnterAsGuest(WriteHandler.UNSTAMPED, key),
-        pending,
-        System.nanoTime());
-    return pending.await().outcome();
+    return writeHandler
+        .submitAndWait(
+            connection,
+            RequestHeader.PLAIN,
+            key,
+            new Command.EnterAsGuest(WriteHandler.UNSTAMPED, key),
+            System.nanoTime())
+        .outcome();
+  }
+
+  /// Uses a ticket up. Repeated with its request_id, the write has its first outcome, so that a
+  /// lost answer locks nobody out.
+  private void use(
+      ClientConnection connection,
+      ClientRequest.Login request,
+      LoginTickets.Ticket ticket,
+      long begun)
+      throws RequestRefused, InterruptedException {
+    RequestKey key = writeHandler.key(request, ticket.account(), Optional.empty());
+    Command.Write command =
+        new Command.UseTicket(
+            WriteHandler.UNSTAMPED,
+            key,
+            ticket.generation(),
+            ticket.session(),
+            ticket.asker(),
+            ticket.until(),
+            connection.client());
+    if (writeHandler.submitAndWait(connection, request.header(), key, command, begun).outcome()
+        instanceof Outcome.Refused refused) {
+      // The refusal of a deleted account speaks to a client that is signed in.
+      throw refused.code() == Refusal.NOT_LOGGED_IN
+          ? LoginHandler.badCredentials()
+          : RequestRefused.of(refused);
+    }
   }
 }
