@@ -300,7 +300,7 @@ final class AcmeOrders implements Workers.Work {
   /// Waits until all servers that are up have applied what this one has.
   private void awaitOthers() throws InterruptedException {
     try {
-      long index = replica.appliedIndex();
+      long index = replica.call((driver, _) -> driver.appliedIndex());
       await(() ->
           views.current().servers().stream()
               .filter(ServerStatus::up)

@@ -1,6 +1,7 @@
 package holdfast.server;
 
 import holdfast.api.ErrorCode;
+import holdfast.replication.Event;
 import holdfast.replication.Role;
 import holdfast.server.cluster.ClusterView;
 import holdfast.server.cluster.ClusterViews;
@@ -75,14 +76,15 @@ final class GracefulStop {
     if (view.role() != Role.PRIMARY || view.membership().voters().size() == 1) {
       return;
     }
-    replicaExecutor.transferRole(Optional.empty());
+    replicaExecutor.post((driver, _) -> driver.add(new Event.TakeOverRequested(Optional.empty())));
     await(
         () -> !views.current().isPrimary() && views.current().primary().isPresent(), HAND_OVER_MAX);
   }
 
   private boolean isAnswered() throws InterruptedException {
     try {
-      return replicaExecutor.isAnswered() && connections.allMatch(ClientConnection::isAnswered);
+      return replicaExecutor.call((driver, _) -> driver.pendingWrites().isEmpty())
+          && connections.allMatch(ClientConnection::isAnswered);
     } catch (RequestRefused e) {
       return true;
     }

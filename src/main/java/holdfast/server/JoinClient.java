@@ -133,11 +133,8 @@ public final class JoinClient {
   }
 
   private static PeerLinks.Settings links(ServerConfig config, ServerId own, ClusterSecret secret) {
-    return ComponentSettings.links(
-        config,
-        own,
-        new ServerKeys(secret, config.clusterName(), KeySalt.ofServer(), Optional::empty),
-        Optional.empty());
+    return new ServerKeys(secret, config.clusterName(), KeySalt.ofServer(), Optional::empty)
+        .linkSettings(own, Optional.empty());
   }
 
   /// What keeps servers with the configuration `config` from linking with `member`, other than its

@@ -1,6 +1,7 @@
 package holdfast.server;
 
 import holdfast.api.OkPayload;
+import holdfast.api.RequestTypes;
 import holdfast.api.ServerStats;
 import holdfast.api.service.ChatService;
 import holdfast.chat.model.ChatLimits;
@@ -17,17 +18,17 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.cluster.ChangeResult;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.cluster.Host;
 import holdfast.server.cluster.Peers;
 import holdfast.server.cluster.ScheduledBackups;
 import holdfast.server.cluster.ServerStatsProbe;
 import holdfast.server.cluster.WorkerThread;
 import holdfast.server.cluster.Workers;
 import holdfast.server.replica.CoreMessageEncoder;
+import holdfast.server.replica.PeerLinkHandler;
 import holdfast.server.replica.ReadConsistency;
+import holdfast.server.replica.ReplicaDriver;
 import holdfast.server.replica.ReplicaExecutor;
-import holdfast.server.replica.ReplicaService;
-import holdfast.server.replica.ReplicaTaskQueue;
-import holdfast.server.replica.ReplicaThread;
 import holdfast.server.request.AdminHandler;
 import holdfast.server.request.KnownAddresses;
 import holdfast.server.request.LoginHandler;
@@ -42,6 +43,7 @@ import holdfast.server.session.FlushQueue;
 import holdfast.server.session.NameCache;
 import holdfast.server.session.Presence;
 import holdfast.server.session.PresenceNotifier;
+import holdfast.server.session.RateLimits;
 import holdfast.server.session.SessionRegistry;
 import holdfast.server.web.HostCheck;
 import holdfast.server.web.HttpPort;
@@ -51,7 +53,6 @@ import holdfast.server.web.ServerMetrics;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
-import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.ClientCodec;
@@ -71,6 +72,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -91,6 +93,14 @@ public final class Server implements AutoCloseable {
   /// Time for the replica thread to finish its current pass.
   private static final Duration REPLICA_END_MAX = Duration.ofSeconds(30);
 
+  /// Time to wait for each reader of the store when the process ends.
+  private static final Duration READERS_END_MAX = Duration.ofSeconds(2);
+
+  /// Time to wait when this process opens the directory again: a file closed later would release
+  /// the new locks of SQLite (POSIX locks belong to the process). The threads check for
+  /// interruption after each step, so this bound is never reached.
+  private static final Duration READERS_END_ANEW_MAX = Duration.ofDays(1);
+
   private static final Logger log = LoggerFactory.getLogger(Server.class);
 
   private final ServerConfig config;
@@ -100,8 +110,7 @@ public final class Server implements AutoCloseable {
   private final PasswordHasher hasher;
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
   private final ClusterViews views;
-  private final PeerInbox inbox = new PeerInbox();
-  private final ReplicaTaskQueue tasks = new ReplicaTaskQueue(inbox);
+
   private final FlushQueue flushQueue = new FlushQueue();
   private final DiskBudget diskBudget = new DiskBudget(this::chatTime, this::diskFree);
   private final ClientConnections connections = new ClientConnections(flushQueue);
@@ -111,10 +120,10 @@ public final class Server implements AutoCloseable {
   private final RequestDispatcher dispatcher;
   private final Watchdog watchdog;
   private final AdminHandler admin;
-  private final ReplicaService replica;
+  private final ReplicaDriver replica;
   private final ServerAddresses addresses;
   private final PeerLinks links;
-  private final Thread replicaThread;
+
   private final AtomicBoolean closed = new AtomicBoolean();
   private final KeySalt ownSalt = KeySalt.ofServer();
   private final ServerEncryption encryption;
@@ -177,30 +186,17 @@ public final class Server implements AutoCloseable {
             flushQueue,
             diskBudget);
     this.replica =
-        ReplicaService.of(
-            ComponentSettings.replica(config, self, configured, limits, VERSION, putAside),
-            new ReplicaService.Surroundings(
-                store,
-                peers,
-                sessionRegistry,
-                WorkerThread::start,
-                wallClock,
-                System::nanoTime,
-                RandomGenerator.of("L64X128MixRandom"),
-                new SecureRandom(),
-                ownSalt::text,
-                tasks::runUntil,
-                connections::size,
-                statsProbe()::now,
-                config::page,
-                this::warnings,
-                this::restart,
-                this::onRefused));
+        new ReplicaDriver(
+            ReplicaDriver.Settings.of(config, self, configured, limits, VERSION, putAside),
+            store,
+            peers,
+            sessionRegistry,
+            new ProcessHost(wallClock));
     this.views = replica.views();
     ServerKeys keys = keys(secret);
     this.encryption = ServerEncryption.start(config, own, keys, this::browserHosts, wallClock);
-    this.replicaExecutor = new ReplicaExecutor(tasks, replica.driver(), sessionRegistry);
-    this.consistency = new ReadConsistency(tasks, replica.driver(), reads);
+    this.replicaExecutor = new ReplicaExecutor(replica, sessionRegistry, flushQueue, reads);
+    this.consistency = new ReadConsistency(replicaExecutor, reads);
     this.messagePurge = messagePurge(limits);
     this.acmeOrders = acmeOrders(keys, reads);
     this.admin = admin(keys, nameCache, presence);
@@ -208,31 +204,23 @@ public final class Server implements AutoCloseable {
     OwnIdentity identity = new OwnIdentity(own, store.memberKey(), putAside, views, reads);
     this.links =
         new PeerLinks(
-            ComponentSettings.links(config, self, keys, encryption.certificates()),
+            keys.linkSettings(self, encryption.certificates()),
             identity,
-            replica.links(self, identity, tasks::offerFromPeer),
-            inbox,
+            new PeerLinkHandler(self, identity, replicaExecutor::postFromPeer, replica),
+            replicaExecutor.inbox(),
             addresses);
     this.watchdog = watchdog();
-    this.replicaThread =
-        ProcessEnd.vitalThread("replica")
-            .unstarted(
-                new ReplicaThread(tasks, replica.loop(), replica.heartbeat(), flushQueue, reads));
   }
 
   private Watchdog watchdog() {
     return new Watchdog(
-        replica.heartbeat(),
+        views.heartbeat(),
         views,
         gate,
         connections,
         avoided -> webPort.ifPresent(port -> port.setOpen(!avoided)),
         () -> clientPorts.map(ClientPorts::isResponsive).orElse(true),
         config.requestTimeout());
-  }
-
-  private ServerStatsProbe statsProbe() {
-    return new ServerStatsProbe(config.directory(self), backups::last, this::web, () -> ircPort);
   }
 
   private Optional<AcmeOrders> acmeOrders(ServerKeys keys, Reads reads) {
@@ -287,7 +275,11 @@ public final class Server implements AutoCloseable {
   private RequestDispatcher dispatcher(
       Reads reads, NameCache nameCache, Presence presence, ServerKeys keys) {
     return new RequestDispatcher(
-        ComponentSettings.requests(config, self),
+        new RequestDispatcher.Settings(
+            config.clusterName(),
+            self.toString(),
+            String.join(" ", RequestTypes.names()),
+            new RateLimits.Settings(config.rateRequests(), config.rateWrites())),
         connections,
         gate,
         reads,
@@ -368,12 +360,16 @@ public final class Server implements AutoCloseable {
     return new CatchUp(
         reads,
         nameCache,
-        (connection, epoch, position) -> replicaExecutor.caughtUp(connection, epoch, position));
+        (connection, epoch, position) ->
+            replicaExecutor.post((_, sessions) -> sessions.caughtUp(connection, epoch, position)));
   }
 
   private PresenceNotifier presenceNotifier(Reads reads, NameCache nameCache, Presence presence) {
     return new PresenceNotifier(
-        reads, nameCache, presence, found -> replicaExecutor.pushPresence(found));
+        reads,
+        nameCache,
+        presence,
+        found -> replicaExecutor.post((_, sessions) -> sessions.pushPresence(found)));
   }
 
   /// Starts the server `self`: a member, or one of the founders in the configuration file. Returns
@@ -461,7 +457,7 @@ public final class Server implements AutoCloseable {
   private void open() throws IOException {
     encryption.logState(own);
     links.start(own.host(), own.peerPort());
-    replicaThread.start();
+    replicaExecutor.start();
     watchdog.start();
     backups.start(views, store.snapshots());
     ClientPorts ports = new ClientPorts(config, connections, encryption.certificates());
@@ -492,6 +488,7 @@ public final class Server implements AutoCloseable {
                 config.directory(self),
                 this::status,
                 replica,
+                replicaExecutor.loop(),
                 store.syncTimes(),
                 connections.answers(),
                 dispatcher.logins(),
@@ -559,7 +556,7 @@ public final class Server implements AutoCloseable {
   /// Submits a membership change to the current primary. Completes within about ten seconds, or
   /// never if this server stops.
   public CompletableFuture<ChangeResult> change(MemberChange change) {
-    return replicaExecutor.change(change);
+    return replicaExecutor.change((driver, result) -> driver.members().request(change, result));
   }
 
   // ---- shutdown
@@ -593,12 +590,8 @@ public final class Server implements AutoCloseable {
     watchdog.close();
     purge.ifPresent(Workers.Worker::end);
     acme.ifPresent(Workers.Worker::end);
-    tasks.close();
     try {
-      if (replicaThread.isAlive()) {
-        replicaThread.join(REPLICA_END_MAX);
-      }
-      if (replicaThread.isAlive()) {
+      if (!replicaExecutor.stop(REPLICA_END_MAX)) {
         // Only the replica thread may use the store. The next start recovers its writes from the
         // redo log.
         log.error(
@@ -612,7 +605,11 @@ public final class Server implements AutoCloseable {
     }
     clientPorts.ifPresent(ClientPorts::close);
     encryption.close();
-    new StoreReaders(admin, replica.snapshots(), backups).close(exitsWith(RESTART));
+    // Their threads read the store, so they must end before it is closed.
+    Duration readersMax = exitsWith(RESTART) ? READERS_END_ANEW_MAX : READERS_END_MAX;
+    admin.close(readersMax);
+    replica.snapshots().close(readersMax);
+    backups.close(readersMax);
     links.close();
     hasher.close();
     store.close();
@@ -630,15 +627,80 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  private void restart() {
-    exit.complete(RESTART);
-  }
+  /// This process, as the replica sees it.
+  private final class ProcessHost implements Host {
+    private final InstantSource wallClock;
+    private final RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
+    private final ServerStatsProbe stats =
+        new ServerStatsProbe(
+            config.directory(self), backups::last, Server.this::web, () -> ircPort);
 
-  private void onRefused(PeerLinks.Refusal refusal) {
-    if (exit.complete(REMOVED)) {
-      log.error("this server must stop: {}", refusal.sentence());
-      if (refusal.code().equals(PeerLinks.Refusal.REMOVED)) {
-        RemovalNote.write(config.directory(self), refusal.sentence());
+    ProcessHost(InstantSource wallClock) {
+      this.wallClock = wallClock;
+    }
+
+    @Override
+    public InstantSource wallClock() {
+      return wallClock;
+    }
+
+    @Override
+    public LongSupplier nanoTime() {
+      return System::nanoTime;
+    }
+
+    @Override
+    public RandomGenerator random() {
+      return random;
+    }
+
+    @Override
+    public RandomGenerator secrets() {
+      return new SecureRandom();
+    }
+
+    @Override
+    public String newClusterId() {
+      return ownSalt.text();
+    }
+
+    @Override
+    public Worker start(String name, Work work) {
+      return WorkerThread.start(name, work);
+    }
+
+    @Override
+    public int connections() {
+      return connections.size();
+    }
+
+    @Override
+    public ServerStats stats() {
+      return stats.now();
+    }
+
+    @Override
+    public Optional<String> page(Member member) {
+      return config.page(member);
+    }
+
+    @Override
+    public List<String> warnings() {
+      return Server.this.warnings();
+    }
+
+    @Override
+    public void restart() {
+      exit.complete(RESTART);
+    }
+
+    @Override
+    public void onRefused(PeerLinks.Refusal refusal) {
+      if (exit.complete(REMOVED)) {
+        log.error("this server must stop: {}", refusal.sentence());
+        if (refusal.code().equals(PeerLinks.Refusal.REMOVED)) {
+          RemovalNote.write(config.directory(self), refusal.sentence());
+        }
       }
     }
   }

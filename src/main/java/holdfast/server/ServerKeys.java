@@ -2,9 +2,13 @@ package holdfast.server;
 
 import holdfast.config.ClusterSecret;
 import holdfast.config.OperatorKey;
+import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerKeys;
+import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.KeySalt;
+import holdfast.transport.tls.PeerEncryption;
+import holdfast.transport.tls.ServerCertificates;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,6 +18,13 @@ import java.util.function.Supplier;
 /// is told, so that two servers need not agree on one before they have talked. The founder's
 /// becomes the cluster's, and all others have computed the keys for it by then. Thread-safe.
 final class ServerKeys {
+  /// Bytes queued for one peer; beyond, the link is closed. Greater than the core's replication
+  /// window, so that the window slows a slow backup down first.
+  private static final long PEER_QUEUE_BYTES_MAX = 48L << 20;
+
+  /// The longest frame between servers, in bytes without the newline.
+  private static final int PEER_FRAME_BYTES_MAX = 4 << 20;
+
   private final ClusterSecret secret;
   private final String clusterName;
   private final Supplier<Optional<String>> clusterSalt;
@@ -72,5 +83,18 @@ final class ServerKeys {
         this::salt,
         salt -> keys(ClusterSecret.Use.PEERS, salt),
         salt -> authorities(salt).stream().map(ClusterAuthority::fingerprint).toList());
+  }
+
+  /// The settings of the links that server `self` makes with these keys.
+  ///
+  /// @param certificates empty: links are not encrypted
+  PeerLinks.Settings linkSettings(ServerId self, Optional<ServerCertificates> certificates) {
+    return PeerLinks.Settings.of(
+        self.value(),
+        forPeers(),
+        clusterName,
+        new PeerEncryption(certificates),
+        PEER_FRAME_BYTES_MAX,
+        PEER_QUEUE_BYTES_MAX);
   }
 }

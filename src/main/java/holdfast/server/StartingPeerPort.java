@@ -57,7 +57,7 @@ final class StartingPeerPort implements AutoCloseable {
           ServerEncryption.start(config, own, keys, () -> List.of(own.host()), clock);
       PeerLinks links =
           new PeerLinks(
-              ComponentSettings.links(config, self, keys, encryption.certificates()),
+              keys.linkSettings(self, encryption.certificates()),
               () -> identity,
               new Refusing(self),
               new PeerInbox());

@@ -95,12 +95,8 @@ final class StartingPeerPortTest {
             StartingPeerPort.open(config, FULL, secret, InstantSource.system()).orElseThrow();
         PeerLinks links =
             new PeerLinks(
-                ComponentSettings.links(
-                    config,
-                    new ServerId(2),
-                    new ServerKeys(
-                        secret, config.clusterName(), KeySalt.ofServer(), Optional::empty),
-                    Optional.empty()),
+                new ServerKeys(secret, config.clusterName(), KeySalt.ofServer(), Optional::empty)
+                    .linkSettings(new ServerId(2), Optional.empty()),
                 () -> new PeerIdentity(Optional.empty(), "key-2", "boot-2"),
                 empty,
                 new PeerInbox())) {

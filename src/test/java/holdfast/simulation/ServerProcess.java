@@ -11,17 +11,19 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.AppliedEntry;
 import holdfast.server.cluster.ClusterFounding;
 import holdfast.server.cluster.ClusterView;
+import holdfast.server.cluster.Host;
 import holdfast.server.cluster.LocalClients;
 import holdfast.server.cluster.Peers;
-import holdfast.server.cluster.Workers;
+import holdfast.server.replica.PeerLinkHandler;
 import holdfast.server.replica.ReplicaDriver;
-import holdfast.server.replica.ReplicaService;
+import holdfast.server.replica.ReplicaLoop;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -31,12 +33,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// One life of a server, from its start to its crash: the server's own replica loop in virtual
 /// time, with a simulated disk, network and clock, and with workers that need no threads.
-final class ServerProcess implements Peers, LocalClients, Workers {
+final class ServerProcess implements Peers, LocalClients, Host {
   private static final int BATCH_MAX = 64;
   private static final long WAKE_US = 20;
   private static final ServerStats VITALS = new ServerStats(0, 0, 0, Optional.empty());
@@ -44,7 +47,9 @@ final class ServerProcess implements Peers, LocalClients, Workers {
 
   private final World world;
   private final Server server;
-  private final ReplicaService replica;
+  private final RandomGenerator random;
+  private final ReplicaDriver replica;
+  private final ReplicaLoop loop;
   private final PeerLinks.Handler links;
   private final Fiber fiber = new Fiber(this::live);
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
@@ -71,10 +76,11 @@ final class ServerProcess implements Peers, LocalClients, Workers {
   ServerProcess(World world, Server server, RandomGenerator random) {
     this.world = world;
     this.server = server;
+    this.random = random;
     Plan plan = world.plan();
     this.replica =
-        ReplicaService.of(
-            new ReplicaService.Settings(
+        new ReplicaDriver(
+            new ReplicaDriver.Settings(
                 server.id(),
                 server.configured(),
                 plan.settings(),
@@ -90,30 +96,13 @@ final class ServerProcess implements Peers, LocalClients, Workers {
                 "simulated",
                 server.commandVersion(),
                 Optional.empty()),
-            new ReplicaService.Surroundings(
-                server.disk(),
-                this,
-                this,
-                this,
-                () -> Instant.ofEpochMilli(world.trueMs() + server.clockAheadMs()),
-                server::nanos,
-                random,
-                random,
-                () -> clusterId(random),
-                this::takeInput,
-                () -> 0,
-                () -> VITALS,
-                _ -> Optional.empty(),
-                List::of,
-                () -> later(() -> world.restartWithSnapshot(server)),
-                _ -> later(() -> world.leaves(server))));
-    this.links = replica.links(server.id(), () -> World.identity(server), this::arrive);
-  }
-
-  private static String clusterId(RandomGenerator random) {
-    byte[] id = new byte[16];
-    random.nextBytes(id);
-    return HexFormat.of().formatHex(id);
+            server.disk(),
+            this,
+            this,
+            this);
+    this.loop = replica.newLoop(this::takeInput);
+    this.links =
+        new PeerLinkHandler(server.id(), () -> World.identity(server), this::arrive, replica);
   }
 
   /// Begins to run.
@@ -148,7 +137,7 @@ final class ServerProcess implements Peers, LocalClients, Workers {
   }
 
   ReplicaDriver office() {
-    return replica.driver();
+    return replica;
   }
 
   /// What STATUS says here.
@@ -212,9 +201,9 @@ final class ServerProcess implements Peers, LocalClients, Workers {
       if (replica().last().equals(server.disk().last())) {
         savedUs = world.agenda().now();
       }
-      replica.loop().pass();
+      loop.pass();
       world.laws().observe(this);
-      long rest = replica.loop().restNanos();
+      long rest = loop.restNanos();
       idle = true;
       awake = !inbox.isEmpty() || rest == 0;
       waitFor(awake ? WAKE_US : server.untilUs(rest));
@@ -373,7 +362,64 @@ final class ServerProcess implements Peers, LocalClients, Workers {
   @Override
   public void onTyping(PeerFrame.Typing frame) {}
 
-  // ---- workers
+  // ---- the host
+
+  @Override
+  public InstantSource wallClock() {
+    return () -> Instant.ofEpochMilli(world.trueMs() + server.clockAheadMs());
+  }
+
+  @Override
+  public LongSupplier nanoTime() {
+    return server::nanos;
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public RandomGenerator secrets() {
+    return random;
+  }
+
+  @Override
+  public String newClusterId() {
+    byte[] id = new byte[16];
+    random.nextBytes(id);
+    return HexFormat.of().formatHex(id);
+  }
+
+  @Override
+  public int connections() {
+    return 0;
+  }
+
+  @Override
+  public ServerStats stats() {
+    return VITALS;
+  }
+
+  @Override
+  public Optional<String> page(Member member) {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return List.of();
+  }
+
+  @Override
+  public void restart() {
+    later(() -> world.restartWithSnapshot(server));
+  }
+
+  @Override
+  public void onRefused(PeerLinks.Refusal refusal) {
+    later(() -> world.leaves(server));
+  }
 
   @Override
   public Worker start(String name, Work work) {

@@ -19,10 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Publishes the state of the cluster as immutable values. The replica thread writes, any thread
@@ -34,9 +31,7 @@ public final class ClusterViews {
   private final ClusterStatusTable statusTable;
   private final String version;
   private final int commandVersionMax;
-  private final IntSupplier clients;
-  private final Supplier<ServerStats> vitals;
-  private final Function<Member, Optional<String>> pages;
+  private final Host host;
   private final ReplicaHeartbeat heartbeat;
   private volatile ClusterView current;
   private volatile Optional<byte[]> tokenKey;
@@ -62,23 +57,16 @@ public final class ClusterViews {
       ClusterStatusTable statusTable,
       String version,
       int commandVersionMax,
-      IntSupplier clients,
-      Supplier<ServerStats> vitals,
-      Function<Member, Optional<String>> pages,
-      ReplicaHeartbeat heartbeat,
-      LongSupplier nanoTime,
-      ElectionHistory elections,
+      Host host,
       Store store,
       Replica replica) {
     this.statusTable = statusTable;
     this.version = version;
     this.commandVersionMax = commandVersionMax;
-    this.clients = clients;
-    this.vitals = vitals;
-    this.pages = pages;
-    this.heartbeat = heartbeat;
-    this.nanoTime = nanoTime;
-    this.elections = elections;
+    this.host = host;
+    this.nanoTime = host.nanoTime();
+    this.heartbeat = new ReplicaHeartbeat(nanoTime);
+    this.elections = new ElectionHistory(host.wallClock());
     this.caughtUpNanos = nanoTime.getAsLong();
     this.tokenKey = store.tokenKey();
     this.keySalt = store.keySalt();
@@ -111,6 +99,10 @@ public final class ClusterViews {
   /// The view for HELLO and STATUS: `current`, or a stalled one if the replica thread is overdue.
   public ClusterView shown() {
     return heartbeat.isOverdue() ? current.stalled(heartbeat.ageNanos()) : current;
+  }
+
+  public ReplicaHeartbeat heartbeat() {
+    return heartbeat;
   }
 
   /// The last changes of the primary.
@@ -189,8 +181,8 @@ public final class ClusterViews {
             replica.commitIndex(),
             applier.appliedIndex(),
             lagMs(replica, applier),
-            clients.getAsInt(),
-            vitals.get());
+            host.connections(),
+            host.stats());
     time.onApplied(store.chat().time());
     lastIndex = own.lastIndex();
     registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
@@ -237,7 +229,7 @@ public final class ClusterViews {
       Map<ServerId, String> before, Membership members, List<ServerStatus> rows) {
     Map<ServerId, String> known = new HashMap<>(before);
     for (Member member : members.members()) {
-      pages.apply(member).ifPresent(page -> known.put(member.id(), page));
+      host.page(member).ifPresent(page -> known.put(member.id(), page));
     }
     for (ServerStatus row : rows) {
       row.vitals()
@@ -304,9 +296,9 @@ public final class ClusterViews {
         wallMs,
         applier.digestIndex(),
         applier.digestAt(applier.digestIndex()).map(HexFormat.of()::formatHex).orElse(""),
-        clients.getAsInt(),
+        host.connections(),
         version,
-        Optional.of(vitals.get()),
+        Optional.of(host.stats()),
         syncMs,
         rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue));
   }

@@ -7,9 +7,7 @@ import holdfast.storage.Store;
 import holdfast.wire.CommandCodec;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
-import java.util.random.RandomGenerator;
 
 /// Creates the first entry of a cluster: the configured members with the keys they have shown.
 public final class FoundingEntry {
@@ -17,26 +15,21 @@ public final class FoundingEntry {
 
   private final ServerId self;
   private final Store store;
-  private final Supplier<String> newClusterId;
-  private final RandomGenerator random;
+  private final Host host;
   private final Map<ServerId, String> keysShown;
   private final ToIntFunction<Membership> commonVersion;
 
-  /// @param newClusterId 128 random bits, hex
-  /// @param random suitable for secrets
   /// @param keysShown the member keys of the other servers, as shown on links
   /// @param commonVersion the newest version of commands that all members can read
   public FoundingEntry(
       ServerId self,
       Store store,
-      Supplier<String> newClusterId,
-      RandomGenerator random,
+      Host host,
       Map<ServerId, String> keysShown,
       ToIntFunction<Membership> commonVersion) {
     this.self = self;
     this.store = store;
-    this.newClusterId = newClusterId;
-    this.random = random;
+    this.host = host;
     this.keysShown = keysShown;
     this.commonVersion = commonVersion;
   }
@@ -51,9 +44,9 @@ public final class FoundingEntry {
     if (store.clusterId().isPresent()) {
       return CommandCodec.members(time, founders, false, version);
     }
-    String clusterId = newClusterId.get();
+    String clusterId = host.newClusterId();
     byte[] tokenKey = new byte[TOKEN_KEY_BYTES];
-    random.nextBytes(tokenKey);
+    host.secrets().nextBytes(tokenKey);
     return CommandCodec.founding(time, clusterId, tokenKey, founders.members(), version);
   }
 

@@ -86,36 +86,31 @@ public final class SnapshotManager {
 
   private record CatchingUp(ServerId peer, long matchIndex, long movedNanos) {}
 
-  /// @param linked whether there is a link to a server
-  /// @param appliedByAll the last log index that every member is known to have applied
   /// @param survives whether `survivor.takeover` is on: then snapshots include the log, so that a
   ///   server that moves to a later timeline can find the writes that only it has
-  /// @param restart called on any thread to restart this server with a received snapshot
   public SnapshotManager(
       ServerId self,
       Replica replica,
       Store store,
       Applier applier,
       Peers peers,
-      Workers workers,
-      LongSupplier nanoTime,
-      Predicate<ServerId> linked,
-      LongSupplier appliedByAll,
+      Host host,
+      ClusterStatusTable statusTable,
       long logKeepBytes,
-      boolean survives,
-      Runnable restart) {
+      boolean survives) {
     this.self = self;
     this.replica = replica;
     this.store = store;
     this.applier = applier;
     this.peers = peers;
-    this.workers = workers;
-    this.nanoTime = nanoTime;
-    this.linked = linked;
+    this.workers = host;
+    this.nanoTime = host.nanoTime();
+    this.linked = statusTable::isLinked;
     this.survives = survives;
-    this.compaction = new LogCompaction(store, logKeepBytes, appliedByAll, nanoTime);
+    this.compaction =
+        new LogCompaction(store, logKeepBytes, () -> statusTable.appliedByAll(replica), nanoTime);
     this.digests = new DigestComparison(self);
-    this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, restart);
+    this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, host::restart);
   }
 
   /// Compacts the log as part of the store's open transaction.

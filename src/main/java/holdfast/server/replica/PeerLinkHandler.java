@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /// Handles events of the links to other servers and decides which servers may connect. Called on
 /// the links' threads, except `onFrame`, which the replica thread calls.
-final class PeerLinkHandler implements PeerLinks.Handler {
+public final class PeerLinkHandler implements PeerLinks.Handler {
   /// Codes of refusals, as sent to the other server.
   static final String OTHER_CLUSTER = "OTHER_CLUSTER";
 
@@ -44,15 +44,14 @@ final class PeerLinkHandler implements PeerLinks.Handler {
 
   /// @param identity who this server is
   /// @param tasks runs tasks on the replica thread, in order
-  PeerLinkHandler(
+  public PeerLinkHandler(
       ServerId self,
       Supplier<PeerIdentity> identity,
-      ClusterViews views,
       Consumer<Runnable> tasks,
       ReplicaDriver driver) {
     this.self = self;
     this.identity = identity;
-    this.views = views;
+    this.views = driver.views();
     this.tasks = tasks;
     this.driver = driver;
   }
@@ -60,7 +59,7 @@ final class PeerLinkHandler implements PeerLinks.Handler {
   @Override
   public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity other) {
     if (other.hasCluster() && views.current().clusterId().isEmpty()) {
-      tasks.accept(() -> driver.founding.onSeen(new ServerId(peer), other));
+      tasks.accept(() -> driver.founding().onSeen(new ServerId(peer), other));
     }
     Optional<PeerLinks.Refusal> refusal =
         strangerRefusal(peer, other).or(() -> versionRefusal(peer, other));
@@ -183,7 +182,7 @@ final class PeerLinkHandler implements PeerLinks.Handler {
   @Override
   public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
     ServerId id = new ServerId(peer);
-    by.ifPresent(other -> tasks.accept(() -> driver.founding.onRefused(id, other, refusal)));
+    by.ifPresent(other -> tasks.accept(() -> driver.founding().onRefused(id, other, refusal)));
     switch (refusal.code()) {
       // Sent repeatedly until this server stops, which `MembershipManager` decides.
       case PeerLinks.Refusal.REMOVED, LOST_DISK, PeerLinks.Refusal.COPY ->

@@ -113,11 +113,7 @@ public final class PendingWrites {
     }
     Optional<RequestRefused> refusal = refusal(write);
     if (refusal.isPresent()) {
-      failEarly(
-          session,
-          write.repeatable ? Optional.of(write.key.requestId()) : Optional.empty(),
-          write.reply,
-          refusal.get());
+      failEarly(session, write.repeatableId(), write.reply, refusal.get());
       return;
     }
     // Send it only if all earlier writes of the session were sent: writes are held in order.

@@ -20,13 +20,11 @@ public final class ReadConsistency {
   /// or an index.
   public static final Duration CATCH_UP = Duration.ofSeconds(2);
 
-  private final ReplicaTaskQueue tasks;
-  private final ReplicaDriver driver;
+  private final ReplicaExecutor replicaExecutor;
   private final Reads reads;
 
-  public ReadConsistency(ReplicaTaskQueue tasks, ReplicaDriver driver, Reads reads) {
-    this.tasks = tasks;
-    this.driver = driver;
+  public ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads) {
+    this.replicaExecutor = replicaExecutor;
     this.reads = reads;
   }
 
@@ -69,10 +67,8 @@ public final class ReadConsistency {
   public void confirm(Duration within) throws RequestRefused, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
-    if (!tasks.offer(() -> driver.readIndexes().confirm(done, deadline))) {
-      throw RequestRefused.shuttingDown();
-    }
-    ReplicaExecutor.await(done, within.plus(ReplicaExecutor.RESPONSE_MAX));
+    replicaExecutor.run((driver, _) -> driver.readIndexes().confirm(done, deadline));
+    ReplicaExecutor.await(done, within);
   }
 
   /// Called before a refusal due to something being absent: ensures that no acknowledged write is
@@ -147,9 +143,8 @@ public final class ReadConsistency {
       throws RequestRefused, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
-    if (!tasks.offer(() -> driver.readIndexes().await(index.getAsLong(), done, deadline))) {
-      throw RequestRefused.shuttingDown();
-    }
-    ReplicaExecutor.await(done, within.plus(ReplicaExecutor.RESPONSE_MAX));
+    replicaExecutor.run(
+        (driver, _) -> driver.readIndexes().await(index.getAsLong(), done, deadline));
+    ReplicaExecutor.await(done, within);
   }
 }

@@ -28,7 +28,7 @@ public final class RepeatedRequests {
   /// Answers a request that cannot be logged: with the first outcome if it is a repeat, or with
   /// FORGOTTEN if that can no longer be known. Returns false if it was not executed or is still
   /// pending.
-  boolean answer(RequestKey key, WriteReply reply) {
+  public boolean answer(RequestKey key, WriteReply reply) {
     if (answerRemembered(key, reply)) {
       return true;
     }
@@ -56,7 +56,7 @@ public final class RepeatedRequests {
   }
 
   /// The refusal of a request that is not remembered, but may have been executed and forgotten.
-  Optional<RequestRefused> forgotten(RequestKey key) {
+  public Optional<RequestRefused> forgotten(RequestKey key) {
     return machine.get().forgotten(key).map(why -> new RequestRefused(ErrorCode.FORGOTTEN, why));
   }
 }

@@ -3,12 +3,17 @@ package holdfast.server.replica;
 import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
 import holdfast.chat.Command;
+import holdfast.chat.model.ChatLimits;
+import holdfast.config.ServerConfig;
 import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
+import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
+import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.server.cluster.AppliedEntry;
@@ -16,133 +21,296 @@ import holdfast.server.cluster.Applier;
 import holdfast.server.cluster.ClusterFounding;
 import holdfast.server.cluster.ClusterStatusTable;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.cluster.FoundingEntry;
+import holdfast.server.cluster.Host;
 import holdfast.server.cluster.LocalClients;
 import holdfast.server.cluster.PeerConditions;
 import holdfast.server.cluster.Peers;
 import holdfast.server.cluster.SnapshotManager;
+import holdfast.server.cluster.Warning;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteSession;
 import holdfast.storage.Store;
+import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
-/// Connects the replication core with its surroundings on the replica thread: turns frames and
-/// client writes into events for the core, and the core's effects into frames, replies and pushed
-/// events. Owned by the replica thread.
+/// Creates and connects everything that the replica thread owns. Turns frames and client writes
+/// into events for the replication core, turns the core's effects into frames, replies and pushed
+/// events, and does the periodic work. Disk, network and clocks are passed in, so the simulation
+/// runs this code in virtual time. Owned by the replica thread.
 public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWaiters.Channel {
   /// Session ids start at a random number, so that two processes of the same server do not use the
   /// same ones. This bound keeps them within JSON's exact integers.
   private static final long FIRST_SESSION_ID_MAX = 1L << 52;
 
+  /// Ticks between two runs of the periodic work.
+  private static final int PERIOD_TICKS = 5;
+
+  /// Ticks between two runs of the periodic work while nobody waits for anything.
+  private static final int IDLE_PERIOD_TICKS = 20;
+
+  private final Settings settings;
   private final ServerId self;
-  private final Replica replica;
   private final Store store;
-  private final Applier applier;
   private final Peers peers;
   private final LocalClients clients;
+  private final Host host;
   private final LongSupplier nanoTime;
-  private final ClusterViews views;
+
+  private final Replica replica;
+  private final Applier applier;
+  private final ClusterClock clock;
   private final ClusterStatusTable statusTable;
-  final ClusterFounding founding;
+  private final ClusterViews views;
   private final SnapshotManager snapshots;
   private final MembershipManager members;
+  private final ClusterFounding founding;
   private final SurvivorTakeover takeover;
-  private final ClusterClock clock;
   private final PendingWrites pendingWrites;
+  private final RescuedWriteReplayer rescueReplayer;
   private final ReadIndexWaiters readIndexes;
   private final Proposals proposals;
-  private final RescuedWriteReplayer rescueReplayer;
+  private final CoreMessageSender messages;
   private final ElectionLog electionLog;
   private final SlowWriteLog slowWrites;
-  private final CoreMessageSender messages;
+  private final HealthMonitor health;
+  private final SlowDiskMonitor slowDisk;
+  private final PreferredPrimary preferred;
   private final PlacementProbes probes;
-  private final PeriodicTasks periodic;
+  private final PrimaryPlacement placement;
 
   private final List<Event> events = new ArrayList<>();
   private long term;
   private Role role = Role.BACKUP;
   private Optional<ServerId> primary = Optional.empty();
+  private boolean diskFull;
 
-  ReplicaDriver(
-      ReplicaService.Settings settings,
-      ReplicaService.Surroundings around,
-      ClusterClock clock,
-      Replica replica,
-      Applier applier,
-      ClusterStatusTable statusTable,
-      ClusterViews views,
-      SnapshotManager snapshots,
-      MembershipManager members,
-      ClusterFounding founding,
-      SurvivorTakeover takeover) {
+  /// Ticks until the periodic work is due.
+  private int periodTicks = PERIOD_TICKS;
+
+  /// The settings of a replica.
+  ///
+  /// @param configured the members until the log has a membership
+  /// @param tickNanos duration of one tick of the core
+  /// @param logKeepBytes from `log.keep`
+  /// @param survivorTakeover from `survivor.takeover`
+  /// @param requestTimeout after which an unanswered write fails
+  /// @param clockSkewMax the difference between clocks at which STATUS warns
+  /// @param preference from `primary.preference`
+  /// @param commandVersion the newest version of commands that this server can read
+  /// @param putAside older data beside this server's directory (`DirectoryContent`)
+  public record Settings(
+      ServerId self,
+      Membership configured,
+      ReplicaSettings core,
+      long tickNanos,
+      ChatLimits limits,
+      long logKeepBytes,
+      Optional<Duration> survivorTakeover,
+      Duration requestTimeout,
+      Duration clockSkewMax,
+      PrimaryPreference preference,
+      String version,
+      int commandVersion,
+      Optional<String> putAside) {
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
+    private static final long TICK_NANOS = 10_000_000;
+
+    public static Settings of(
+        ServerConfig config,
+        ServerId self,
+        Membership configured,
+        ChatLimits limits,
+        String version,
+        Optional<String> putAside) {
+      return new Settings(
+          self,
+          configured,
+          core(config),
+          TICK_NANOS,
+          limits,
+          config.logKeepBytes(),
+          config.survivorTakeover(),
+          config.requestTimeout(),
+          CLOCK_SKEW_MAX,
+          config.primaryPreference(),
+          version,
+          CommandCodec.VERSION,
+          putAside);
+    }
+
+    private static ReplicaSettings core(ServerConfig config) {
+      ReplicaSettings defaults = ReplicaSettings.defaults();
+      return new ReplicaSettings(
+          ticks(config.electionTimeoutMin()),
+          ticks(config.electionTimeoutMax()),
+          ticks(ServerConfig.HEARTBEAT),
+          defaults.diedTicksMax(),
+          defaults.caughtUpTicks(),
+          defaults.windowEntriesMax(),
+          defaults.windowBytesMax(),
+          defaults.batchEntriesMax(),
+          defaults.batchBytesMax(),
+          defaults.uncommittedBytesMax(),
+          defaults.cacheBytesMax(),
+          config.survivorTakeover().map(Settings::ticks).orElse(0));
+    }
+
+    private static int ticks(Duration duration) {
+      return (int) Math.max(1, duration.toNanos() / TICK_NANOS);
+    }
+  }
+
+  public ReplicaDriver(
+      Settings settings, Store store, Peers peers, LocalClients clients, Host host) {
+    this.settings = settings;
     this.self = settings.self();
-    this.replica = replica;
-    this.store = around.store();
-    this.applier = applier;
-    this.peers = around.peers();
-    this.clients = around.clients();
-    this.nanoTime = around.nanoTime();
-    this.statusTable = statusTable;
-    this.views = views;
-    this.founding = founding;
-    this.snapshots = snapshots;
-    this.members = members;
-    this.takeover = takeover;
-    this.clock = clock;
-    this.pendingWrites =
+    this.store = store;
+    this.peers = peers;
+    this.clients = clients;
+    this.host = host;
+    nanoTime = host.nanoTime();
+    replica = newCore();
+    term = replica.term();
+    applier = new Applier(store, settings.limits());
+    clock = new ClusterClock(self, host.wallClock(), nanoTime);
+    statusTable = new ClusterStatusTable(self, settings.version(), nanoTime, settings.tickNanos());
+    views =
+        new ClusterViews(
+            statusTable, settings.version(), settings.commandVersion(), host, store, replica);
+    snapshots =
+        new SnapshotManager(
+            self,
+            replica,
+            store,
+            applier,
+            peers,
+            host,
+            statusTable,
+            settings.logKeepBytes(),
+            survives());
+    members = newMembershipManager();
+    founding = newFounding();
+    takeover =
+        new SurvivorTakeover(
+            self, replica, settings.survivorTakeover(), members::isRefused, clock::stamp, nanoTime);
+    pendingWrites =
         new PendingWrites(
             applier::machine,
             members.versions()::refusal,
             this,
             settings.requestTimeout().toNanos(),
             nanoTime,
-            around.random().nextLong(1, FIRST_SESSION_ID_MAX));
-    this.rescueReplayer =
+            host.random().nextLong(1, FIRST_SESSION_ID_MAX));
+    rescueReplayer =
         new RescuedWriteReplayer(store.rescue(), pendingWrites, applier::machine, nanoTime);
-    this.readIndexes = new ReadIndexWaiters(this, nanoTime, applier.appliedIndex());
-    this.proposals =
+    readIndexes = new ReadIndexWaiters(this, nanoTime, applier.appliedIndex());
+    proposals =
         new Proposals(
             replica,
             peers,
             clock,
             pendingWrites,
             readIndexes,
-            this::isDiskFull,
+            () -> diskFull,
             () -> refusal().map(RequestRefused::code));
-    this.electionLog = new ElectionLog(self, nanoTime, views.elections());
-    this.slowWrites = new SlowWriteLog(nanoTime);
-    this.messages =
-        new CoreMessageSender(
-            peers,
-            clock,
-            () ->
-                views.report(
-                    replica, applier, clock.wallMs(), store.syncMs(), rescueReplayer.counts()),
-            views);
-    this.probes = new PlacementProbes(self, peers, nanoTime);
-    this.periodic =
-        new PeriodicTasks(
-            settings,
-            around,
-            clock,
-            replica,
-            applier,
-            statusTable,
-            views,
-            snapshots,
-            members,
-            founding,
-            takeover,
-            rescueReplayer,
-            probes,
-            electionLog,
-            events::add);
-    this.term = replica.term();
+    messages = new CoreMessageSender(peers, clock, this::report, views);
+    electionLog = new ElectionLog(self, nanoTime, views.elections());
+    slowWrites = new SlowWriteLog(nanoTime);
+    health = new HealthMonitor(self, settings.tickNanos());
+    slowDisk = new SlowDiskMonitor(self);
+    preferred = new PreferredPrimary(self, settings.preference());
+    probes = new PlacementProbes(self, peers, nanoTime);
+    placement = new PrimaryPlacement(self, settings.preference(), probes);
+  }
+
+  private Replica newCore() {
+    Replica core =
+        new Replica(
+            self,
+            settings.core(),
+            store.storedLog(settings.configured()),
+            store,
+            new CommandCodec(),
+            CommandCodec.noop(),
+            host.random());
+    core.prefer(settings.preference());
+    return core;
+  }
+
+  private MembershipManager newMembershipManager() {
+    return new MembershipManager(
+        self,
+        replica,
+        peers,
+        statusTable::reportedMembers,
+        clock,
+        () -> store.chat().dedupFreeze().outside(),
+        this::mayRescue,
+        () -> survives() && !snapshots.logIsFull() && !applier.machine().isMemoryFull(),
+        new CommandVersions(
+            self,
+            settings.commandVersion(),
+            () -> store.chat().commandVersion(),
+            replica::membership),
+        nanoTime,
+        host::onRefused);
+  }
+
+  private ClusterFounding newFounding() {
+    FoundingEntry entry =
+        new FoundingEntry(self, store, host, members.keysShown(), members.versions()::common);
+    return new ClusterFounding(
+        self, store, replica, entry, peerConditions(), settings.putAside(), nanoTime);
+  }
+
+  private boolean survives() {
+    return settings.survivorTakeover().isPresent();
+  }
+
+  /// Whether any member may have writes of a lost timeline left to log again.
+  private boolean mayRescue() {
+    return store.rescue().waiting() > 0 || statusTable.mayRescue(replica);
+  }
+
+  private PeerFrame.Report report() {
+    return views.report(replica, applier, clock.wallMs(), store.syncMs(), rescueReplayer.counts());
+  }
+
+  // ---- the parts
+
+  public Replica core() {
+    return replica;
+  }
+
+  public Applier applier() {
+    return applier;
+  }
+
+  /// Any thread: the published state of the cluster.
+  public ClusterViews views() {
+    return views;
+  }
+
+  public ClusterClock clock() {
+    return clock;
+  }
+
+  public SnapshotManager snapshots() {
+    return snapshots;
+  }
+
+  public ClusterFounding founding() {
+    return founding;
   }
 
   public PendingWrites pendingWrites() {
@@ -153,16 +321,8 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return readIndexes;
   }
 
-  boolean isInSync(ServerId server) {
-    return replica.isInSync(server);
-  }
-
   public long appliedIndex() {
     return applier.appliedIndex();
-  }
-
-  Optional<byte[]> digestAt(long index) {
-    return applier.digestAt(index);
   }
 
   public MembershipManager members() {
@@ -173,11 +333,19 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return takeover;
   }
 
-  RescuedWriteReplayer rescue() {
+  public RescuedWriteReplayer rescue() {
     return rescueReplayer;
   }
 
   // ---- called by the replica loop
+
+  /// Creates the loop that runs this driver.
+  ///
+  /// @param input processes the input from peers and clients, until a deadline of `Host.nanoTime`
+  public ReplicaLoop newLoop(LongConsumer input) {
+    return new ReplicaLoop(
+        input, store, replica, applier, this, clients, nanoTime, settings.tickNanos());
+  }
 
   SlowWriteLog slowWrites() {
     return slowWrites;
@@ -205,12 +373,12 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// @param listened how many of the ticks the replica thread waited for input
   void onTick(int elapsed, int listened) {
     events.add(new Event.Tick(elapsed, listened, founding.mayStand()));
-    periodic.onTick(elapsed);
+    periodTicks -= elapsed;
   }
 
   /// The number of ticks until a pass is due if there is no input.
   int ticksToWork() {
-    return Math.min(replica.ticksToTimer(), periodic.ticksLeft());
+    return Math.min(replica.ticksToTimer(), Math.max(1, periodTicks));
   }
 
   void afterStep(Effects effects) {
@@ -237,18 +405,13 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
             && pendingWrites.isEmpty()
             && readIndexes.isEmpty()
             && !members.hasPendingChanges();
-    if (periodic.isDue(isIdle)) {
-      long now = nanoTime.getAsLong();
-      if (role == Role.PRIMARY) {
-        clock.follow(replica.membership().voters(), replica.solo(), applier.isHeld(replica));
-      } else {
-        clock.onNewestEntry(applier.newestTime(replica));
-      }
-      pendingWrites.onTime(now);
-      slowWrites.onTime(replica, pendingWrites.oldestNanos(), now);
-      readIndexes.onTime(now);
-      clients.onTime(now, this::proposeOwn);
-      periodic.run(now);
+    // A run scheduled while the server was idle comes earlier once it is not.
+    if (!isIdle) {
+      periodTicks = Math.min(periodTicks, PERIOD_TICKS);
+    }
+    if (periodTicks <= 0) {
+      periodTicks = isIdle ? IDLE_PERIOD_TICKS : PERIOD_TICKS;
+      onTime(nanoTime.getAsLong());
     }
     pendingWrites.sendHeld();
     clients.flushPresence();
@@ -265,7 +428,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     proposals.onRoleChanged(term, !newTerm && role == Role.PRIMARY);
     pendingWrites.resendAll();
     readIndexes.repeatRequests();
-    periodic.publish();
+    publish();
     clients.pushCluster(views.current());
   }
 
@@ -274,23 +437,22 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     // Entries that were rolled back can no longer be read.
     readIndexes.onApplied(applier.appliedIndex());
     rescueReplayer.rolledBack();
-    periodic.onDiskFull();
+    diskFull = true;
+    publish();
+    transferRoleIfDiskFull();
     statusTable.linked().forEach(this::tellDisk);
     pendingWrites.failAll(diskFullRefusal());
   }
 
   /// The disk has space again.
   void onDiskSpaceFreed() {
-    periodic.onDiskSpaceFreed();
+    diskFull = false;
+    publish();
     statusTable.linked().forEach(this::tellDisk);
   }
 
   private void tellDisk(ServerId peer) {
-    peers.send(peer, new PeerFrame.DiskFull(0, isDiskFull()));
-  }
-
-  private boolean isDiskFull() {
-    return periodic.isDiskFull();
+    peers.send(peer, new PeerFrame.DiskFull(0, diskFull));
   }
 
   /// Whether this server has rows of its own to write.
@@ -313,6 +475,90 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// The transaction of `write` is committed.
   void committed() {
     rescueReplayer.committed();
+  }
+
+  // ---- periodic work, which no single message or request starts
+
+  private void onTime(long now) {
+    if (role == Role.PRIMARY) {
+      clock.follow(replica.membership().voters(), replica.solo(), applier.isHeld(replica));
+    } else {
+      clock.onNewestEntry(applier.newestTime(replica));
+    }
+    pendingWrites.onTime(now);
+    slowWrites.onTime(replica, pendingWrites.oldestNanos(), now);
+    readIndexes.onTime(now);
+    clients.onTime(now, this::proposeOwn);
+    founding.onTime(now);
+    events.addAll(members.onTime(now, founding.isJoining()));
+    takeover.onTime(now).ifPresent(events::add);
+    snapshots.onTime(now).ifPresent(events::add);
+    movePrimary(now);
+    publish();
+    members.dropRemovedMembers();
+    clients.pushCluster(views.current());
+  }
+
+  /// Transfers the primary role if another server is better suited for it.
+  private void movePrimary(long now) {
+    transferRoleIfDiskFull();
+    slowDisk.check(replica, this::syncMs, now).ifPresent(events::add);
+    Predicate<ServerId> isFit = voter -> !SlowDiskMonitor.isSlow(syncMs(voter), syncMs(self));
+    preferred.check(replica, isFit, now).ifPresent(events::add);
+    probes.onTime(replica.membership().members(), now);
+    boolean isQuiet = !members.hasPendingChanges() && !snapshots.isSending() && !mayRescue();
+    placement
+        .check(
+            replica,
+            new PrimaryPlacement.Situation(isFit, isQuiet, electionLog.transferNanos()),
+            now)
+        .ifPresent(events::add);
+  }
+
+  private long syncMs(ServerId server) {
+    return server.equals(self) ? store.syncMs() : statusTable.syncMs(server);
+  }
+
+  /// Publishes what clients and operators see of the cluster.
+  private void publish() {
+    long now = nanoTime.getAsLong();
+    List<Warning> warnings =
+        health.warnings(replica, host.stats(), store.syncMs(), diskFull, applier.stopped(), now);
+    if (replica.role() == Role.PRIMARY) {
+      views.onTime(clock.now());
+      warnings.addAll(clock.warnings(replica.membership().voters(), settings.clockSkewMax()));
+    }
+    warnings.addAll(members.warnings(now));
+    warnings.addAll(takeover.warnings());
+    warnings.addAll(snapshots.warnings());
+    boolean avoided = diskFull && replica.membership().members().size() > 1;
+    List<String> told = new ArrayList<>();
+    // For STATUS of this server they are added when it is asked.
+    host.warnings().forEach(text -> told.add(withName(text)));
+    told.addAll(
+        views.publish(
+            replica,
+            applier,
+            store,
+            rescueReplayer.counts(),
+            founding.whyWaiting(),
+            takeover.advice(),
+            avoided,
+            placement.reason(),
+            warnings));
+    statusTable.conditions().tell(told, replica.term(), replica.membership().members(), peers, now);
+  }
+
+  private String withName(String warning) {
+    return warning.startsWith("server ") ? warning : "server %s: %s".formatted(self, warning);
+  }
+
+  /// Transfers the primary role while the disk is full. Repeated, because the successor may fail,
+  /// too.
+  private void transferRoleIfDiskFull() {
+    if (diskFull && replica.role() == Role.PRIMARY && !replica.handingOver()) {
+      events.add(new Event.TakeOverRequested(Optional.empty()));
+    }
   }
 
   // ---- PendingWrites.Channel, ReadIndexWaiters.Channel
@@ -338,7 +584,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
               ErrorCode.DISK_FULL,
               "not done: the disks of so many servers are full that no majority can store it; repeat later"));
     }
-    return isDiskFull() ? Optional.of(diskFullRefusal()) : Optional.empty();
+    return diskFull ? Optional.of(diskFullRefusal()) : Optional.empty();
   }
 
   /// A backup with a full disk could forward the write, but never apply it. Without a primary, no
@@ -366,8 +612,16 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
             new PeerFrame.Forward(term, session.id, write.number, write.body, write.ack));
   }
 
+  /// Submits a command of this server itself, which may be lost. Does nothing if a member cannot
+  /// read it.
+  void proposeIfReadable(byte[] body) {
+    if (members.versions().refusal(body).isEmpty()) {
+      proposeOwn(body);
+    }
+  }
+
   /// Submits a command of this server itself to the primary. Returns false if there is none.
-  boolean proposeOwn(byte[] body) {
+  private boolean proposeOwn(byte[] body) {
     if (!open()) {
       return false;
     }
@@ -424,7 +678,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     peerConditions().onHeard(from);
     switch (frame) {
       case PeerFrame.Core(PeerMessage.RequestVote vote) when founding.ignores(vote) -> {}
-      case PeerFrame.Core(PeerMessage.Replicate replicate) when isDiskFull() -> {}
+      case PeerFrame.Core(PeerMessage.Replicate replicate) when diskFull -> {}
       case PeerFrame.Core(PeerMessage message) -> {
         electionLog.onMessage(from, message);
         events.add(new Event.Received(from, message));
@@ -520,11 +774,11 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     }
   }
 
-  /// A link to `peer` is open and authenticated; the peer showed `memberKey`.
   PeerConditions peerConditions() {
     return statusTable.conditions();
   }
 
+  /// A link to `peer` is open and authenticated.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onShown(peer, identity);
     probes.onLinkUp(peer, identity);

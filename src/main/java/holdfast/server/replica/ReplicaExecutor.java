@@ -1,59 +1,126 @@
 package holdfast.server.replica;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.EventCursor;
-import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
-import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.RequestKey;
-import holdfast.replication.Event;
-import holdfast.replication.log.ServerId;
-import holdfast.replication.member.MemberChange;
+import holdfast.check.ProcessEnd;
 import holdfast.server.cluster.ChangeResult;
+import holdfast.server.cluster.ReplicaHeartbeat;
 import holdfast.server.session.ClientConnection;
-import holdfast.server.session.Login;
+import holdfast.server.session.FlushQueue;
 import holdfast.server.session.PendingWrite;
-import holdfast.server.session.PresenceNotifier;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.SessionRegistry;
 import holdfast.server.session.WriteReply;
 import holdfast.server.session.WriteSession;
-import holdfast.storage.snapshot.UnreplayableWrite;
+import holdfast.storage.Reads;
+import holdfast.transport.PeerInbox;
 import holdfast.wire.CommandCodec;
-import holdfast.wire.peer.PeerFrame;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/// Runs tasks on the replica thread for other threads. Some methods block the calling (virtual)
-/// thread until the result is there. Thread-safe, except for methods marked otherwise.
+/// The replica thread, and the only way for other threads to reach what it owns: the
+/// `ReplicaDriver` and the `SessionRegistry`. A task is given both. Tasks run in the order in which
+/// they were queued. Only `call` and `await` block. Thread-safe.
 public final class ReplicaExecutor {
   /// Additional time for the replica thread to respond after a wait's own deadline. A thread that
   /// is later than that is blocked by its disk.
-  static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
-  private final ReplicaTaskQueue tasks;
   private final ReplicaDriver driver;
-  private final SessionRegistry sessionRegistry;
+  private final SessionRegistry sessions;
+  private final PeerInbox inbox = new PeerInbox();
+  private final TaskQueue tasks = new TaskQueue(inbox);
+  private final ReplicaLoop loop;
+  private final Thread thread;
+
+  /// A read waits for the store's open transaction to be committed.
+  private volatile boolean commitRequested;
 
   public ReplicaExecutor(
-      ReplicaTaskQueue tasks, ReplicaDriver driver, SessionRegistry sessionRegistry) {
-    this.sessionRegistry = sessionRegistry;
-    this.tasks = tasks;
+      ReplicaDriver driver, SessionRegistry sessions, FlushQueue flushQueue, Reads reads) {
     this.driver = driver;
+    this.sessions = sessions;
+    // A lambda is a method of this class, which the launcher tells the JVM not to inline.
+    this.loop = driver.newLoop(deadlineNanos -> tasks.runUntil(deadlineNanos));
+    this.thread = ProcessEnd.vitalThread("replica").unstarted(() -> runLoop(flushQueue, reads));
+  }
+
+  // ---- tasks
+
+  /// Queues the task of a request. Refuses if the server is stopping or the queue is full.
+  public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRefused {
+    tasks.offer(() -> task.accept(driver, sessions), 0);
+  }
+
+  /// Runs the task of a request and returns its result. If this throws, the task has not run and
+  /// never will.
+  public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
+      throws RequestRefused, InterruptedException {
+    return tasks.call(() -> task.apply(driver, sessions), RESPONSE_MAX);
+  }
+
+  /// Queues a task that must not be lost, even if the queue is full. The caller bounds the number
+  /// of such tasks, for example to one per connection. Returns false if the server is stopping.
+  public boolean post(BiConsumer<ReplicaDriver, SessionRegistry> task) {
+    return tasks.add(() -> task.accept(driver, sessions), 0);
+  }
+
+  /// Queues a task about a link to another server, ahead of all others.
+  public void postFromPeer(Runnable task) {
+    tasks.addFromPeer(task);
+  }
+
+  /// Waits for a result that the replica thread provides `within` the given time.
+  public static <T> T await(CompletableFuture<T> future, Duration within)
+      throws RequestRefused, InterruptedException {
+    try {
+      return future.get(within.plus(RESPONSE_MAX).toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RequestRefused refused) {
+        throw refused;
+      }
+      throw new IllegalStateException("task of the replica thread failed", e.getCause());
+    } catch (TimeoutException e) {
+      throw timedOut();
+    }
+  }
+
+  private static RequestRefused timedOut() {
+    return new RequestRefused(
+        ErrorCode.BUSY,
+        "timed out: this server is overloaded; repeat the request, or use another server");
   }
 
   // ---- writes
 
+  /// Submits a client's write, or fails it if the queue is full.
   public void submit(WriteSession session, PendingWrite write) {
-    if (!tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length)) {
-      write.reply.failed(RequestRefused.shuttingDown());
+    try {
+      tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length);
+    } catch (RequestRefused e) {
+      failEarly(session, write.repeatableId(), write.reply, e);
+    }
+  }
+
+  /// Fails a write that was not submitted, in its place among the connection's writes. The
+  /// connection's request window bounds the number of these tasks.
+  public void failEarly(
+      WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
+    if (!post((_, _) -> driver.pendingWrites().failEarly(session, requestId, reply, refusal))) {
+      reply.failed(RequestRefused.shuttingDown());
     }
   }
 
@@ -61,206 +128,224 @@ public final class ReplicaExecutor {
   /// read it.
   public void propose(Command command) {
     byte[] body = CommandCodec.body(command);
-    tasks.offer(() -> {
-      if (driver.members().versions().refusal(body).isEmpty()) {
-        driver.proposeOwn(body);
-      }
-    });
+    tasks.tryOffer(() -> driver.proposeIfReadable(body), body.length);
   }
 
-  /// Fails a write that could not be turned into a command, in its place among the connection's
-  /// writes.
-  public void failEarly(
-      WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
-    if (!tasks.offer(() -> driver.pendingWrites().failEarly(session, requestId, reply, refusal))) {
-      reply.failed(RequestRefused.shuttingDown());
+  /// Requests a change of the cluster. Completes within `MembershipManager.CHANGE_NANOS_MAX`, or
+  /// never if the server stops.
+  public CompletableFuture<ChangeResult> change(
+      BiConsumer<ReplicaDriver, CompletableFuture<ChangeResult>> request) {
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    try {
+      run((_, _) -> request.accept(driver, result));
+    } catch (RequestRefused e) {
+      result.complete(new ChangeResult.Refused(e.getMessage()));
     }
-  }
-
-  /// The remembered result of a request, as of the last applied command.
-  public Optional<ChatMachine.Remembered> remembered(RequestKey key)
-      throws RequestRefused, InterruptedException {
-    return call(() -> driver.pendingWrites().repeats().remembered(key));
-  }
-
-  /// Answers a repeat with its first outcome. Returns false if the request is not known to be one.
-  public boolean answerRepeat(RequestKey key, WriteReply reply)
-      throws RequestRefused, InterruptedException {
-    return call(() -> driver.pendingWrites().repeats().answer(key, reply));
-  }
-
-  /// The refusal of a request that may have been applied and forgotten.
-  public Optional<RequestRefused> forgotten(RequestKey key)
-      throws RequestRefused, InterruptedException {
-    return call(() -> driver.pendingWrites().repeats().forgotten(key));
-  }
-
-  /// Whether no write of this server's clients waits for its outcome.
-  public boolean isAnswered() throws RequestRefused, InterruptedException {
-    return call(() -> driver.pendingWrites().isEmpty());
-  }
-
-  // ---- sessions
-
-  /// Logs a connection in, as `SessionRegistry.logIn` does.
-  public boolean logIn(
-      ClientConnection connection, Login login, EventCursor.Position position, Runnable ok)
-      throws RequestRefused, InterruptedException {
-    return call(() -> sessionRegistry.logIn(connection, login, position, ok));
-  }
-
-  /// Waits until the session of a connection's login is in the replicated state, where it can be
-  /// ended. LOGIN does not wait for that.
-  public void awaitLogged(ClientConnection connection, Login login)
-      throws RequestRefused, InterruptedException {
-    await(call(() -> sessionRegistry.whenLogged(connection, login)), RESPONSE_MAX);
-  }
-
-  /// Ends the login of `connection`, then runs `ok` on the replica thread.
-  public void logOut(ClientConnection connection, Runnable ok)
-      throws RequestRefused, InterruptedException {
-    call(() -> {
-      sessionRegistry.logOut(connection);
-      ok.run();
-      return true;
-    });
+    return result;
   }
 
   /// Replica thread: ends the login of `connection`.
   public void logOut(ClientConnection connection) {
-    sessionRegistry.logOut(connection);
+    sessions.logOut(connection);
   }
 
-  /// Logs out a closed connection and drops its writes that no server has logged yet.
-  public void onClosed(ClientConnection connection) {
-    tasks.offer(() -> {
-      sessionRegistry.logOut(connection);
-      driver.pendingWrites().drop(connection.session());
-    });
+  // ---- the thread
+
+  /// Where the links leave the frames of other servers.
+  public PeerInbox inbox() {
+    return inbox;
   }
 
-  /// Tells the others of `conversation` that the connection's account is typing, then runs `ok` on
-  /// the replica thread.
-  public void typing(ClientConnection connection, ConversationId conversation, Runnable ok)
-      throws RequestRefused {
-    boolean isQueued =
-        tasks.offer(() -> {
-          sessionRegistry.typingNotifier().onRequest(connection, conversation);
-          ok.run();
-        });
-    if (!isQueued) {
-      throw RequestRefused.shuttingDown();
-    }
+  /// For its metrics.
+  public ReplicaLoop loop() {
+    return loop;
   }
 
-  /// Runs `task` on the replica thread, after the events of everything that was answered before.
-  public void afterEvents(Runnable task) throws RequestRefused {
-    if (!tasks.offer(task)) {
-      throw RequestRefused.shuttingDown();
-    }
+  public void start() {
+    thread.start();
   }
 
-  /// See `SessionRegistry.caughtUp`.
-  public void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
-    tasks.offer(() -> sessionRegistry.caughtUp(connection, epoch, position));
+  /// Accepts no more tasks, and waits for the thread to end. Returns false if it still runs.
+  public boolean stop(Duration within) throws InterruptedException {
+    tasks.close();
+    return !thread.isAlive() || thread.join(within);
   }
 
-  /// See `SessionRegistry.pushPresence`.
-  public void pushPresence(List<PresenceNotifier.Notification> found) {
-    tasks.offer(() -> sessionRegistry.pushPresence(found));
-  }
-
-  // ---- operators
-
-  /// Transfers the primary role to `target`, or else to the most up-to-date voter. Returns false if
-  /// the server is stopping.
-  public boolean transferRole(Optional<ServerId> target) {
-    return tasks.offer(() -> driver.add(new Event.TakeOverRequested(target)));
-  }
-
-  /// Whether this server is primary and `server` is in sync with it.
-  public boolean isInSync(ServerId server) throws RequestRefused, InterruptedException {
-    return call(() -> driver.isInSync(server));
-  }
-
-  public long appliedIndex() throws RequestRefused, InterruptedException {
-    return call(driver::appliedIndex);
-  }
-
-  /// The running digest at an index, if it is remembered.
-  public Optional<byte[]> digestAt(long index) throws RequestRefused, InterruptedException {
-    return call(() -> driver.digestAt(index));
-  }
-
-  /// Submits a membership change to the current primary. Completes within
-  /// `MembershipManager.CHANGE_NANOS_MAX`, or never if the server stops.
-  public CompletableFuture<ChangeResult> change(MemberChange change) {
-    return ask(result -> driver.members().request(change, result));
-  }
-
-  /// Founds a cluster by order of an operator. Completes like `change`.
-  public CompletableFuture<ChangeResult> foundCluster() {
-    return ask(driver.founding::order);
-  }
-
-  private CompletableFuture<ChangeResult> ask(Consumer<CompletableFuture<ChangeResult>> request) {
-    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    if (!tasks.offer(() -> request.accept(result))) {
-      result.complete(new ChangeResult.Refused("this server is stopping; use another server"));
-    }
-    return result;
-  }
-
-  /// Lets this server continue alone at an operator's request.
-  public CompletableFuture<ChangeResult> survive() throws RequestRefused {
-    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    if (!tasks.offer(() -> driver.takeover().survive(result))) {
-      throw RequestRefused.shuttingDown();
-    }
-    return result;
-  }
-
-  /// Deletes the unreplayable writes up to `position`.
-  public void forgetUnreplayable(long position) throws RequestRefused, InterruptedException {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    if (!tasks.offer(() -> driver.rescue().forget(position, done))) {
-      throw RequestRefused.shuttingDown();
-    }
-    await(done, RESPONSE_MAX);
-  }
-
-  /// Writes that could not be logged again, with the counts of all.
-  public record Unreplayables(PeerFrame.Rescue counts, List<UnreplayableWrite> writes) {}
-
-  /// The first `count` unreplayable writes after `position`.
-  public Unreplayables unreplayables(long position, int count)
-      throws RequestRefused, InterruptedException {
-    return call(() ->
-        new Unreplayables(driver.rescue().counts(), driver.rescue().unreplayable(position, count)));
-  }
-
-  private <T> T call(Supplier<T> work) throws RequestRefused, InterruptedException {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    if (!tasks.offer(() -> result.complete(work.get()))) {
-      throw RequestRefused.shuttingDown();
-    }
-    return await(result, RESPONSE_MAX);
-  }
-
-  /// Waits for a result of the replica thread.
-  static <T> T await(CompletableFuture<T> future, Duration within)
-      throws RequestRefused, InterruptedException {
-    try {
-      return future.get(within.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRefused refused) {
-        throw refused;
+  /// Waits for frames, tasks or the next tick, then makes a pass.
+  private void runLoop(FlushQueue flushQueue, Reads reads) {
+    flushQueue.begin();
+    reads.onWaiting(this::onReadWaiting);
+    ReplicaHeartbeat heartbeat = driver.views().heartbeat();
+    while (tasks.isOpen()) {
+      heartbeat.passed();
+      if (!commitRequested) {
+        long rest = loop.restNanos();
+        if (rest > 0) {
+          tasks.await(rest);
+        }
       }
-      throw new IllegalStateException("task of the replica thread failed", e.getCause());
-    } catch (TimeoutException e) {
-      throw new RequestRefused(
-          ErrorCode.BUSY,
-          "timed out: this server is overloaded; repeat the request, or use another server");
+      if (commitRequested) {
+        commitRequested = false;
+        loop.commitStore();
+      }
+      loop.pass();
+    }
+    // Reads that arrived after the last pass may wait for it.
+    loop.commitStore();
+  }
+
+  private void onReadWaiting() {
+    // The replica thread itself reads: it must commit now.
+    if (Thread.currentThread().equals(thread)) {
+      loop.commitStore();
+    } else {
+      commitRequested = true;
+      inbox.wakeUp();
+    }
+  }
+
+  /// The input of the replica thread: frames from other servers, which it reads from the sockets
+  /// itself, and tasks from other threads in two queues. Input from servers is processed first, so
+  /// that a primary sees its heartbeats answered under any client load. Queuing a client's task
+  /// never blocks: the caller may be an I/O thread, which serves many connections.
+  static final class TaskQueue {
+    /// Capacity of each queue in tasks.
+    static final int QUEUE_MAX = 65_536;
+
+    /// Capacity of the clients' queue in bytes of commands.
+    static final int BYTES_MAX = 16 << 20;
+
+    /// Tasks run from each queue per call.
+    static final int BATCH_MAX = 4_096;
+
+    /// Interval at which a waiting `addFromPeer` checks whether the queue is closed.
+    private static final long PEER_WAIT_MS = 100;
+
+    private final BlockingQueue<Runnable> fromPeers = new ArrayBlockingQueue<>(QUEUE_MAX);
+    private final Queue<Queued> fromClients = new ConcurrentLinkedQueue<>();
+
+    /// The content of `fromClients`. Concurrent callers may exceed a limit by one task each.
+    private final AtomicLong queuedTasks = new AtomicLong();
+
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final PeerInbox inbox;
+    private volatile boolean closed;
+
+    private record Queued(Runnable task, int bytes) {}
+
+    TaskQueue(PeerInbox inbox) {
+      this.inbox = inbox;
+    }
+
+    /// Queues a client's task that holds `bytes` of memory, even if the queue is full. Returns
+    /// false if it is closed.
+    boolean add(Runnable task, int bytes) {
+      if (closed) {
+        return false;
+      }
+      queuedTasks.incrementAndGet();
+      queuedBytes.addAndGet(bytes);
+      fromClients.add(new Queued(task, bytes));
+      inbox.wakeUp();
+      return true;
+    }
+
+    /// Like `add`, but also returns false if the queue is full.
+    boolean tryOffer(Runnable task, int bytes) {
+      return queuedTasks.get() < QUEUE_MAX && queuedBytes.get() < BYTES_MAX && add(task, bytes);
+    }
+
+    /// Like `tryOffer`, but throws the refusal for a client.
+    void offer(Runnable task, int bytes) throws RequestRefused {
+      if (!tryOffer(task, bytes)) {
+        throw closed
+            ? RequestRefused.shuttingDown()
+            : new RequestRefused(
+                ErrorCode.BUSY,
+                "not done: this server is overloaded; repeat the request, or use another server");
+      }
+    }
+
+    /// Runs `task` and returns its result. Withdraws it if it has not begun `within` the given
+    /// time. One that has begun is awaited: it may have answered its request.
+    <T> T call(Supplier<T> task, Duration within) throws RequestRefused, InterruptedException {
+      AtomicBoolean claimed = new AtomicBoolean();
+      CompletableFuture<T> result = new CompletableFuture<>();
+      offer(
+          () -> {
+            if (claimed.compareAndSet(false, true)) {
+              result.complete(task.get());
+            }
+          },
+          0);
+      try {
+        return result.get(within.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException | ExecutionException e) {
+        if (claimed.compareAndSet(false, true)) {
+          throw timedOut();
+        }
+      } catch (InterruptedException e) {
+        if (claimed.compareAndSet(false, true)) {
+          throw e;
+        }
+        Thread.currentThread().interrupt();
+      }
+      return result.join();
+    }
+
+    /// Queues a task about a link to another server. The link's thread waits while the queue is
+    /// full.
+    void addFromPeer(Runnable task) {
+      try {
+        while (!closed) {
+          if (fromPeers.offer(task, PEER_WAIT_MS, TimeUnit.MILLISECONDS)) {
+            inbox.wakeUp();
+            return;
+          }
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    /// Whether tasks are still accepted.
+    boolean isOpen() {
+      return !closed;
+    }
+
+    /// Closes the queue and wakes its waiting thread.
+    void close() {
+      closed = true;
+      inbox.wakeUp();
+    }
+
+    /// Replica thread: waits for a frame or a task, at most `nanos`. An interrupt closes the queue.
+    void await(long nanos) {
+      if (fromPeers.isEmpty() && fromClients.isEmpty()) {
+        inbox.await(nanos);
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        close();
+      }
+    }
+
+    /// Replica thread: processes arrived frames, then runs queued tasks, those about links first.
+    /// Starts none after `deadlineNanos` (System.nanoTime).
+    void runUntil(long deadlineNanos) {
+      inbox.receive();
+      for (int i = 0;
+          i < BATCH_MAX && !fromPeers.isEmpty() && System.nanoTime() - deadlineNanos < 0;
+          i++) {
+        fromPeers.remove().run();
+      }
+      for (int i = 0;
+          i < BATCH_MAX && !fromClients.isEmpty() && System.nanoTime() - deadlineNanos < 0;
+          i++) {
+        Queued next = fromClients.remove();
+        queuedTasks.decrementAndGet();
+        queuedBytes.addAndGet(-next.bytes);
+        next.task.run();
+      }
     }
   }
 }

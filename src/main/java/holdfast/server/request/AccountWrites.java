@@ -19,6 +19,7 @@ import holdfast.server.session.Login;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.Responder;
 import holdfast.storage.Reads;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -174,7 +175,9 @@ final class AccountWrites {
 
   private void endOwnSession(Responder responder, ClientRequest.Logout logout, Login login)
       throws RequestRefused, InterruptedException {
-    replicaExecutor.awaitLogged(responder.connection(), login);
+    ReplicaExecutor.await(
+        replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login)),
+        Duration.ZERO);
     writeHandler.submit(
         responder,
         logout,
@@ -185,7 +188,11 @@ final class AccountWrites {
 
   /// Logs out one connection. That changes no replicated state.
   private void logout(Responder responder) throws RequestRefused, InterruptedException {
-    replicaExecutor.logOut(responder.connection(), () -> responder.ok(new OkPayload.Empty()));
+    replicaExecutor.call((_, sessions) -> {
+      sessions.logOut(responder.connection());
+      responder.ok(new OkPayload.Empty());
+      return true;
+    });
   }
 
   /// Hashes the password once, on this server, and waits for the outcome, so that a LOGIN sent
@@ -201,12 +208,14 @@ final class AccountWrites {
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
     // A name that exists here is taken, unless this request is a repeat.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
-      Optional<ChatMachine.Remembered> remembered = replicaExecutor.remembered(key);
+      Optional<ChatMachine.Remembered> remembered =
+          replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().remembered(key));
       if (remembered.orElse(null) instanceof ChatMachine.Remembered.First(Outcome.Done done)) {
         answerRepeatedRegister(responder, register, done);
         return;
       }
-      Optional<RequestRefused> forgotten = replicaExecutor.forgotten(key);
+      Optional<RequestRefused> forgotten =
+          replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().forgotten(key));
       throw remembered.isEmpty() && forgotten.isPresent()
           ? forgotten.get()
           : taken(register.username());

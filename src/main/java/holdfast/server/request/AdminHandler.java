@@ -6,6 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
 import holdfast.config.OperatorKey;
+import holdfast.replication.Event;
 import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.Applier;
 import holdfast.server.cluster.ClusterView;
@@ -78,7 +79,12 @@ public final class AdminHandler {
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
     this.views = views;
-    this.members = new MemberRequests(replicaExecutor::change, isShared);
+    this.members =
+        new MemberRequests(
+            change ->
+                replicaExecutor.change(
+                    (driver, result) -> driver.members().request(change, result)),
+            isShared);
     this.backups = new BackupRequests(store, views, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
     this.users =
@@ -110,7 +116,9 @@ public final class AdminHandler {
       case ServerAdmin.TransferPrimary transfer -> transfer(transfer.serverId());
       case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup.after());
       case ServerAdmin.Check check -> check(check);
-      case ServerAdmin.FoundCluster _ -> members.found(replicaExecutor::foundCluster);
+      case ServerAdmin.FoundCluster _ ->
+          members.found(
+              () -> replicaExecutor.change((driver, result) -> driver.founding().order(result)));
       case ServerAdmin.Survive _ -> survivor.survive();
       case ServerAdmin.Unreplayable lost -> survivor.unreplayable(lost);
     };
@@ -147,9 +155,8 @@ public final class AdminHandler {
     }
     checkTarget(target);
     awaitInSync(target);
-    if (!replicaExecutor.transferRole(Optional.of(target))) {
-      throw RequestRefused.shuttingDown();
-    }
+    replicaExecutor.run(
+        (driver, _) -> driver.add(new Event.TakeOverRequested(Optional.of(target))));
     if (!await(() -> isPrimary(target), ELECTED_MAX)) {
       throw new RequestRefused(
           ErrorCode.TIMEOUT,
@@ -196,7 +203,8 @@ public final class AdminHandler {
 
   /// Clients' writes wait during a transfer, so the target must have nearly the whole log.
   private void awaitInSync(ServerId target) throws RequestRefused, InterruptedException {
-    if (!await(() -> replicaExecutor.isInSync(target), CATCH_UP_MAX)) {
+    if (!await(
+        () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)), CATCH_UP_MAX)) {
       throw new RequestRefused(
           ErrorCode.BEHIND,
           "no transfer: server %s is not in sync with the primary; `status` shows why, and its progress"
@@ -224,10 +232,15 @@ public final class AdminHandler {
 
   private OkPayload check(ServerAdmin.Check request) throws RequestRefused, InterruptedException {
     long logIndex =
-        request.logIndex().isPresent() ? request.logIndex().get() : replicaExecutor.appliedIndex();
+        request.logIndex().isPresent()
+            ? request.logIndex().get()
+            : replicaExecutor.call((driver, _) -> driver.appliedIndex());
     consistency.awaitIndex(logIndex, APPLIED_MAX);
     long digestIndex = logIndex - logIndex % Applier.DIGEST_EVERY;
-    Optional<String> digest = replicaExecutor.digestAt(digestIndex).map(HexFormat.of()::formatHex);
+    Optional<String> digest =
+        replicaExecutor
+            .call((driver, _) -> driver.applier().digestAt(digestIndex))
+            .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
     return new OkPayload.Checked(
         logIndex,

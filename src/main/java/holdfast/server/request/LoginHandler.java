@@ -198,7 +198,8 @@ public final class LoginHandler {
             request.cursor().isPresent() && resumed.isEmpty(),
             resumed.isPresent() ? Optional.empty() : announcements(account, now),
             account.isGuest());
-    return replicaExecutor.logIn(responder.connection(), login, from, () -> responder.ok(ok));
+    return replicaExecutor.call((_, sessions) ->
+        sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
 
   /// Returns what was announced since the account was last connected, up to the command `until`;

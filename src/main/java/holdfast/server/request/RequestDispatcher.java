@@ -258,7 +258,10 @@ public final class RequestDispatcher implements ChatService {
       gate.refuseWhenStopping();
       ConversationId conversation =
           consistency.confirmed(() -> names.place(request.conversation(), login));
-      replicaExecutor.typing(connection, conversation, () -> responder.ok(new OkPayload.Empty()));
+      replicaExecutor.run((_, sessions) -> {
+        sessions.typingNotifier().onRequest(connection, conversation);
+        responder.ok(new OkPayload.Empty());
+      });
     });
   }
 
@@ -336,7 +339,7 @@ public final class RequestDispatcher implements ChatService {
       return connection.run(
           () ->
               responder.answer(
-                  () -> replicaExecutor.afterEvents(() -> responder.ok(new OkPayload.Empty()))),
+                  () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))),
           false);
     }
 
@@ -380,7 +383,10 @@ public final class RequestDispatcher implements ChatService {
       connection.onClosed();
       log.debug("client {} disconnected: {}", connection.number(), why);
       admin.onClosed(connection);
-      replicaExecutor.onClosed(connection);
+      replicaExecutor.post((driver, sessions) -> {
+        sessions.logOut(connection);
+        driver.pendingWrites().drop(connection.session());
+      });
       connections.onClosed(connection);
     }
   }

@@ -3,14 +3,18 @@ package holdfast.server.request;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.replication.log.ServerId;
+import holdfast.server.cluster.ChangeResult;
 import holdfast.server.cluster.ClusterViews;
 import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.RequestRefused;
 import holdfast.storage.snapshot.UnreplayableWrite;
 import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerFrame;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +41,9 @@ final class SurvivorRequests {
   /// Returns OK when this server continues alone.
   OkPayload survive() throws RequestRefused, InterruptedException {
     log.warn("operator requested that server {} continue alone", self);
-    MemberRequests.awaitDone(replicaExecutor.survive());
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    replicaExecutor.run((driver, _) -> driver.takeover().survive(result));
+    MemberRequests.awaitDone(result);
     return new OkPayload.PrimaryMoved(self.toString(), views.current().term());
   }
 
@@ -48,11 +54,17 @@ final class SurvivorRequests {
       long upTo = request.forget().get();
       log.warn(
           "operator deletes the unreplayable writes of server {} up to position {}", self, upTo);
-      replicaExecutor.forgetUnreplayable(upTo);
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      replicaExecutor.run((driver, _) -> driver.rescue().forget(upTo, done));
+      ReplicaExecutor.await(done, Duration.ZERO);
     }
     long position = request.after().orElse(0L);
-    ReplicaExecutor.Unreplayables found =
-        replicaExecutor.unreplayables(position, PAGE_COMMANDS + 1);
+    record Found(PeerFrame.Rescue counts, List<UnreplayableWrite> writes) {}
+    Found found =
+        replicaExecutor.call((driver, _) ->
+            new Found(
+                driver.rescue().counts(),
+                driver.rescue().unreplayable(position, PAGE_COMMANDS + 1)));
     List<OkPayload.UnreplayableCommand> page = new ArrayList<>();
     int bytes = 0;
     boolean more = false;

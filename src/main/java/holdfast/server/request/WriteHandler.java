@@ -218,7 +218,7 @@ final class WriteHandler {
     if (write.header().requestId().isEmpty()) {
       return false;
     }
-    return replicaExecutor.answerRepeat(key, reply);
+    return replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().answer(key, reply));
   }
 
   private static boolean voidsTokens(Command.Write command) {

@@ -62,6 +62,11 @@ public final class PendingWrite {
     this.arrivedNanos = arrivedNanos;
   }
 
+  /// The request_id, if the client chose it.
+  public Optional<String> repeatableId() {
+    return repeatable ? Optional.of(key.requestId()) : Optional.empty();
+  }
+
   /// Whether some server may have it in its log. Then it may still be committed, whatever happens
   /// now.
   public boolean mayBeLogged() {

@@ -5,7 +5,8 @@ import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.check.LatencyHistogram;
 import holdfast.replication.log.ServerId;
-import holdfast.server.replica.ReplicaService;
+import holdfast.server.replica.ReplicaDriver;
+import holdfast.server.replica.ReplicaLoop;
 import holdfast.server.session.ResultCounts;
 import holdfast.transport.tls.ServerCertificates;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
@@ -49,7 +50,8 @@ public final class ServerMetrics {
       String version,
       Path directory,
       Supplier<OkPayload.Status> status,
-      ReplicaService replica,
+      ReplicaDriver replica,
+      ReplicaLoop loop,
       LatencyHistogram syncTimes,
       ResultCounts replies,
       ResultCounts logins,
@@ -178,12 +180,12 @@ public final class ServerMetrics {
         to,
         "holdfast_write_seconds",
         "Time of a client's write from its arrival to its reply",
-        from.replica().driver().pendingWrites().writeTimes());
+        from.replica().pendingWrites().writeTimes());
     histogram(
         to,
         "holdfast_write_queue_seconds",
         "Time of a client's write from its arrival until it is proposed or forwarded to the primary",
-        from.replica().driver().pendingWrites().queueTimes());
+        from.replica().pendingWrites().queueTimes());
     histogram(
         to,
         "holdfast_log_sync_seconds",
@@ -193,12 +195,12 @@ public final class ServerMetrics {
         to,
         "holdfast_log_commit_seconds",
         "On the primary: time from appending entries until a quorum has them on disk",
-        from.replica().loop().commitTimes());
+        from.loop().commitTimes());
     histogram(
         to,
         "holdfast_log_apply_seconds",
         "Time to apply a batch of committed entries to the database",
-        from.replica().loop().applyTimes());
+        from.loop().applyTimes());
     gauge(
         to,
         "holdfast_log_applied_index",
