@@ -4,8 +4,6 @@ import holdfast.api.service.ChatService;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.server.irc.IrcConnection;
-import holdfast.server.irc.MessageTimes;
-import holdfast.server.irc.Profiles;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -40,18 +38,13 @@ final class IrcPort {
     if (port.isEmpty()) {
       return Optional.empty();
     }
-    IrcConnection.Settings settings =
-        new IrcConnection.Settings(
-            config.clusterName(),
-            version,
-            config.idleTimeout(),
-            new MessageTimes(),
-            new Profiles());
+    IrcConnection.Shared shared =
+        IrcConnection.Shared.of(config.clusterName(), version, config.idleTimeout());
     Function<ChatService, ClientPorts.Protocol> protocol =
         service ->
             new ClientPorts.Protocol(
                 IrcConnection.LINE_BYTES_MAX,
-                channel -> new IrcConnection(service, channel, settings),
+                channel -> new IrcConnection(service, channel, shared),
                 IrcConnection::error);
     int first = port.getAsInt();
     int last = config.hasNeighbours(own) ? Math.min(first + NEIGHBOURS_MAX, PORT_MAX) : first;

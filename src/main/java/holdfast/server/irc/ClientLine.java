@@ -5,34 +5,43 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// A line from a client.
 ///
 /// @param tags by name, unescaped
 /// @param command in upper case; empty in an empty line
 /// @param params at most 15 in practice; the last one may have spaces
-public record ClientLine(Map<String, String> tags, String command, List<String> params) {
+record ClientLine(Map<String, String> tags, String command, List<String> params) {
   /// Bytes of a line without its tags and without CR LF.
-  public static final int BYTES_MAX = 510;
-
-  /// A line without anything in it.
-  public static final ClientLine EMPTY = new ClientLine(Map.of(), "", List.of());
+  static final int BYTES_MAX = 510;
 
   /// Bytes of a client's tags, with the `@` and the space behind them.
   static final int TAGS_BYTES_MAX = 4_096;
 
+  /// Holdfast writes `/me waves` for what IRC has as an ACTION.
+  static final String ME = "/me ";
+
+  static final String ACTION = "\u0001ACTION ";
+
+  /// Colours, bold and the like.
+  private static final Pattern FORMATTING =
+      Pattern.compile(
+          "\u0003(\\d{1,2}(,\\d{1,2})?)?|\u0004([0-9a-fA-F]{6}(,[0-9a-fA-F]{6})?)?|[\u0002\u000f\u0011\u0016\u001d\u001e\u001f]");
+
   /// Why a line cannot be read.
-  public enum Fault {
+  enum Fault {
     TOO_LONG,
     NOT_UTF_8
   }
 
   /// Why this line cannot be read; empty if it can.
-  public static Optional<Fault> fault(byte[] line) {
+  static Optional<Fault> fault(byte[] line) {
     int tags = 0;
     if (line.length > 0 && line[0] == '@') {
       while (tags < line.length && line[tags] != ' ') {
@@ -52,11 +61,11 @@ public record ClientLine(Map<String, String> tags, String command, List<String> 
   }
 
   /// Reads a line. A source in front of the command is ignored.
-  public static ClientLine parse(String text) {
+  static ClientLine parse(String text) {
     String rest = text;
     Map<String, String> tags = Map.of();
     if (rest.startsWith("@")) {
-      tags = MessageTags.parse(word(rest).substring(1));
+      tags = parseTags(word(rest).substring(1));
       rest = behindWord(rest);
     }
     rest = rest.stripLeading();
@@ -77,6 +86,40 @@ public record ClientLine(Map<String, String> tags, String command, List<String> 
     return new ClientLine(tags, command, List.copyOf(params));
   }
 
+  /// `name=value;name`, with escaped values.
+  private static Map<String, String> parseTags(String text) {
+    Map<String, String> tags = new LinkedHashMap<>();
+    for (String tag : text.split(";", -1)) {
+      int equals = tag.indexOf('=');
+      if (!tag.isEmpty() && equals != 0) {
+        tags.put(
+            equals < 0 ? tag : tag.substring(0, equals),
+            equals < 0 ? "" : unescape(tag.substring(equals + 1)));
+      }
+    }
+    return tags;
+  }
+
+  private static String unescape(String value) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (c != '\\') {
+        text.append(c);
+      } else if (++i < value.length()) {
+        text.append(
+            switch (value.charAt(i)) {
+              case ':' -> ';';
+              case 's' -> ' ';
+              case 'r' -> '\r';
+              case 'n' -> '\n';
+              default -> value.charAt(i);
+            });
+      }
+    }
+    return text.toString();
+  }
+
   private static String word(String text) {
     int space = text.indexOf(' ');
     return space < 0 ? text : text.substring(0, space);
@@ -93,15 +136,37 @@ public record ClientLine(Map<String, String> tags, String command, List<String> 
     return text.substring(at);
   }
 
+  Optional<String> tag(String name) {
+    return Optional.ofNullable(tags.get(name));
+  }
+
+  /// The text of a client's PRIVMSG or NOTICE as the cluster keeps it, without formatting. Empty
+  /// for what programs say to each other (CTCP).
+  static Optional<String> text(String text) {
+    String plain = text;
+    if (plain.startsWith("\u0001")) {
+      if (!plain.startsWith(ACTION)) {
+        return Optional.empty();
+      }
+      plain = ME + plain.substring(ACTION.length()).replace("\u0001", "");
+    }
+    return Optional.of(FORMATTING.matcher(plain).replaceAll("").replace("\u0001", ""));
+  }
+
+  /// The reason that a client gives for something; empty if nothing is left without formatting.
+  static Optional<String> reason(String text) {
+    return text(text).map(String::strip).filter(plain -> !plain.isEmpty());
+  }
+
   /// A parameter, from 0; empty if it is missing or has no characters.
-  public Optional<String> param(int index) {
+  Optional<String> param(int index) {
     return index < params.size() && !params.get(index).isEmpty()
         ? Optional.of(params.get(index))
         : Optional.empty();
   }
 
   /// The parts of a parameter with commas, at most `max`; none if it is missing.
-  public List<String> list(int index, int max) {
+  List<String> list(int index, int max) {
     return param(index)
         .map(text ->
             List.of(text.split(",")).stream().filter(part -> !part.isEmpty()).limit(max).toList())

@@ -1,72 +1,71 @@
 package holdfast.server.irc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
-import java.io.ByteArrayOutputStream;
+import holdfast.server.irc.IrcClient.Capability;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Writes events for all clients that see the same bytes.
+/// Shows events and messages as lines, for all clients that see the same bytes.
 ///
-/// @param server the host in everybody's source
 /// @param nick who is told; empty where it makes no difference
-public record EventLines(
-    String server, String nick, Set<Capability> capabilities, MessageTimes times, Profiles profiles)
+record EventLines(IrcConnection.Shared shared, String nick, Set<Capability> capabilities)
     implements SharedEvent.Format {
   /// Lines for one client.
-  public EventLines(IrcClient client, String nick) {
-    this(client.server(), nick, client.capabilities(), client.times(), client.profiles());
+  static EventLines of(IrcClient client) {
+    return new EventLines(client.shared(), client.nick(), client.capabilities());
+  }
+
+  /// These lines for every client with the same capabilities.
+  EventLines forAnybody() {
+    return new EventLines(shared, "", capabilities);
   }
 
   @Override
   public byte[] encode(ServerEvent event) {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    lines(event).forEach(line -> all.writeBytes(line.encode(capabilities)));
-    return all.toByteArray();
+    return ServerLine.encode(lines(event), capabilities);
   }
 
+  /// The lines of an event. `EventStream` shows the other kinds itself, for each client.
   List<ServerLine> lines(ServerEvent event) {
-    MessageLines messages = new MessageLines(server, nick, capabilities, times);
+    String server = shared.name();
     return switch (event) {
-      case ServerEvent.Message m -> messages.of(MessageLines.Shown.of(m));
-      case ServerEvent.MessageEdited e -> List.of();
-      case ServerEvent.MessageDeleted d -> List.of();
-      case ServerEvent.Reaction r -> List.of();
-      case ServerEvent.Read r -> List.of();
-      case ServerEvent.Typing t -> List.of();
-      case ServerEvent.Cluster c -> List.of();
+      case ServerEvent.Message m ->
+          message(
+              new Message(
+                  m.conversation(),
+                  m.seq(),
+                  m.sender(),
+                  m.text(),
+                  m.time(),
+                  m.replyTo(),
+                  m.guest(),
+                  m.notice(),
+                  m.all()));
       case ServerEvent.Room room -> room(room);
       case ServerEvent.Announcement a ->
-          messages
-              .plain(
-                  new MessageLines.Shown(
-                      "@" + server,
-                      0,
-                      server,
-                      a.text(),
-                      a.time(),
-                      Optional.empty(),
-                      false,
-                      true,
-                      false),
-                  "NOTICE",
-                  a.text())
-              .stream()
+          plain("@" + server, server, "NOTICE", a.text()).stream()
               .map(line -> new ServerLine(timeTag(a.time()), server, "NOTICE", line.params()))
               .toList();
       case ServerEvent.Presence p
           when capabilities.contains(Capability.AWAY_NOTIFY) && !p.username().equals(nick) ->
           List.of(away(p));
-      case ServerEvent.Presence _ -> List.of();
+      case ServerEvent _ -> List.of();
     };
   }
 
+  // ---- rooms and presence
+
   private List<ServerLine> room(ServerEvent.Room event) {
-    String who = source(event.username());
-    String by = source(event.by());
+    String who = shared.source(event.username());
+    String by = shared.source(event.by());
     String room = event.room();
     List<ServerLine> lines =
         switch (event.change()) {
@@ -96,10 +95,10 @@ public record EventLines(
   }
 
   private ServerLine away(ServerEvent.Presence presence) {
-    String source = source(presence.username());
+    String source = shared.source(presence.username());
     return Optional.of("not connected")
         .filter(_ -> !presence.online())
-        .or(() -> profiles.of(presence.username()).away())
+        .or(() -> shared.profiles().of(presence.username()).away())
         .map(why -> new ServerLine(source, "AWAY", why))
         .orElse(new ServerLine(source, "AWAY"));
   }
@@ -128,17 +127,116 @@ public record EventLines(
   }
 
   /// The line that `name` has joined a room.
-  public ServerLine join(String name, boolean isGuest, String room) {
+  ServerLine join(String name, boolean isGuest, String room) {
     return new ServerLine(
         isGuest ? Map.of() : Map.of("account", name),
-        source(name),
+        shared.source(name),
         "JOIN",
         capabilities.contains(Capability.EXTENDED_JOIN)
-            ? List.of(room, isGuest ? "*" : name, profiles.of(name).realName())
+            ? List.of(room, isGuest ? "*" : name, shared.profiles().of(name).realName())
             : List.of(room));
   }
 
-  private String source(String name) {
-    return name + "!" + name + "@" + server;
+  // ---- messages
+
+  /// A message as it is in an event or in history.
+  ///
+  /// @param conversation `#room` or `@account`, as the receiver names it
+  private record Message(
+      String conversation,
+      long seq,
+      String sender,
+      String text,
+      long time,
+      Optional<Long> replyTo,
+      boolean guest,
+      boolean notice,
+      boolean all) {}
+
+  /// The lines of a message from history.
+  List<ServerLine> message(String conversation, OkPayload.HistoryMessage m) {
+    return message(
+        new Message(
+            conversation,
+            m.seq(),
+            m.sender(),
+            m.text(),
+            m.time(),
+            m.replyTo(),
+            m.guest(),
+            m.notice(),
+            false));
+  }
+
+  /// One line for each of the message's own, and more for long ones. Several lines are a batch for
+  /// clients that know that form. Only the first line has the message's id.
+  private List<ServerLine> message(Message message) {
+    String conversation = message.conversation();
+    MessageId id = MessageId.of(conversation, nick, message.seq(), message.time());
+    shared.recent().add(id, message.sender());
+    Map<String, String> tags = new LinkedHashMap<>(timeTag(message.time()));
+    tags.put("msgid", id.toString());
+    if (!message.guest()) {
+      tags.put("account", message.sender());
+    }
+    Optional<MessageId.Shown> answered =
+        message.replyTo().flatMap(seq -> shared.recent().find(conversation, nick, seq));
+    answered.ifPresent(other -> tags.put("+draft/reply", other.id().toString()));
+    String text = answered.map(other -> addressed(message, other.sender())).orElse(message.text());
+    if (message.all() && !message.sender().equals(nick)) {
+      text += " (@" + nick + ")"; // IRC clients alert to their user's name only.
+    }
+    List<ServerLine> plain =
+        plain(conversation, message.sender(), message.notice() ? "NOTICE" : "PRIVMSG", text);
+    List<ServerLine> lines = new ArrayList<>();
+    if (plain.size() > 1 && isMultiline()) {
+      String source = shared.source(message.sender());
+      String target = target(conversation, message.sender());
+      lines.add(new ServerLine(source, "BATCH", "+" + id, "draft/multiline", target).tagged(tags));
+      plain.forEach(line -> lines.add(line.with("batch", id.toString())));
+      lines.add(new ServerLine(source, "BATCH", "-" + id));
+    } else {
+      for (ServerLine line : plain) {
+        lines.add(line.tagged(tags));
+        tags.remove("msgid");
+        tags.remove("+draft/reply");
+      }
+    }
+    return lines;
+  }
+
+  /// The text of an answer. Clients that do not show what it refers to get it as people write it on
+  /// IRC: with the other's name in front.
+  private String addressed(Message message, String other) {
+    String text = message.text();
+    boolean isClear =
+        capabilities.contains(Capability.CHATHISTORY)
+            || !message.conversation().startsWith("#")
+            || other.equals(message.sender())
+            || text.startsWith("/")
+            || text.regionMatches(true, text.startsWith("@") ? 1 : 0, other, 0, other.length());
+    return isClear ? text : other + ": " + text;
+  }
+
+  private boolean isMultiline() {
+    return capabilities.contains(Capability.MULTILINE) && capabilities.contains(Capability.BATCH);
+  }
+
+  /// A text that `sender` wrote in a conversation, without tags.
+  List<ServerLine> plain(String conversation, String sender, String command, String text) {
+    String source = shared.source(sender);
+    String target = target(conversation, sender);
+    int frame = (":" + source + " " + command + " " + target + " :").getBytes(UTF_8).length;
+    return ServerLine.wrap(text, ClientLine.BYTES_MAX - frame, isMultiline()).stream()
+        .map(part -> new ServerLine(source, command, target, part))
+        .toList();
+  }
+
+  /// Where something that `sender` did in a conversation is shown.
+  String target(String conversation, String sender) {
+    if (conversation.startsWith("#")) {
+      return conversation;
+    }
+    return sender.equals(nick) ? conversation.substring(1) : nick;
   }
 }

@@ -2,20 +2,46 @@ package holdfast.server.irc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.zip.CRC32;
 
 /// The `msgid` of a message, which is the same on every server, live and in history. It names the
 /// conversation, the `seq` and the time: a room that everybody left may begin again with seq 1.
 ///
 /// @param conversation a checksum of the conversation's name
-public record MessageId(long conversation, long seq, long time) {
+record MessageId(long conversation, long seq, long time) {
   private static final int RADIX = 36;
+
+  /// A message that a client was shown.
+  record Shown(MessageId id, String sender) {}
+
+  /// The messages that clients of this server were shown last. Events name another message by its
+  /// `seq` only, and its id has its time, too. Thread-safe.
+  static final class Recent {
+    private static final int MESSAGES_MAX = 16_384;
+
+    /// By conversation and seq, without a time; the oldest first.
+    private final SequencedMap<MessageId, Shown> newest = new LinkedHashMap<>();
+
+    synchronized void add(MessageId id, String sender) {
+      newest.put(new MessageId(id.conversation(), id.seq(), 0), new Shown(id, sender));
+      if (newest.size() > MESSAGES_MAX) {
+        newest.pollFirstEntry();
+      }
+    }
+
+    /// @param conversation `#room` or `@account`, as the account `own` names it
+    synchronized Optional<Shown> find(String conversation, String own, long seq) {
+      return Optional.ofNullable(newest.get(of(conversation, own, seq, 0)));
+    }
+  }
 
   /// The id of a message.
   ///
   /// @param conversation `#room` or `@account`, as the account `own` names it
-  public static MessageId of(String conversation, String own, long seq, long time) {
+  static MessageId of(String conversation, String own, long seq, long time) {
     return new MessageId(checksum(conversation, own), seq, time);
   }
 
@@ -32,7 +58,7 @@ public record MessageId(long conversation, long seq, long time) {
   }
 
   /// Reads an id; empty if it is none.
-  public static Optional<MessageId> parse(String text) {
+  static Optional<MessageId> parse(String text) {
     String[] parts = text.split("-", -1);
     if (parts.length != 3) {
       return Optional.empty();
@@ -49,7 +75,7 @@ public record MessageId(long conversation, long seq, long time) {
   }
 
   /// Whether the message is of this conversation.
-  public boolean isIn(String name, String own) {
+  boolean isIn(String name, String own) {
     return checksum(name, own) == conversation;
   }
 

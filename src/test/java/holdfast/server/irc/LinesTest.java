@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.server.irc.IrcClient.Capability;
+import holdfast.server.irc.People.Profiles;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,7 @@ class LinesTest {
 
   @Test
   void aMessageOfThousandsOfLinesIsShownInFew() {
-    List<String> lines = MessageText.lines("a\n".repeat(4_000) + "end", 400, false);
+    List<String> lines = ServerLine.wrap("a\n".repeat(4_000) + "end", 400, false);
     assertTrue(lines.size() < 130, lines.size() + " lines");
     assertEquals("a", lines.getFirst());
     assertTrue(lines.getLast().endsWith("a a end"), lines.getLast());
@@ -59,14 +61,14 @@ class LinesTest {
 
   @Test
   void longTextsAreCutAtSpacesAndNeverInsideACharacter() {
-    assertEquals(List.of("one two", "three"), MessageText.lines("one two three", 10, false));
-    assertEquals(List.of("a", "b"), MessageText.lines("a\n\n  \nb", 10, false));
-    assertEquals(List.of("a", "", "b"), MessageText.lines("a\n\nb", 10, true));
+    assertEquals(List.of("one two", "three"), ServerLine.wrap("one two three", 10, false));
+    assertEquals(List.of("a", "b"), ServerLine.wrap("a\n\n  \nb", 10, false));
+    assertEquals(List.of("a", "", "b"), ServerLine.wrap("a\n\nb", 10, true));
     String text = "ü€😀".repeat(200);
-    List<String> lines = MessageText.lines(text, 100, false);
+    List<String> lines = ServerLine.wrap(text, 100, false);
     assertEquals(text, String.join("", lines));
     assertTrue(lines.stream().allMatch(line -> line.getBytes(UTF_8).length <= 100));
-    assertEquals(List.of("\u0001ACTION waves\u0001"), MessageText.lines("/me waves", 100, false));
+    assertEquals(List.of("\u0001ACTION waves\u0001"), ServerLine.wrap("/me waves", 100, false));
   }
 
   @Test
@@ -81,5 +83,13 @@ class LinesTest {
   @Test
   void allCapabilitiesFitIntoOneLine() {
     assertTrue(Capability.offered(true).length() < ClientLine.BYTES_MAX - 64);
+  }
+
+  @Test
+  void aProfileCannotControlTheTerminalOfOthers() {
+    Profiles.Profile profile =
+        new Profiles.Profile("x", "re\u001b]0;pwn\u0007al", Optional.of("gone\u009b2J"));
+    assertEquals("re]0;pwnal", profile.realName());
+    assertEquals(Optional.of("gone2J"), profile.away());
   }
 }
