@@ -30,10 +30,8 @@ import org.slf4j.event.Level;
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
-  /// A link on which nothing was heard for so long is dialled anew: the shortest election time-out.
-  private static final Duration SILENCE_DOUBTED = Duration.ofMillis(600);
-
-  /// The pause between two attempts then, and the shortest time for each to connect.
+  /// The pause between two attempts to replace a silent link, and the shortest time for each to
+  /// connect.
   private static final Duration REDIAL = Duration.ofMillis(200);
 
   /// A server that starts has opened its peer port properly within this time.
@@ -123,7 +121,7 @@ final class PeerDialer {
   /// Who answers at the peer's address, while there is a link on which something is heard. A
   /// process that ended with its machine does not close its link.
   Optional<PeerIdentity> answering() {
-    return linked.filter(_ -> silentNanos() < SILENCE_DOUBTED.toNanos());
+    return linked.filter(_ -> silentNanos() < settings.silenceDoubted().toNanos());
   }
 
   /// Queues the frame on the link, for the next `flush`; false if there is none, or if it was full:
@@ -356,7 +354,7 @@ final class PeerDialer {
   private Optional<PeerConnector.Proven> awaitEnd(LineChannel opened, CompletableFuture<String> end)
       throws InterruptedException {
     while (true) {
-      long untilDoubt = SILENCE_DOUBTED.toNanos() - silentNanos();
+      long untilDoubt = settings.silenceDoubted().toNanos() - silentNanos();
       Optional<PeerLinks.PeerAddress> named = places.elsewhere(address.id(), true);
       if (!named.equals(tried)) {
         tried = named;
@@ -369,7 +367,7 @@ final class PeerDialer {
         end.get(Math.max(untilDoubt, REDIAL.toNanos()), TimeUnit.NANOSECONDS);
         return Optional.empty();
       } catch (TimeoutException e) {
-        if (silentNanos() >= SILENCE_DOUBTED.toNanos()) {
+        if (silentNanos() >= settings.silenceDoubted().toNanos()) {
           Optional<PeerConnector.Proven> next = dialBeside(opened);
           if (next.isPresent()) {
             return next;

@@ -54,6 +54,8 @@ public final class PeerLinks implements AutoCloseable {
       Duration silenceMax,
       Duration retryMin,
       Duration retryMax) {
+    private static final int DOUBTED_PERCENT = 12;
+
     /// The protocol's times.
     public static Settings of(
         int self,
@@ -75,6 +77,12 @@ public final class PeerLinks implements AutoCloseable {
           Duration.ofSeconds(5),
           Duration.ofMillis(20),
           Duration.ofSeconds(1));
+    }
+
+    /// The silence after which a link is dialled again, while it stays open. With the protocol's
+    /// times 600 ms, the minimum election timeout.
+    Duration silenceDoubted() {
+      return silenceMax.multipliedBy(DOUBTED_PERCENT).dividedBy(100);
     }
 
     @Override

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Timeout;
 class PeerLinksTest {
   private static final int FRAME_MAX = 1 << 20;
 
+  /// A busy machine is no silent peer: a link that is replaced loses its frames.
+  private Duration silenceMax = Duration.ofMinutes(10);
+
   private final List<AutoCloseable> open = new ArrayList<>();
 
   /// One server's links and what they report.
@@ -60,10 +63,9 @@ class PeerLinksTest {
         encryption(secret),
         FRAME_MAX,
         4 * FRAME_MAX,
-        // A busy machine is no silent peer.
         Duration.ofSeconds(10),
         Duration.ofSeconds(10),
-        Duration.ofSeconds(10),
+        silenceMax,
         Duration.ofMillis(5),
         Duration.ofMillis(100));
   }
@@ -300,6 +302,7 @@ class PeerLinksTest {
 
   @Test
   void aConnectionThatWorksTakesThePlaceOfASilentOne() throws Exception {
+    silenceMax = Duration.ofSeconds(20);
     Server one = server(1);
     Server two = server(2);
     FaultProxy line = FaultProxy.to(two.links().port());
