@@ -48,8 +48,9 @@
     <!-- google-java-format reads the compiler's own syntax tree. -->
     <format.exports>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</format.exports>
     <format.mode>check</format.mode>
-    <!-- The second compiler of the JVM costs more than it gains in a process that lives for a minute; so it does in javac, below. -->
-    <test.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1500m</test.jvm>
+    <!-- The second compiler of the JVM costs more than it gains in a process that lives for a minute; so it does in javac, below.
+         Heap and metaspace begin large: each step of growth is a full collection, which pauses all servers of the tests for seconds. -->
+    <test.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g -Xmn300m -XX:MetaspaceSize=200m</test.jvm>
     <!-- With -Pall also tests with the tag "slow" run, and random tests try all their cases. -->
     <test.excluded>slow</test.excluded>
     <test.all>false</test.all>

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.check.Cases;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ForkJoinPool;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
-@Order(1)
+/// Isolated: it takes all cores, and would make tests with real sockets miss their timeouts.
+@Isolated
 final class SimulationTest {
   private static final int SEEDS = Cases.of(300);
   private static final long MORE_SEEDS = 3_000;
@@ -30,18 +30,8 @@ final class SimulationTest {
 
   private static void assertPromisesHold(long from, long count) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
-    long installs;
-    // Not in the common pool: other tests run at the same time, and what they wait for ends there.
-    try (ForkJoinPool cores = new ForkJoinPool()) {
-      installs =
-          cores
-              .submit(() ->
-                  LongStream.range(from, from + count)
-                      .parallel()
-                      .map(seed -> installs(seed, failures))
-                      .sum())
-              .join();
-    }
+    long installs =
+        LongStream.range(from, from + count).parallel().map(seed -> installs(seed, failures)).sum();
     assertEquals("", String.join("\n", failures));
     // What is never met is not tested.
     assertTrue(installs > count / 3, installs + " snapshots were installed");
