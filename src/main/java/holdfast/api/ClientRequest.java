@@ -23,6 +23,9 @@ public sealed interface ClientRequest {
   /// Messages that one DELETE names.
   int DELETED_MAX = 64;
 
+  /// Accounts that one PROFILES names.
+  int PROFILES_MAX = 200;
+
   /// Bounds of `Hello.silenceMaxMs`. A slow line is silent for seconds.
   long SILENCE_MS_MIN = 10_000;
 
@@ -218,6 +221,18 @@ public sealed interface ClientRequest {
     public SetPreference {
       Rules.preferenceName(name);
       Rules.preferenceValue(value);
+    }
+  }
+
+  /// Sets the real name, the face (a JPEG in base64), or both. An empty text removes it.
+  record SetProfile(RequestHeader header, Optional<String> name, Optional<String> face)
+      implements PlainWrite {
+    public SetProfile {
+      if (name.isEmpty() && face.isEmpty()) {
+        throw new InvalidRequestException("give `name`, `face` or both");
+      }
+      name = name.map(ProfileRules::name);
+      face.ifPresent(ProfileRules::face);
     }
   }
 
@@ -432,16 +447,32 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// `name`: only accounts whose real name contains it.
   record Users(
       RequestHeader header,
       @As(absent = "*") String pattern,
       Optional<String> after,
-      @As(absent = "50") int limit)
+      @As(absent = "50") int limit,
+      Optional<String> name)
       implements AccountRead {
     public Users {
       pattern = Rules.pattern(pattern, false);
-      after = after.map(name -> Rules.account("after", name));
+      after = after.map(last -> Rules.account("after", last));
       Rules.page(limit);
+      name.ifPresent(ProfileRules::sought);
+    }
+
+    /// Accounts with any real name, or none.
+    public Users(RequestHeader header, String pattern, Optional<String> after, int limit) {
+      this(header, pattern, after, limit, Optional.empty());
+    }
+  }
+
+  /// `faces`: with the pictures themselves.
+  record Profiles(RequestHeader header, List<String> usernames, @As(UNLESS_ZERO) boolean faces)
+      implements AccountRead {
+    public Profiles {
+      usernames = ProfileRules.usernames(usernames, faces);
     }
   }
 

@@ -218,12 +218,23 @@ public sealed interface OkPayload {
       boolean online,
       long lastSeen,
       @As(UNLESS_ZERO) boolean blocked,
-      @As(UNLESS_ZERO) boolean guest) {
-    /// A user with a password.
+      @As(UNLESS_ZERO) boolean guest,
+      Optional<String> name) {
+    /// A user with a password and without a real name.
     public User(String username, boolean online, long lastSeen, boolean blocked) {
-      this(username, online, lastSeen, blocked, false);
+      this(username, online, lastSeen, blocked, false, Optional.empty());
     }
   }
+
+  /// Only accounts that have a real name or a face.
+  record Profiles(List<ProfileInfo> profiles) implements OkPayload {}
+
+  /// The real name and the face of an account.
+  ///
+  /// @param faceId changes with the face
+  /// @param face a JPEG in base64, if it was asked for
+  record ProfileInfo(
+      String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
 
   record Accounts(List<AccountState> accounts, boolean more) implements OkPayload {}
 

@@ -179,6 +179,11 @@ public sealed interface ServerEvent {
   /// of events.
   record Presence(String username, boolean online) implements ServerEvent {}
 
+  /// The profile of a contact or of a member of the receiver's rooms after a change; not part of
+  /// the stream of events. See `OkPayload.ProfileInfo`.
+  record Profile(String username, Optional<String> name, Optional<String> faceId)
+      implements ServerEvent {}
+
   record Cluster(
       @As(NULLABLE) Optional<String> primary, long term, List<ServerAddress> servers, boolean solo)
       implements ServerEvent {}

@@ -5,6 +5,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Profile;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
 import java.util.Comparator;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The rules for accounts, their preferences and the accounts they block.
+/// The rules for accounts, their profiles and preferences, and the accounts they block.
 final class AccountRules {
   /// The version in which new accounts may enter `#general`. Servers before it ignore that.
   private static final int GENERAL_VERSION = 5;
@@ -329,6 +330,44 @@ final class AccountRules {
               + " preferences, which is the limit; remove one first");
     }
     state.setPreference(account, set.name(), set.value().get());
+    return change.done();
+  }
+
+  /// Sets a name or a face. Removing one is not limited.
+  Outcome setProfile(ChatChange change, long account, Command.SetProfile set) {
+    if (state.account(account).orElseThrow().isGuest()) {
+      return change.refused(
+          Refusal.FORBIDDEN, "guests cannot set a real name or a picture; choose a password first");
+    }
+    Profile old = state.profile(account).orElse(Profile.empty(account));
+    String name = set.name().orElse(old.name());
+    String face = set.face().orElse(old.face());
+    boolean isNewName = !name.equals(old.name());
+    boolean isNewFace = !face.equals(old.face());
+    if (!isNewName && !isNewFace) {
+      return change.done();
+    }
+    Profile.Changes today =
+        change.time() - old.changes().since() < ChatLimits.DAY_MS
+            ? old.changes()
+            : new Profile.Changes(change.time(), 0, 0);
+    int names = today.names() + (isNewName && !name.isEmpty() ? 1 : 0);
+    int faces = today.faces() + (isNewFace && !face.isEmpty() ? 1 : 0);
+    if (names > Profile.NAMES_PER_DAY || faces > Profile.FACES_PER_DAY) {
+      return change.refused(
+          Refusal.LIMIT,
+          "you can change your name %d times a day and your picture %d times; try again tomorrow"
+              .formatted(Profile.NAMES_PER_DAY, Profile.FACES_PER_DAY));
+    }
+    long faceId = isNewFace ? change.id() : old.faceId();
+    state.putProfile(
+        new Profile(
+            account,
+            name,
+            isNewName ? set.folded() : old.folded(),
+            face,
+            face.isEmpty() ? 0 : faceId,
+            new Profile.Changes(today.since(), names, faces)));
     return change.done();
   }
 

@@ -10,6 +10,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Profile;
 import holdfast.chat.model.Reaction;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomBan;
@@ -98,8 +99,8 @@ public interface ChatState {
   /// @param until when it need not be shown any more; 0: no such time
   void addAnnouncement(ChatEvent.Announced announcement, long until);
 
-  /// Marks the account as deleted at `time` and removes its password, preferences, blocks, received
-  /// invitations and bans. Its name and messages stay.
+  /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,
+  /// received invitations and bans. Its name and messages stay.
   void deleteAccount(long account, long time);
 
   /// Whether `account` refuses direct messages from `blocked`. Called for every direct message.
@@ -120,6 +121,11 @@ public interface ChatState {
   void setPreference(long account, String name, String value);
 
   void removePreference(long account, String name);
+
+  Optional<Profile> profile(long account);
+
+  /// Adds or replaces a profile.
+  void putProfile(Profile profile);
 
   Optional<Room> room(long id);
 

@@ -223,6 +223,13 @@ public sealed interface Command {
   record SetPreference(long time, RequestKey request, String name, Optional<String> value)
       implements Write {}
 
+  /// Sets the account's real name, its face, or both. What is absent stays; an empty text removes
+  /// it. `folded` as in `Profile`: folding depends on the Unicode version of a server.
+  @Since(6)
+  record SetProfile(
+      long time, RequestKey request, Optional<String> name, String folded, Optional<String> face)
+      implements Write {}
+
   /// Refuses further direct messages from `blocked`.
   @Since(1)
   record Block(long time, RequestKey request, long blocked) implements Write {}

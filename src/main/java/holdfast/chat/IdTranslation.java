@@ -59,6 +59,8 @@ public final class IdTranslation {
           Optional.of(new Command.DeleteAccount(c.time(), key, c.verified()));
       case Command.SetPreference c ->
           Optional.of(new Command.SetPreference(c.time(), key, c.name(), c.value()));
+      case Command.SetProfile c ->
+          Optional.of(new Command.SetProfile(c.time(), key, c.name(), c.folded(), c.face()));
       case Command.Block c ->
           ids.apply(c.blocked()).map(whom -> new Command.Block(c.time(), key, whom));
       case Command.Unblock c ->

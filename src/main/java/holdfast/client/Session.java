@@ -119,6 +119,7 @@ final class Session {
               OkPayload.Existence _,
               OkPayload.Invitation _,
               OkPayload.Preferences _,
+              OkPayload.Profiles _,
               OkPayload.Sessions _,
               OkPayload.Users _,
               OkPayload.Accounts _,

@@ -435,7 +435,14 @@ final class Commands {
                               came,
                               TextTable.users(came, chat.dates()::dayAndTime))),
               "lists accounts; PATTERN is like al*"),
-          entry("/whois NAME", Commands::whois, "shows whether a user is online, or was last seen"),
+          entry(
+              "/whois NAME",
+              ProfileCommands::whois,
+              "shows a user's real name, and when they were online"),
+          entry(
+              "/realname [TEXT]",
+              ProfileCommands::realName,
+              "shows or sets your real name; /realname - removes it"),
           entry(
               "/block NAME",
               about(
@@ -584,7 +591,7 @@ final class Commands {
           new Group("people", "users whois block unblock ignore unignore"),
           new Group("bell", "mute dnd highlight unhighlight"),
           new Group("cluster", "status server"),
-          new Group("account", "sessions logout quit help"));
+          new Group("account", "realname sessions logout quit help"));
 
   private Commands() {}
 
@@ -831,29 +838,6 @@ final class Commands {
       throw new BadLineException("Only rooms have pinned messages.");
     }
     return chat.present();
-  }
-
-  private static void whois(Chat chat, String rest) {
-    String name = account(rest);
-    chat.ask(
-        chat.client.users(name, 1),
-        came -> {
-          if (came.users().isEmpty()) {
-            chat.out.info("There is no account " + name + ". /users lists all.");
-            return;
-          }
-          OkPayload.User user = came.users().getFirst();
-          String seen =
-              user.lastSeen() == 0 ? "" : "; last seen " + chat.dates().dayAndTime(user.lastSeen());
-          String rooms = String.join(", ", chat.roomsOf(user.username()));
-          chat.out.info(
-              "@"
-                  + user.username()
-                  + (user.online() ? " is online" : " is offline" + seen)
-                  + (user.guest() ? ", as a guest" : "")
-                  + "."
-                  + (rooms.isEmpty() ? "" : " In " + rooms + "."));
-        });
   }
 
   // ---- preferences

@@ -111,7 +111,7 @@ final class Events implements ChatListener {
         chat.out.info("Announcement, " + chat.dates().dayAndTime(time) + ": " + text);
         chat.alert("Announcement: " + text);
       }
-      case ServerEvent.Presence _, ServerEvent.Cluster _ -> {}
+      case ServerEvent.Presence _, ServerEvent.Profile _, ServerEvent.Cluster _ -> {}
     }
     chat.refresh();
   }

@@ -17,6 +17,7 @@ import holdfast.storage.chat.ConversationReads;
 import holdfast.storage.chat.ConversationRow;
 import holdfast.storage.chat.ExportPage;
 import holdfast.storage.chat.InviteCodeRow;
+import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.MemberRow;
 import holdfast.storage.chat.MessageWithReactions;
 import holdfast.storage.chat.MissedEvents;
@@ -271,8 +272,19 @@ public final class Reads {
 
   /// Existing accounts whose names match `pattern`, in which `*` matches any text, ordered by name.
   public Page<Account> users(String pattern, Optional<String> after, int limit) {
+    return users(pattern, "", after, limit);
+  }
+
+  /// Those of `users` whose real name contains `folded` (see `Profile.folded`); empty: all.
+  public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.lists().users(pattern, after, limit));
+    return read(reader -> reader.lists().users(pattern, folded, after, limit));
+  }
+
+  /// The profiles of those accounts that have one. Leaves out disabled accounts, and those that
+  /// `viewer` blocks.
+  public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
+    return read(reader -> reader.lists().profiles(viewer, usernames, withFaces));
   }
 
   /// Open rooms whose names (with `#`) match `pattern`, ordered by name: public ones, and those

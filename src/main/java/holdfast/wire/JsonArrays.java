@@ -56,6 +56,21 @@ public final class JsonArrays {
     return fits ? new Numbers(values) : JsonFields.Odd.NESTED;
   }
 
+  /// The first `max` strings of an array; as `numbersOrOther` if it has anything else.
+  static Object texts(JsonParser parser, int max) throws FrameException {
+    List<String> values = new ArrayList<>();
+    boolean fits = true;
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      if (parser.currentToken() != JsonToken.VALUE_STRING) {
+        fits = false;
+        JsonFields.Nested.skip(parser);
+      } else if (values.size() < max) {
+        values.add(parser.getString());
+      }
+    }
+    return fits ? values : JsonFields.Odd.NESTED;
+  }
+
   public static Rows rows(JsonParser parser, JsonFields.Nested nested) throws FrameException {
     List<JsonFields> rows = new ArrayList<>();
     for (JsonToken token = parser.nextToken();

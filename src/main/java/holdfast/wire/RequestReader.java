@@ -145,6 +145,9 @@ final class RequestReader {
   }
 
   private static Object nestedInPayload(String name, JsonParser parser) throws FrameException {
+    if (name.equals("usernames") && parser.isExpectedStartArrayToken()) {
+      return JsonArrays.texts(parser, ClientRequest.PROFILES_MAX + 1);
+    }
     return name.equals("seqs") && parser.isExpectedStartArrayToken()
         ? JsonArrays.numbersOrOther(parser, ClientRequest.DELETED_MAX + 1)
         : JsonFields.Nested.skip(parser);

@@ -8,6 +8,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.FilePayload;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -269,6 +270,7 @@ final class WebPageButtonsIT {
   private void useSettings() {
     toList();
     click("Settings of alice");
+    setProfile();
     for (String theme : List.of("Dark", "Light", "System")) {
       alice.page().getByRole(AriaRole.RADIO, named(theme)).check();
     }
@@ -281,6 +283,24 @@ final class WebPageButtonsIT {
     alice.textbox("New password").fill(NEW_PASSWORD);
     click("Change");
     alice.page().getByText("The password is changed.").waitFor();
+  }
+
+  private void setProfile() {
+    Locator head = message(bob, "hello bob").locator(".message-head");
+    alice.textbox("Real name").fill("Alice Müller");
+    click("Save name");
+    assertThat(head).containsText("Alice Müller @alice");
+    bob.textbox("Message").fill("@mull");
+    bob.page().getByRole(AriaRole.OPTION, named("^Alice Müller @alice")).click();
+    assertThat(bob.textbox("Message")).hasValue("@alice ");
+    bob.textbox("Message").fill("");
+
+    Locator face = message(bob, "hello bob").locator(".avatar img");
+    FilePayload picture = new FilePayload("me.png", "image/png", bob.page().screenshot());
+    alice.page().waitForFileChooser(() -> click("Choose a picture")).setFiles(picture);
+    assertThat(face).hasJSProperty("naturalWidth", 128);
+    click("Remove the picture");
+    assertThat(face).hasCount(0);
   }
 
   private void signInElsewhere(Browsers browsers) {

@@ -96,11 +96,17 @@ public final class SampleRequests {
               new ClientRequest.Unpin(header, "#r", 12),
               new ClientRequest.Pins(header, "#r", Optional.of(SearchToken.text(7))),
               new ClientRequest.SetTopic(header, "#r", "")));
-      requests.addAll(reads(header, cursor));
-      requests.addAll(invitations(header));
-      requests.addAll(moderation(header));
-      requests.addAll(operatorsRequests(header));
+      requests.addAll(byTopic(header, cursor));
     }
+    return requests;
+  }
+
+  private static List<ClientRequest> byTopic(RequestHeader header, String cursor) {
+    List<ClientRequest> requests = new ArrayList<>(reads(header, cursor));
+    requests.addAll(invitations(header));
+    requests.addAll(moderation(header));
+    requests.addAll(profiles(header));
+    requests.addAll(operatorsRequests(header));
     return requests;
   }
 
@@ -127,6 +133,15 @@ public final class SampleRequests {
         new ClientRequest.Kick(header, "#r", "bob", Optional.of("spam")),
         new ClientRequest.LeaveRoom(header, "#r", Optional.of("bye")),
         new ClientRequest.SetPrivate(header, "#r", true));
+  }
+
+  private static List<ClientRequest> profiles(RequestHeader header) {
+    return List.of(
+        new ClientRequest.SetProfile(header, Optional.of("Anna Müller"), none()),
+        new ClientRequest.SetProfile(header, none(), Optional.of("")),
+        new ClientRequest.Profiles(header, List.of("anna", "bob"), false),
+        new ClientRequest.Profiles(header, List.of("anna"), true),
+        new ClientRequest.Users(header, "*", none(), 50, Optional.of("mül")));
   }
 
   private static List<ClientRequest> invitations(RequestHeader header) {

@@ -4,6 +4,7 @@ import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.Profile;
 import holdfast.chat.model.RoomBan;
 import holdfast.chat.model.Timelines;
 import holdfast.check.Check;
@@ -36,6 +37,7 @@ public abstract class MemorySmallRows implements ChatState {
   private final Map<SessionKey, LoginSession> sessions = new HashMap<>();
   private final Map<Digest, InviteCode> codes = new HashMap<>();
 
+  private final Map<Long, Profile> profiles = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NOTHING;
   private int commandVersion = 1;
@@ -51,6 +53,7 @@ public abstract class MemorySmallRows implements ChatState {
     copy.preferences.putAll(preferences);
     copy.sessions.putAll(sessions);
     copy.codes.putAll(codes);
+    copy.profiles.putAll(profiles);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -58,7 +61,16 @@ public abstract class MemorySmallRows implements ChatState {
 
   final List<Object> smallRows() {
     return List.of(
-        invitations, bans, blocks, preferences, sessions, codes, timelines, freeze, commandVersion);
+        invitations,
+        bans,
+        blocks,
+        preferences,
+        sessions,
+        codes,
+        profiles,
+        timelines,
+        freeze,
+        commandVersion);
   }
 
   @Override
@@ -104,6 +116,7 @@ public abstract class MemorySmallRows implements ChatState {
 
   final void removeSmallRowsOf(long account) {
     removeAll(blocks, block -> block.account() == account);
+    removeAll(profiles, owner -> owner == account);
     removeAll(preferences, preference -> preference.account() == account);
     removeAll(invitations, invitation -> invitation.account() == account);
     removeAll(bans, ban -> ban.account() == account);
@@ -174,6 +187,16 @@ public abstract class MemorySmallRows implements ChatState {
   @Override
   public void removePreference(long account, String name) {
     remove(preferences, new PreferenceName(account, name));
+  }
+
+  @Override
+  public Optional<Profile> profile(long account) {
+    return Optional.ofNullable(profiles.get(account));
+  }
+
+  @Override
+  public void putProfile(Profile profile) {
+    put(profiles, profile.account(), profile);
   }
 
   @Override

@@ -137,6 +137,7 @@ record DeathWorld(
             Ask.of(member, "MARK_READ", said(4, "")),
             Ask.of(member, "BLOCK", "{'username':'%s'}".formatted(owner.name())),
             Ask.of(owner, "UNBLOCK", "{'username':'%s'}".formatted(member.name())),
+            Ask.of(member, "SET_PROFILE", "{'name':'Em Member'}"),
             Ask.of(member, "SET_PREFERENCE", "{'name':'theme','value':'dark'}"),
             Ask.of(
                 changer,

@@ -103,6 +103,11 @@ public final class ErrorTable {
       SET_PREFERENCE | alice | {'name':'page','value':'9'} | BAD_REQUEST | 'request_id':'used'
       SET_PREFERENCE | full | {'name':'one-more','value':'x'} | LIMIT
 
+      SET_PROFILE | alice | {} | BAD_REQUEST
+      SET_PROFILE | alice | {'name':'Bob ＠bob'} | BAD_REQUEST
+      SET_PROFILE | alice | {'face':'no picture'} | BAD_REQUEST
+      SET_PROFILE | alice | {'name':'Alice'} | BAD_REQUEST | 'request_id':'used'
+
       BLOCK | alice | {'username':'@bob'} | BAD_REQUEST
       BLOCK | alice | {'username':'alice'} | BAD_REQUEST
       BLOCK | alice | {'username':'bob'} | BAD_REQUEST | 'request_id':'used'
@@ -325,6 +330,7 @@ public final class ErrorTable {
 
       USERS | alice | {'limit':201} | BAD_REQUEST
       PREFERENCES | alice | [] | BAD_REQUEST
+      PROFILES | alice | {'usernames':[]} | BAD_REQUEST
 
       SESSIONS | alice | [] | BAD_REQUEST
 

@@ -153,6 +153,7 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "USERS", "{}", LINEARIZABLE),
         Ask.of(before.member(), "PREFERENCES", "{}"),
         Ask.of(owner, "PREFERENCES", "{}", LINEARIZABLE),
+        Ask.of(owner, "PROFILES", "{'usernames':['%s']}".formatted(before.member().name())),
         Ask.of(owner, "SESSIONS", "{}"),
         Ask.of(owner, "TICKET", TestServers.PASSWORD_ONLY),
         Ask.of(owner, "CONVERSATIONS", "{}"),

@@ -53,6 +53,7 @@ public final class RawClient implements AutoCloseable {
   private final Map<String, JsonNode> replies = new HashMap<>();
   private final Deque<JsonNode> pushed = new ArrayDeque<>();
   private final Deque<JsonNode> presences = new ArrayDeque<>();
+  private final Deque<JsonNode> profiles = new ArrayDeque<>();
   private Optional<JsonNode> last = Optional.empty();
   private int lastId;
 
@@ -217,9 +218,19 @@ public final class RawClient implements AutoCloseable {
       replies.put(id, frame);
     } else if (frame.path("type").asString().equals("PRESENCE")) {
       presences.add(frame.path("payload"));
+    } else if (frame.path("type").asString().equals("PROFILE")) {
+      profiles.add(frame.path("payload"));
     } else {
       pushed.add(frame);
     }
+  }
+
+  /// The payload of the next PROFILE event. These have no order relative to other events.
+  JsonNode profile() throws IOException {
+    while (profiles.isEmpty()) {
+      sort(next());
+    }
+    return profiles.remove();
   }
 
   /// The payload of the next PRESENCE event. These have no order relative to other events.

@@ -77,12 +77,7 @@ public final class RandomChat {
       case 16 -> pin(request, roomOf(actor));
       case 17 -> describe(request, roomOf(actor));
       case 18, 19 -> block(request, pick(model.accountIds()));
-      case 20 ->
-          new Command.SetPreference(
-              time,
-              request,
-              "p" + random.nextInt(5),
-              random.nextInt(3) == 0 ? Optional.empty() : Optional.of("v" + requests));
+      case 20 -> preference(request);
       case 21 -> new Command.SetPassword(time, request, "hash " + requests, passwordOf(actor));
       case 22 ->
           isGuest(actor) || random.nextInt(3) == 0
@@ -113,6 +108,16 @@ public final class RandomChat {
     boolean isNewest = random.nextInt(4) > 0;
     int version = isNewest ? CommandCodec.VERSION : 1 + random.nextInt(CommandCodec.VERSION);
     return new Command.Members(time, time >= HELD_FROM_MS && random.nextInt(3) == 0, version);
+  }
+
+  /// Sets a preference or, now and then, the profile.
+  private Command preference(RequestKey request) {
+    int which = random.nextInt(5);
+    Optional<String> value =
+        random.nextInt(3) == 0 ? Optional.empty() : Optional.of("v" + requests);
+    return requests % 4 == 0
+        ? new Command.SetProfile(time, request, Optional.of("N" + which), "n" + which, value)
+        : new Command.SetPreference(time, request, "p" + which, value);
   }
 
   private Command kick(RequestKey request, long room) {

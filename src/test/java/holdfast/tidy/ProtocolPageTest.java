@@ -58,6 +58,7 @@ final class ProtocolPageTest {
           Map.entry("TICKET", Set.of(OkPayload.Ticket.class)),
           Map.entry("ACCOUNT_SESSIONS", Set.of(OkPayload.Sessions.class)),
           Map.entry("PREFERENCES", Set.of(OkPayload.Preferences.class)),
+          Map.entry("PROFILES", Set.of(OkPayload.Profiles.class)),
           Map.entry("BANS", Set.of(OkPayload.Bans.class)),
           Map.entry("INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),
           Map.entry("ALL_INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),

@@ -22,7 +22,8 @@ class SizeTest {
   @ParameterizedTest
   @CsvSource({
     "src/main/.*[.]java, 67_000",
-    "src/main/.*[.]js, 5_800",
+    // Raised for profiles and webhooks.
+    "src/main/.*[.]js, 6_100",
     "src/test.*[.](java|js), 61_000",
     "test-scripts/.*[.](java|sh|py), 3_850"
   })

@@ -193,6 +193,9 @@ class ClientCodecTest {
   static Stream<OkPayload> operatorsPayloads() {
     return Stream.of(
         new OkPayload.Invitation(Optional.of("#r"), Optional.of("alice")),
+        new OkPayload.Profiles(
+            List.of(
+                new OkPayload.ProfileInfo("anna", Optional.of("Anna"), Optional.of("7"), none()))),
         new OkPayload.AdminChallenge("00ff", "ab12"),
         new OkPayload.PrimaryMoved("2", 8),
         new OkPayload.InviteCodes(
@@ -268,7 +271,8 @@ class ClientCodecTest {
             Optional.of("guests")),
         new OkPayload.LoggedIn(
             "anna", "h1.t", "c1.0.0", new OkPayload.Unread(0, 0), 5, false, Optional.empty(), true),
-        new OkPayload.Users(List.of(new OkPayload.User("anna", true, 5, false, true)), false),
+        new OkPayload.Users(
+            List.of(new OkPayload.User("anna", true, 5, false, true, none())), false),
         new OkPayload.Accounts(
             List.of(new OkPayload.AccountState("anna", 4, 5, false, false, true, true)), false),
         new OkPayload.Members(
@@ -333,6 +337,7 @@ class ClientCodecTest {
         new ServerEvent.Room("#r", "topic", "bob", "bob", none(), Optional.of(""), "c1.4.0"),
         new ServerEvent.Announcement("soon", 5, "c1.4.0"),
         new ServerEvent.Presence("bob", true),
+        new ServerEvent.Profile("anna", Optional.of("Anna"), Optional.of("7")),
         new ServerEvent.Cluster(
             Optional.of("2"), 7, List.of(new ServerAddress("2", "h", 8092)), false),
         new ServerEvent.Cluster(none(), 8, List.of(), true));

@@ -50,6 +50,7 @@ class CommandCodecTest {
   static List<Command.Write> writes() {
     List<Command.Write> all = new ArrayList<>(writesUpToVersion3());
     all.addAll(writesOfVersion4());
+    all.add(new Command.SetProfile(TIME, BY_ALICE, Optional.of("Zoë"), "zoe", Optional.of("")));
     return all;
   }
 
@@ -256,7 +257,7 @@ class CommandCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{\"v\":6,\"time\":5,\"type\":\"NOOP\"}",
+        "{\"v\":7,\"time\":5,\"type\":\"NOOP\"}",
         "{\"v\":1,\"time\":5,\"type\":\"TELEPORT\"}",
         "{\"v\":1,\"time\":5,\"type\":\"JOIN_ROOM\",\"account\":1,\"request_id\":\"r\","
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\"}",
@@ -296,7 +297,7 @@ class CommandCodecTest {
     assertEquals(2, CommandCodec.versionOf(ban));
     assertEquals(2, CommandCodec.versionOf(CommandCodec.stamp(ban, TIME)));
     assertEquals(OptionalLong.of(TIME), CommandCodec.timeOf(CommandCodec.stamp(ban, TIME)));
-    assertEquals(0, CommandCodec.versionOf("{\"v\":6,".getBytes(UTF_8)));
+    assertEquals(0, CommandCodec.versionOf("{\"v\":7,".getBytes(UTF_8)));
     assertEquals(0, CommandCodec.versionOf(new byte[0]));
   }
 

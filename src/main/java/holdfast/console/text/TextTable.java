@@ -19,7 +19,9 @@ public final class TextTable {
       String seen = user.lastSeen() == 0 ? "" : "last seen " + time.apply(user.lastSeen());
       rows.add(
           List.of(
-              "@" + user.username(), user.online() ? "online" : seen, user.guest() ? "guest" : ""));
+              "@" + user.username(),
+              user.online() ? "online" : seen,
+              user.guest() ? "guest" : user.name().orElse("")));
     }
     return listed(rows, users.more(), "No account found.");
   }

@@ -74,7 +74,7 @@ final class EventStream {
           client.has(Capability.MESSAGE_TAGS)
               ? encode(tagmsg(typing.conversation(), typing.username()).with("+typing", "active"))
               : NOTHING;
-      case ServerEvent.Cluster _ -> NOTHING;
+      case ServerEvent.Profile _, ServerEvent.Cluster _ -> NOTHING;
     };
   }
 

@@ -3,6 +3,7 @@ package holdfast.server.request;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
+import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RoomRoles;
 import holdfast.api.SearchToken;
@@ -25,6 +26,7 @@ import holdfast.storage.Reads;
 import holdfast.storage.chat.BanRow;
 import holdfast.storage.chat.ConversationRow;
 import holdfast.storage.chat.InviteCodeRow;
+import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.MemberRow;
 import holdfast.storage.chat.MessageWithReactions;
 import holdfast.storage.chat.MissedEvents;
@@ -41,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// Answers reads from this server's copy. The caller confirms refusals that may be due to a lagging
 /// copy. Thread-safe; blocks on the read pool.
@@ -402,6 +405,7 @@ final class Queries {
   OkPayload answer(ClientRequest.AccountRead read, Login login) {
     return switch (read) {
       case ClientRequest.Users users -> users(users, login);
+      case ClientRequest.Profiles profiles -> profiles(profiles, login);
       case ClientRequest.Preferences preferences ->
           new OkPayload.Preferences(reads.preferences(login.account()));
       case ClientRequest.Sessions _ -> sessions(reads, login.account(), login.session());
@@ -429,7 +433,16 @@ final class Queries {
 
   private OkPayload users(ClientRequest.Users request, Login login) {
     Set<Long> blocked = new TreeSet<>(reads.blocked(login.account()));
-    Page<Account> page = reads.users(request.pattern(), request.after(), request.limit());
+    Page<Account> page =
+        reads.users(
+            request.pattern(),
+            request.name().map(NameSyntax::sought).orElse(""),
+            request.after(),
+            request.limit());
+    List<String> usernames = page.items().stream().map(Account::username).toList();
+    Map<String, ProfileRow> profiles =
+        reads.profiles(login.account(), usernames, false).stream()
+            .collect(Collectors.toMap(ProfileRow::username, row -> row));
     List<OkPayload.User> users = new ArrayList<>();
     for (Account account : page.items()) {
       users.add(
@@ -438,9 +451,18 @@ final class Queries {
               presence.isOnline(account.id()),
               account.lastSeen(),
               blocked.contains(account.id()),
-              account.isGuest()));
+              account.isGuest(),
+              Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name)));
     }
     return new OkPayload.Users(users, page.more());
+  }
+
+  private OkPayload profiles(ClientRequest.Profiles request, Login login) {
+    return new OkPayload.Profiles(
+        reads.profiles(login.account(), request.usernames(), request.faces()).stream()
+            .map(row ->
+                new OkPayload.ProfileInfo(row.username(), row.name(), row.faceId(), row.face()))
+            .toList());
   }
 
   // ---- missed events

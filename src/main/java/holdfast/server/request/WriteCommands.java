@@ -3,6 +3,7 @@ package holdfast.server.request;
 import static holdfast.server.request.WriteHandler.UNSTAMPED;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.NameSyntax;
 import holdfast.api.RoomRoles;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
@@ -69,6 +70,9 @@ final class WriteCommands {
           new Command.EndSession(UNSTAMPED, key, end.session(), login.session());
       case ClientRequest.SetPreference set ->
           new Command.SetPreference(UNSTAMPED, key, set.name(), set.value());
+      case ClientRequest.SetProfile set ->
+          new Command.SetProfile(
+              UNSTAMPED, key, set.name(), NameSyntax.sought(set.name().orElse("")), set.face());
       case ClientRequest.Block block ->
           new Command.Block(UNSTAMPED, key, names.account(block.username()));
       case ClientRequest.Unblock unblock ->

@@ -227,10 +227,16 @@ public final class EventPublisher {
       return found;
     }
     watching.stream().filter(one -> one.watches(username)).forEach(found::add);
+    inRoomsOf(account).stream().filter(watching::contains).forEach(found::add);
+    return found;
+  }
+
+  /// The live connections in the account's rooms, except in large ones.
+  Set<ClientConnection> inRoomsOf(long account) {
+    Set<ClientConnection> found = new LinkedHashSet<>();
     for (long room : state.roomsOf(account)) {
       subscribers.connectionsIn(room, PRESENCE_ROOM_MAX).stream()
           .filter(ClientConnection::isLive)
-          .filter(watching::contains)
           .forEach(found::add);
     }
     return found;

@@ -5,20 +5,24 @@ import holdfast.api.service.SharedEvent;
 import holdfast.chat.model.Account;
 import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
+import holdfast.storage.chat.ListReads.ProfileRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notifies the contacts of an account (those with a direct conversation) when it comes online or
-/// goes offline. Best effort: under load, notifications are dropped. An account that returns within
-/// two seconds, as after a server failure, counts as online throughout. Owned by the replica
-/// thread, except for the search for contacts.
+/// Notifies the contacts of an account (those with a direct conversation) when it comes online,
+/// goes offline or changes its profile. Best effort: under load, notifications are dropped. An
+/// account that returns within two seconds, as after a server failure, counts as online throughout.
+/// Owned by the replica thread, except for the search for contacts.
 public final class PresenceNotifier {
   private static final Logger log = LoggerFactory.getLogger(PresenceNotifier.class);
 
@@ -42,12 +46,15 @@ public final class PresenceNotifier {
   /// Pending changes by account, oldest first.
   private final Map<Long, PendingChange> pending = new LinkedHashMap<>();
 
+  /// Accounts with a changed profile, oldest first.
+  private final Set<Long> changedProfiles = new LinkedHashSet<>();
+
   private boolean lookingUp;
 
   /// The state last announced for an account, and when to compare it with the current one.
   private record PendingChange(boolean wasOnline, long dueNanos) {}
 
-  /// The event that an account came or went, and its contacts.
+  /// An event about an account, and its contacts.
   public record Notification(
       SharedEvent event, long account, String username, List<Long> contacts) {}
 
@@ -70,6 +77,13 @@ public final class PresenceNotifier {
     enqueue(accounts, new PendingChange(true, nowNanos + OFFLINE_DELAY_NANOS));
   }
 
+  /// The account has set its real name or its face.
+  void changedProfile(long account) {
+    if (changedProfiles.size() < PENDING_MAX) {
+      changedProfiles.add(account);
+    }
+  }
+
   private void enqueue(Collection<Long> accounts, PendingChange change) {
     for (long account : accounts) {
       if (pending.size() < PENDING_MAX) {
@@ -81,7 +95,7 @@ public final class PresenceNotifier {
   /// Starts a search for the contacts of accounts whose change is due. If `nobodyHere`, no client
   /// is connected here, and the changes are dropped.
   void onTime(long nowNanos, boolean nobodyHere) {
-    if (pending.isEmpty() || lookingUp) {
+    if ((pending.isEmpty() && changedProfiles.isEmpty()) || lookingUp) {
       return;
     }
     Map<Long, Boolean> due = new LinkedHashMap<>();
@@ -97,13 +111,15 @@ public final class PresenceNotifier {
         }
       }
     }
-    if (!due.isEmpty()) {
+    List<Long> profiles = changedProfiles.stream().limit(BATCH_MAX).toList();
+    profiles.forEach(changedProfiles::remove);
+    if (!nobodyHere && !(due.isEmpty() && profiles.isEmpty())) {
       lookingUp = true;
-      Thread.ofVirtual().name("presence-notifier").start(() -> lookUp(due));
+      Thread.ofVirtual().name("presence-notifier").start(() -> lookUp(due, profiles));
     }
   }
 
-  private void lookUp(Map<Long, Boolean> due) {
+  private void lookUp(Map<Long, Boolean> due, List<Long> profiles) {
     List<Notification> found = new ArrayList<>();
     try {
       for (Map.Entry<Long, Boolean> change : due.entrySet()) {
@@ -118,11 +134,23 @@ public final class PresenceNotifier {
             new Notification(
                 new SharedEvent(event), account, username, reads.talksWith(account, CONTACTS_MAX)));
       }
+      profiles.forEach(account -> found.add(profileOf(account)));
     } catch (RejectedReadException e) {
       log.debug("read pool busy: some presence notifications are dropped");
     } finally {
       deliver.accept(found);
     }
+  }
+
+  private Notification profileOf(long account) {
+    String username = nameCache.accountName(account);
+    Optional<ProfileRow> row =
+        reads.profiles(account, List.of(username), false).stream().findFirst();
+    ServerEvent event =
+        new ServerEvent.Profile(
+            username, row.flatMap(ProfileRow::name), row.flatMap(ProfileRow::faceId));
+    return new Notification(
+        new SharedEvent(event), account, username, reads.talksWith(account, CONTACTS_MAX));
   }
 
   private boolean isOnline(String username) {

@@ -219,6 +219,7 @@ public final class SessionRegistry implements LocalClients {
       switch (entry.command()) {
         case Command.EndSession end -> onSessionEnded(end.request().account());
         case Command.EndAccountSession end -> onSessionEnded(end.account());
+        case Command.SetProfile set -> notifier.changedProfile(set.request().account());
         case Command.EnterAsGuest _ -> publisher.setGuest(entry.id(), true);
         case Command.Register register when register.guest() != 0 -> {
           publisher.setGuest(register.guest(), false);
@@ -371,12 +372,17 @@ public final class SessionRegistry implements LocalClients {
     notifier.wentOffline(change.wentOffline(), now);
   }
 
-  /// Pushes presence notifications to clients of this server.
+  /// Pushes presence and profile notifications to clients of this server.
   public void pushPresence(List<PresenceNotifier.Notification> found) {
     for (PresenceNotifier.Notification notification : found) {
       Set<ClientConnection> told =
           publisher.watchersOf(notification.account(), notification.username());
       notification.contacts().forEach(contact -> told.addAll(publisher.connectionsOf(contact)));
+      if (notification.event().event() instanceof ServerEvent.Profile) {
+        told.addAll(publisher.connectionsOf(notification.account()));
+        told.addAll(publisher.inRoomsOf(notification.account()));
+        told.removeIf(one -> state.isBlocked(one.accountOrZero(), notification.account()));
+      }
       told.forEach(connection -> connection.offer(notification.event()));
     }
     notifier.onDelivered();

@@ -4,14 +4,15 @@ import holdfast.chat.ChatState;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.Profile;
 import holdfast.chat.model.RoomBan;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Optional;
 
-/// Blocks, preferences, login sessions, invitations, invite codes and bans, through the writing
-/// connection.
+/// Blocks, profiles, preferences, login sessions, invitations, invite codes and bans, through the
+/// writing connection.
 abstract class AccountRelations implements ChatState {
   private final PreparedQuery blocksAnybody;
   private final PreparedQuery isBlocked;
@@ -22,6 +23,9 @@ abstract class AccountRelations implements ChatState {
   private final PreparedQuery preferenceCount;
   private final PreparedQuery setPreference;
   private final PreparedQuery removePreference;
+  private final PreparedQuery profile;
+  private final PreparedQuery putProfile;
+  private final PreparedQuery removeProfile;
   private final PreparedQuery session;
   private final PreparedQuery sessions;
   private final PreparedQuery putSession;
@@ -64,6 +68,14 @@ abstract class AccountRelations implements ChatState {
             "INSERT INTO preference(account, name, value) VALUES (?1, ?2, ?3)"
                 + " ON CONFLICT (account, name) DO UPDATE SET value = ?3");
     removePreference = main.prepare("DELETE FROM preference WHERE account = ? AND name = ?");
+    profile =
+        main.prepare(
+            "SELECT name, folded, face, face_id, since, names, faces FROM profile WHERE account = ?");
+    putProfile =
+        main.prepare(
+            "INSERT OR REPLACE INTO profile(account, face_id, since, names, faces, name, folded, face)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
+    removeProfile = main.prepare("DELETE FROM profile WHERE account = ?");
     session = main.prepare(ChatRows.SESSIONS + " AND id = ?");
     sessions = main.prepare(ChatRows.SESSIONS + " ORDER BY id");
     putSession =
@@ -142,6 +154,31 @@ abstract class AccountRelations implements ChatState {
   @Override
   public void removePreference(long account, String name) {
     removePreference.set(1, account).set(2, name).update();
+  }
+
+  @Override
+  public Optional<Profile> profile(long account) {
+    return profile
+        .with(account)
+        .first(row ->
+            new Profile(
+                account,
+                row.getString(1),
+                row.getString(2),
+                row.getString(3),
+                row.getLong(4),
+                new Profile.Changes(row.getLong(5), row.getInt(6), row.getInt(7))));
+  }
+
+  @Override
+  public void putProfile(Profile row) {
+    Profile.Changes changes = row.changes();
+    putProfile
+        .with(row.account(), row.faceId(), changes.since(), changes.names(), changes.faces())
+        .set(6, row.name())
+        .set(7, row.folded())
+        .set(8, row.face())
+        .update();
   }
 
   @Override
@@ -272,6 +309,7 @@ abstract class AccountRelations implements ChatState {
   final void removeAllOf(long account) {
     removeInviteCodesBy.with(account).update();
     removeBlocksOf.with(account).update();
+    removeProfile.with(account).update();
     removePreferencesOf.with(account).update();
     removeInvitationsOf.with(account).update();
     removeBansOf.with(account).update();

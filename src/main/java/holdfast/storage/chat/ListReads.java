@@ -27,7 +27,12 @@ public final class ListReads {
   /// The maximum number of invitations in one answer.
   private static final int INVITATIONS_MAX = 50;
 
+  /// A profile as others see it.
+  public record ProfileRow(
+      String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
+
   private final PreparedQuery users;
+  private final PreparedQuery profile;
   private final PreparedQuery rooms;
   private final PreparedQuery members;
   private final PreparedQuery bans;
@@ -44,7 +49,14 @@ public final class ListReads {
             "SELECT "
                 + ChatRows.ACCOUNT_COLUMNS
                 + " FROM account WHERE username > ?1 AND username >= ?2 AND username < ?3"
-                + " AND deleted = 0 AND username GLOB ?4 ORDER BY username LIMIT ?5");
+                + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR disabled = 0"
+                + " AND id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0))"
+                + " ORDER BY username LIMIT ?5");
+    profile =
+        main.prepare(
+            "SELECT nullif(p.name, ''), nullif(p.face_id, 0), iif(?2, nullif(p.face, ''), NULL) FROM account a"
+                + " JOIN profile p ON p.account = a.id WHERE a.username = ?3 AND a.disabled = 0"
+                + " AND NOT EXISTS (SELECT 1 FROM block WHERE account = ?1 AND blocked = a.id)");
     rooms =
         main.prepare(
             "SELECT "
@@ -144,12 +156,31 @@ public final class ListReads {
   }
 
   /// See `Reads.users`.
-  public Page<Account> users(String pattern, Optional<String> after, int limit) {
+  public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
     if (fitsNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
     setNames(users, pattern, after, limit);
+    users.set(6, folded);
     return Page.cut(users.list(ChatRows::readAccount), limit);
+  }
+
+  /// See `Reads.profiles`.
+  public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
+    return usernames.stream()
+        .flatMap(username ->
+            profile
+                .with(viewer, withFaces ? 1 : 0)
+                .set(3, username)
+                .first(row ->
+                    new ProfileRow(
+                        username,
+                        Optional.ofNullable(row.getString(1)),
+                        Optional.ofNullable(row.getString(2)),
+                        Optional.ofNullable(row.getString(3))))
+                .stream())
+        .filter(row -> row.name().isPresent() || row.faceId().isPresent())
+        .toList();
   }
 
   /// See `Reads.rooms`.

@@ -35,6 +35,7 @@ public final class DirectorySeeder {
           "ban.time",
           "message.time",
           "message.edited",
+          "profile.since",
           "request.time",
           "room.closed",
           "state.time",

@@ -24,6 +24,7 @@ public final class SnapshotTables {
           "block",
           "login_session",
           "preference",
+          "profile",
           "timeline",
           "state");
 

@@ -10,7 +10,7 @@ final class SchemaSteps {
   static final List<List<String>> MAIN =
       List.of(
           main1(), main2(), main3(), main4(), main5(), main6(), main7(), main8(), main9(), main10(),
-          main11());
+          main11(), main12());
 
   /// The steps of the index, from version 3. Older ones are rebuilt.
   static final List<List<String>> INDEX = List.of(index3(), index4(), index5());
@@ -252,6 +252,19 @@ final class SchemaSteps {
   private static List<String> main11() {
     // See RescuedCommand.since.
     return List.of("ALTER TABLE rescued ADD COLUMN since INTEGER NOT NULL DEFAULT 0");
+  }
+
+  /// Real names and faces.
+  private static List<String> main12() {
+    return List.of(
+        // See Profile. The face comes last, so that reading a name does not load it.
+        """
+        CREATE TABLE profile(account INTEGER PRIMARY KEY, name TEXT NOT NULL, folded TEXT NOT NULL,
+          since INTEGER NOT NULL, names INTEGER NOT NULL, faces INTEGER NOT NULL,
+          face_id INTEGER NOT NULL, face TEXT NOT NULL) STRICT
+        """,
+        // A search scans this index instead of the rows with their faces.
+        "CREATE INDEX profile_by_name ON profile(folded)");
   }
 
   /// Finds the timelines of a cluster that was restored or recovered before this version. The first

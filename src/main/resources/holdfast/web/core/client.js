@@ -3,6 +3,7 @@ import { Connector } from './connector.js';
 import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
 import { Outbox } from './outbox.js';
+import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
 import { Room } from './room.js';
 import { Servers } from './servers.js';
@@ -50,6 +51,7 @@ class Client {
   #writes;
   #timeline;
   #room;
+  #profiles;
   #readMarks = new Map();
   #typedAt = -Infinity;
   #noticeId = 0;
@@ -74,6 +76,7 @@ class Client {
     this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read);
     this.#timeline = new Timeline(this.#store, read, name => this.#writes.unsentOf(name));
     this.#room = new Room(this.#store, read);
+    this.#profiles = new Profiles(this.#store, this.#timers, read);
     this.#connector = new Connector(env, this.#servers, this.#session, {
       onRefused: why => this.#showRefusal(`This page is refused: ${why}. Tell whoever runs the servers.`),
       onSearching: () => this.#showConnection('connecting'),
@@ -187,6 +190,7 @@ class Client {
   #changeAccount(changes) {
     const { connection, servers } = this.state;
     this.#timers.clear();
+    this.#profiles.clear();
     this.#readMarks.clear();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
@@ -232,6 +236,7 @@ class Client {
     if (!login) return;
     this.#session.keepToken(login.token, login.guest === true);
     this.#store.change({ isGuest: this.#session.isGuest });
+    this.#profiles.refresh();
     if (!this.#session.cursor || login.reset) this.#load(login);
     else this.#sync.refreshPresence();
   }
@@ -278,6 +283,7 @@ class Client {
       this.#showPrimary(event.primary != null);
       return this.#showConnection(this.state.connection.status, this.state.connection.server, event.solo === true);
     }
+    if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
     this.#sync.onEvent(type, event);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM' && event.change !== 'topic' && event.room === this.state.open?.name) {
@@ -312,6 +318,10 @@ class Client {
 
   showNewest() {
     return this.#timeline.showNewest();
+  }
+
+  wantProfile(username) {
+    this.#profiles.want(username);
   }
 
   loadMembers() {
@@ -392,6 +402,18 @@ class Client {
     const { [name]: _, ...others } = this.state.preferences;
     this.#store.change({ preferences: value == null ? others : { ...others, [name]: value } });
     await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined });
+  }
+
+  // Sets `name`, `face` or both; an empty text removes it.
+  async setProfile(changes) {
+    await this.request('SET_PROFILE', changes, { write: true });
+    this.#profiles.refresh([this.state.me]);
+  }
+
+  // Servers hide the profile of a blocked account.
+  async block(username, on) {
+    await this.request(on ? 'BLOCK' : 'UNBLOCK', { username }, { write: true });
+    this.#profiles.refresh([username]);
   }
 
   dismissNotice() {

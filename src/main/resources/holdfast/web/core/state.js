@@ -31,6 +31,9 @@ export const INITIAL = {
   presence: {},
   /** @type {Record<string, number>} */
   lastSeen: {},
+  // By account; `face` is a data URL.
+  /** @type {Record<string, { name?: string, faceId?: string, face?: string }>} */
+  profiles: {},
   /** @type {{ text: string, time: number }[]} */
   announcements: [],
   /** @type {Record<string, string>} */

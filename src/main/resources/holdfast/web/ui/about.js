@@ -99,7 +99,7 @@ function AboutPerson({ name }) {
   if (person === me) return html`<${Mute} name=${name} /><p class="hint">This conversation is for your own notes.</p>`;
   const ignore = on => attempt(client.setPreference('ignore',
     (on ? [...ignored, person] : ignored.filter(one => one !== person)).join(' ') || undefined));
-  const block = on => attempt(client.request(on ? 'BLOCK' : 'UNBLOCK', { username: person }, { write: true }).then(again));
+  const block = on => attempt(client.block(person, on).then(again));
   return html`
     ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${moment(user.last_seen)}.`}</p>`}
     <${Mute} name=${name} />

@@ -1,6 +1,7 @@
 // The client of this page, and how components see its state.
 
 /** @import { State } from '../core/state.js' */
+import { own } from '../core/messages.js';
 import { useLayoutEffect, useReducer, useRef } from '/lib/preact.js';
 import { createClient } from '../core/client.js';
 
@@ -27,6 +28,15 @@ export function useChat(select) {
   }, []);
   return value;
 }
+
+/** Returns an account's real name and face, as far as it has them. */
+export function useProfile(username) {
+  useLayoutEffect(() => client.wantProfile(username), [username, client.state.me]);
+  return useChat(state => own(state.profiles, username)) ?? {};
+}
+
+/** An account's real name if it is loaded, else ''. */
+export const realName = username => own(client.state.profiles, username)?.name ?? '';
 
 export const isRoom = name => name.startsWith('#');
 

@@ -1,8 +1,9 @@
 // Completes @people, #rooms and :emoji: while one types.
 
 import { html } from '/lib/preact.js';
-import { client, isRoom } from './client.js';
+import { client, isRoom, realName } from './client.js';
 import { findEmoji } from './emoji.js';
+import { Name } from './parts.js';
 import { folded } from './text.js';
 
 const CHOICES_MAX = 6;
@@ -16,6 +17,14 @@ function people() {
   return [...new Set(known), ...(open && isRoom(open.name) ? ['all'] : [])].filter(name => name !== me);
 }
 
+/** People whose account's name begins with the word, then those with such a word in their real name. */
+function matching(word) {
+  const all = people();
+  if (all.includes(word)) return all.filter(name => name.startsWith(word) && name !== word).slice(0, CHOICES_MAX);
+  const byRealName = all.filter(name => ` ${folded(realName(name))}`.includes(` ${word}`));
+  return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])].slice(0, CHOICES_MAX);
+}
+
 /** Returns what the word before the cursor may become, or null. */
 export function complete(before) {
   const [, sign, word] = BEGUN.exec(before) ?? [];
@@ -25,7 +34,8 @@ export function complete(before) {
   const items =
     sign === ':' ? findEmoji(small, CHOICES_MAX).map(([emoji, name]) =>
       ({ label: `${emoji} ${name.replace(/_/g, ' ')}`, text: emoji }))
-    : sign === '@' ? begins(people()).map(name => ({ label: '@' + name, text: `@${name} ` }))
+    : sign === '@' ? matching(small).map(name =>
+      ({ label: html`<${Name} of=${name} otherwise=${'@' + name} />`, text: `@${name} ` }))
     : begins(client.state.conversations.filter(one => isRoom(one.name)).map(one => one.name.slice(1))).map(name =>
       ({ label: '#' + name, text: `#${name} ` }));
   return items.length > 0 ? choicesAt(items, 0, word.length + 1) : null;
@@ -50,6 +60,6 @@ const choicesAt = (items, at, replaced) => ({
 export const Completion = ({ choices: { items, at, replaced }, insert }) => html`
   <ul id="choices" class="choices" role="listbox" aria-label="Suggestions">
     ${items.map((item, i) => html`
-      <li key=${item.label} id="choice-${i}" role="option" aria-selected=${i === at}
+      <li key=${item.text} id="choice-${i}" role="option" aria-selected=${i === at}
         onPointerDown=${event => { event.preventDefault(); insert(item.text, replaced); }}>${item.label}</li>`)}
   </ul>`;

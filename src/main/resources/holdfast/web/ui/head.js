@@ -5,7 +5,7 @@ import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
 import { isRoom, title, useChat } from './client.js';
 import { searchAddress, togglePanel } from './address.js';
-import { Avatar, count, Icon, IconButton } from './parts.js';
+import { Avatar, count, Icon, IconButton, Name } from './parts.js';
 import { moment } from './time.js';
 
 /** @param {{ name: string, open: Open, panel: string }} props */
@@ -23,7 +23,7 @@ export function Head({ name, open, panel }) {
       ${person ? html`<${Avatar} name=${person} online=${online} small />` : room?.private &&
         html`<span class="sign" title="Private"><${Icon} name="lock" size=${16} /></span>`}
       <div class="head-text">
-        <h1>${title(name)}</h1>
+        <h1>${person ? html`<${Name} of=${person} otherwise=${title(name)} />` : name}</h1>
         ${below && html`<p dir="auto" title=${below}>${below}</p>`}
       </div>
       ${room && html`<${IconButton} icon="pin" label="Pinned" aria-pressed=${panel === 'pins'}

@@ -2,12 +2,12 @@
 
 /** @import { Open } from '../core/state.js' */
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence, useChat } from './client.js';
+import { client, realName, sentence, useChat } from './client.js';
 import { conversationAddress, go, isOnlyHere, joinLink } from './address.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
 import { useRequest } from './panel.js';
-import { Avatar, IconButton } from './parts.js';
+import { Avatar, IconButton, Name } from './parts.js';
 import { folded } from './text.js';
 import { brief, moment } from './time.js';
 
@@ -30,7 +30,7 @@ export function Members({ open }) {
     return () => timers.forEach(clearTimeout);
   }, [name, room?.memberCount]);
   if (!members) return html`<section><h3>Members</h3><p class="hint">Loading…</p></section>`;
-  const shown = members.filter(one => one.username.includes(folded(word).trim()))
+  const shown = members.filter(one => `${one.username} ${folded(realName(one.username))}`.includes(folded(word).trim()))
     .sort((a, b) => b.online - a.online || RANK[a.role] - RANK[b.role] || (a.username < b.username ? -1 : 1));
   return html`
     <section>
@@ -41,7 +41,7 @@ export function Members({ open }) {
         ${shown.map(member => html`
           <li key=${member.username}>
             <${Avatar} name=${member.username} online=${member.online} small />
-            <span class="person"><bdi>${member.username}</bdi>
+            <span class="person"><${Name} of=${member.username} />
               ${member.online && html`<span class="visually-hidden">, online</span>`}</span>
             ${member.guest && html`<small>guest</small>`}
             ${member.role !== 'member' && html`<small>${member.role}</small>`}

@@ -7,7 +7,7 @@ import { canModerate, client, isRoom, senderName, sentence } from './client.js';
 import { conversationAddress } from './address.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { closeDialog, closePopup, isPopupOpen, openDialog, openMenu, openPopup, toast } from './layers.js';
-import { Avatar, Icon, IconButton } from './parts.js';
+import { Avatar, Icon, IconButton, Name } from './parts.js';
 import { action, formatted, isLong, isOnlyEmoji, mentions, plain } from './text.js';
 import { clock, full } from './time.js';
 import { hasMouse } from './viewport.js';
@@ -52,7 +52,7 @@ function MessageRow({ message, conversation, role, me, grouped, original, isRead
         html`<${Avatar} name=${sender} />`}</div>
       <div class="message-body">
         ${!grouped && html`
-          <p class="message-head"><bdi class="sender">${senderName(sender)}</bdi>
+          <p class="message-head"><span class="sender"><${Name} of=${sender} /></span>
             ${about(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && html`<${Quote} conversation=${conversation} seq=${message.replyTo} original=${original} />`}
         ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`

@@ -2,7 +2,7 @@
 
 import { deviceStorage } from '../core/storage.js';
 import { html, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, useChat, wantsAll } from './client.js';
+import { client, isMuted, isRoom, realName, senderName, useChat, wantsAll } from './client.js';
 import { conversationAddress } from './address.js';
 import { plain } from './text.js';
 
@@ -73,7 +73,9 @@ const isFirst = ({ name, lastSeq }) => new Promise(resolve => {
 async function notify(conversation) {
   const { name, last } = conversation;
   if (await isShown(name) || !(await isFirst(conversation))) return;
-  const heading = isRoom(name) ? `${senderName(last.sender)} in ${name}` : senderName(last.sender);
+  // The account's name comes first: a lock screen cuts off the end.
+  const who = realName(last.sender) ? `@${last.sender} (${realName(last.sender)})` : senderName(last.sender);
+  const heading = isRoom(name) ? `${who} in ${name}` : who;
   const options = { body: last.text && plain(last.text).slice(0, TEXT_MAX), tag: name, renotify: true, icon: '/icon.svg',
     data: { address: '/' + conversationAddress(name, last.seq) } };
   const worker = await navigator.serviceWorker?.getRegistration();

@@ -1,6 +1,7 @@
-// Small things that many components show: icons, avatars, presence.
+// Small things that many components show: icons, names, avatars, presence.
 
 import { html } from '/lib/preact.js';
+import { senderName, useProfile } from './client.js';
 
 // Drawn on 20 by 20, as lines.
 const ICONS = {
@@ -44,11 +45,25 @@ const TONES = 8;
 /** The same account always has the same colour. */
 const tone = name => [...name].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 9973, 7) % TONES;
 
-export const Avatar = ({ name, online = undefined, small = false }) => html`
-  <span class="avatar tone-${tone(name)} ${small ? 'small' : ''}"
-    data-letter=${name.replace(/[^a-z0-9]/g, '').slice(0, 1).toUpperCase()} aria-hidden="true">
-    ${online === undefined ? null : html`<i class="presence ${online ? 'online' : ''}"></i>`}
-  </span>`;
+export function Avatar({ name, online = undefined, small = false }) {
+  const { face } = useProfile(name);
+  return html`
+    <span class="avatar tone-${tone(name)} ${small ? 'small' : ''}"
+      data-letter=${name.replace(/[^a-z0-9]/g, '').slice(0, 1).toUpperCase()} aria-hidden="true">
+      ${face && html`<img src=${face} alt="" />`}
+      ${online === undefined ? null : html`<i class="presence ${online ? 'online' : ''}"></i>`}
+    </span>`;
+}
+
+/**
+ * A person's name. Anybody can choose any real name, so it never appears without the account's name, and only the real name is
+ * cut off where space is short. `otherwise` is shown for an account without a real name.
+ */
+export function Name({ of, otherwise = senderName(of) }) {
+  const { name } = useProfile(of);
+  return name ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${of}</bdi></span>`
+    : html`<bdi>${otherwise}</bdi>`;
+}
 
 /** The sign before a conversation's name in lists. */
 export const Sign = ({ name, online = undefined, isPrivate = false }) =>

@@ -4,11 +4,20 @@ import { html, useEffect, useState } from '/lib/preact.js';
 import { client, sentence, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { closeDialog } from './layers.js';
-import { Avatar } from './parts.js';
+import { Avatar, Name } from './parts.js';
 import { folded } from './text.js';
 import { moment } from './time.js';
 
 const TYPED_MS = 150;
+const WORD_MAX = 32;
+
+/** Accounts whose name begins with the word, then those whose real name contains it. */
+async function find(word) {
+  const name = [...word].slice(0, WORD_MAX).join('');
+  const questions = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
+  const answers = await Promise.all(questions.map(payload => client.request('USERS', payload)));
+  return [...new Map(answers.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
+}
 
 export function People() {
   const me = useChat(state => state.me);
@@ -18,9 +27,7 @@ export function People() {
   const word = folded(text).trim().replace(/^@/, '');
 
   useEffect(() => {
-    const pattern = word.replace(/[^a-z0-9_.-]/g, '') + '*';
-    const timer = setTimeout(() => client.request('USERS', { pattern }).then(found => setUsers(found.users), setError), users ?
-      TYPED_MS : 0);
+    const timer = setTimeout(() => find(word).then(setUsers, setError), users ? TYPED_MS : 0);
     return () => clearTimeout(timer);
   }, [word]);
 
@@ -44,10 +51,10 @@ export function People() {
         <li key=${username}>
           <button type="button" class="choice" onClick=${() => write(username)}>
             <${Avatar} name=${username} online=${online} small />
-            <span class="choice-text"><b>${username}</b>${guest && html` <small>guest</small>`}</span>
+            <span class="choice-text"><b><${Name} of=${username} /></b>${guest && html` <small>guest</small>`}</span>
             <small>${username === me ? 'Notes to yourself' : online ? 'Online' : `Seen ${moment(lastSeen)}`}</small>
           </button>
         </li>`)}
     </ul>
-    ${users?.length === 0 && html`<p class="hint">Nobody’s name begins with “${word}”.</p>`}`;
+    ${users?.length === 0 && html`<p class="hint">Nobody is named “${word}”.</p>`}`;
 }

@@ -2,11 +2,12 @@
 
 /** @import { Open } from '../core/state.js' */
 import { html, useEffect } from '/lib/preact.js';
-import { canModerate, client, senderName, useChat } from './client.js';
+import { canModerate, client, useChat } from './client.js';
 import { conversationAddress } from './address.js';
 import { attempt } from './message.js';
 import { Panel } from './panel.js';
 import { formatted } from './text.js';
+import { Name } from './parts.js';
 import { moment } from './time.js';
 
 /** @param {{ open: Open }} props */
@@ -23,7 +24,7 @@ export function Pins({ open }) {
         : html`<ul class="cards">
             ${pins.map(({ seq, sender, text, time }) => html`
               <li key=${seq} class="card">
-                <p class="message-head"><bdi class="sender">${senderName(sender)}</bdi> <time>${moment(time)}</time></p>
+                <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${moment(time)}</time></p>
                 <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me)}</div>
                 <p class="card-foot"><a href=${conversationAddress(name, seq)}>Show in the room</a>
                   ${canModerate(room) && html`<button type="button" class="link-button"

@@ -1,9 +1,9 @@
 // Searching in all messages that one may see: #/search/WORDS. "in:#town" limits it to a conversation.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, senderName, sentence, title } from './client.js';
+import { client, sentence, title } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
-import { Avatar, Icon } from './parts.js';
+import { Avatar, Icon, Name } from './parts.js';
 import { marked } from './text.js';
 import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
@@ -84,7 +84,7 @@ export function Search({ query }) {
             <li key=${conversation + seq}>
               <a class="card result" href=${conversationAddress(conversation, seq)}>
                 <${Avatar} name=${sender} />
-                <span><span class="message-head"><bdi class="sender">${senderName(sender)}</bdi> <time>
+                <span><span class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>
                   ${title(conversation)}, ${moment(time)}</time></span>
                 <span class="text" dir="auto">${marked(found, words)}</span></span>
               </a>

@@ -1,4 +1,4 @@
-// Settings: this device, notifications, the password, where one is signed in, the account.
+// Settings: the profile, this device, notifications, the password, where one is signed in, the account.
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, sentence, useChat } from './client.js';
@@ -8,6 +8,7 @@ import { attempt } from './message.js';
 import { canNotify, notifies, setNotifications } from './notifications.js';
 import { useRequest } from './panel.js';
 import { Phone } from './phone.js';
+import { Profile } from './profile.js';
 import { setTheme, theme } from './theme.js';
 import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
@@ -29,7 +30,7 @@ export function Settings() {
     <div class="settings">
       <div class="signed-in"><p>${isGuest ? 'Here as a guest:' : 'Signed in as'} <b>${me}</b></p><button type="button" class="button"
         onClick=${signOut}>${isGuest ? 'Leave' : 'Sign out'}</button></div>
-      ${isGuest && html`<${KeepAccount} me=${me} />`}
+      ${isGuest ? html`<${KeepAccount} me=${me} />` : html`<${Profile} me=${me} />`}
       <${Appearance} />
       <${Notifications} />
       ${!isGuest && html`<${Phone}><${Username} name=${me} /><//><${Password} me=${me}

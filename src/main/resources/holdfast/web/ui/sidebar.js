@@ -2,10 +2,10 @@
 
 import { own } from '../core/messages.js';
 import { html, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, title, useChat } from './client.js';
+import { client, isMuted, isRoom, senderName, title, useChat, useProfile } from './client.js';
 import { conversationAddress } from './address.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
-import { Avatar, Icon, IconButton, Sign } from './parts.js';
+import { Avatar, Icon, IconButton, Name, Sign } from './parts.js';
 import { Logo } from './logo.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
@@ -57,7 +57,7 @@ export function Sidebar({ current, isAlone }) {
       </nav>
       <div class="sidebar-foot">
         <button type="button" class="account" aria-label="Settings of ${me}" onClick=${openSettings}>
-          <${Avatar} name=${me} small /><span class="account-name">${me}</span><${Icon} name="gear" size=${18} />
+          <${Avatar} name=${me} small /><span class="account-name"><${Name} of=${me} /></span><${Icon} name="gear" size=${18} />
         </button>
         <div class="sidebar-status"><${ConnectionStatus} /><a href="/cluster">Cluster</a></div>
       </div>
@@ -82,7 +82,10 @@ function Row({ conversation, isCurrent, me }) {
   const isUrgent = unread > 0 && !muted && (mentions > 0 || !isRoom(name));
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : isRoom(name) ? name.slice(1) : title(name);
-  const label = [isRoom(name) ? name : shown, unread > 0 && `${unread} unread`, mentions > 0 && `${mentions} mentioning you`,
+  // A notification shows the sender's real name only if it is loaded.
+  useProfile(last?.sender ?? name);
+  const { name: real } = useProfile(isRoom(name) ? name : name.slice(1));
+  const label = [isRoom(name) ? name : shown, real, unread > 0 && `${unread} unread`, mentions > 0 && `${mentions} mentioning you`,
     hasDraft && 'draft', unsent && 'waiting to be sent', muted && 'muted', online && 'online'].filter(Boolean).join(', ');
   const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', muted && 'muted'].filter(Boolean).join(' ');
   // The link covers the row; what else stands there is in its label, or less than worth hearing each time.
@@ -90,7 +93,7 @@ function Row({ conversation, isCurrent, me }) {
     <li class=${states}>
       <${Sign} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}>
-        ${shown}</a>
+        ${isRoom(name) ? shown : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && brief(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : 'Nothing written yet'}</span>
       ${unread > 0 ? html`<span class="count ${isUrgent ? 'urgent' : ''}" aria-hidden="true">

@@ -1,10 +1,10 @@
 // Ctrl+K: go to any conversation, or search for the words.
 
 import { html, useState } from '/lib/preact.js';
-import { title, useChat } from './client.js';
+import { isRoom, realName, title, useChat } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
 import { closeDialog } from './layers.js';
-import { Icon, Sign } from './parts.js';
+import { Icon, Name, Sign } from './parts.js';
 import { folded } from './text.js';
 
 const SHOWN_MAX = 8;
@@ -14,7 +14,8 @@ const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
 function matching(conversations, word) {
   const bare = word.replace(/^[@#]/, '');
   return conversations
-    .filter(one => (/^[@#]/.test(word) ? one.name.startsWith(word) : one.name.includes(bare)))
+    .filter(one => (/^[@#]/.test(word) ? one.name.startsWith(word) :
+      one.name.includes(bare) || (!isRoom(one.name) && folded(realName(one.name.slice(1))).includes(bare))))
     .sort((a, b) => Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) || Number(b.unread > 0) - Number(a.unread > 0))
     .slice(0, SHOWN_MAX);
 }
@@ -32,7 +33,8 @@ export function Switcher() {
     label: `Search for “${text.trim()}”`, more: '' };
   const items = [
     ...found.map(one => ({ key: one.name, address: conversationAddress(one.name), sign: html`<${Sign} name=${one.name} />`,
-      label: title(one.name), more: one.unread > 0 ? `${one.unread} unread` : '' })),
+      label: isRoom(one.name) ? one.name : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,
+      more: one.unread > 0 ? `${one.unread} unread` : '' })),
     ...(word.startsWith('@') ? [person, search] : [search, person]).filter(Boolean),
   ];
   const open = item => {

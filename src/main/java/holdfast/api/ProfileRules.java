@@ -1,0 +1,102 @@
+package holdfast.api;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.text.Normalizer;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The rules for real names and faces in requests. See `Rules`.
+final class ProfileRules {
+  private static final int NAME_CHARACTERS_MAX = 48;
+  private static final int FACE_PIXELS_MAX = 128;
+  private static final int FACE_BYTES_MAX = 8 * 1_024;
+
+  /// Accounts in one PROFILES request with faces. The answer must fit into a frame.
+  private static final int FACES_MAX = 20;
+
+  /// Invisible, but some scripts and emoji need them: the zero-width joiner and non-joiner, and the
+  /// emoji variation selector.
+  private static final List<Integer> JOINERS = List.of(0x200C, 0x200D, 0xFE0F);
+
+  private static final Pattern SPACES = Pattern.compile("\\p{Z}++");
+
+  // Markers of JPEG segments (ITU-T T.81, table B.1).
+  private static final int START_OF_IMAGE = 0xFFD8;
+  private static final int BASELINE_FRAME = 0xFFC0;
+  private static final int APPLICATION_FIRST = 0xFFE0;
+  private static final int APPLICATION_LAST = 0xFFEF;
+
+  /// Huffman tables, quantization tables, restart interval, comment.
+  private static final List<Integer> TABLES = List.of(0xFFC4, 0xFFDB, 0xFFDD, 0xFFFE);
+
+  private ProfileRules() {}
+
+  /// Returns the name with single spaces, and without invisible characters, which could reverse the
+  /// text around it. `@` is refused: it marks the account's name, which is shown beside this one.
+  static String name(String text) {
+    TextRules.checkLine("name", text, 0, NAME_CHARACTERS_MAX);
+    if (Normalizer.normalize(text, Normalizer.Form.NFKC).contains("@")) {
+      throw new InvalidRequestException("`name` cannot contain @");
+    }
+    if (text.codePoints().allMatch(TextRules::isInvisible)) {
+      return "";
+    }
+    StringBuilder visible = new StringBuilder();
+    text.codePoints()
+        .filter(c -> TextRules.isSpace(c) || JOINERS.contains(c) || !TextRules.isInvisible(c))
+        .forEach(visible::appendCodePoint);
+    return SPACES.matcher(visible).replaceAll(" ").strip();
+  }
+
+  /// Checks a part of a name that is searched for.
+  static void sought(String text) {
+    TextRules.checkLine("name", text, 1, NAME_CHARACTERS_MAX);
+  }
+
+  static List<String> usernames(List<String> usernames, boolean withFaces) {
+    if (usernames.isEmpty()
+        || usernames.size() > (withFaces ? FACES_MAX : ClientRequest.PROFILES_MAX)) {
+      throw new InvalidRequestException(
+          "`usernames` must have 1 to %d names, with `faces` at most %d"
+              .formatted(ClientRequest.PROFILES_MAX, FACES_MAX));
+    }
+    return usernames.stream().map(name -> Rules.account("usernames", name)).toList();
+  }
+
+  static void face(String base64) {
+    if (!base64.isEmpty() && !isSmallJpeg(base64)) {
+      throw new InvalidRequestException(
+          "`face` must be a baseline JPEG in base64, at most %d pixels wide and high and %d bytes long"
+              .formatted(FACE_PIXELS_MAX, FACE_BYTES_MAX));
+    }
+  }
+
+  /// Reads the size from the frame header, without decoding the picture. A small file may declare a
+  /// huge picture, for which every viewer would allocate memory.
+  private static boolean isSmallJpeg(String base64) {
+    try {
+      ByteBuffer jpeg = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+      if (jpeg.limit() > FACE_BYTES_MAX || jpeg.getChar() != START_OF_IMAGE) {
+        return false;
+      }
+      int marker = jpeg.getChar();
+      while (TABLES.contains(marker)
+          || (marker >= APPLICATION_FIRST && marker <= APPLICATION_LAST)) {
+        // The length includes its own two bytes.
+        jpeg.position(jpeg.position() + Math.max(Short.BYTES, jpeg.getChar()));
+        marker = jpeg.getChar();
+      }
+      // Skips the length and the sample precision.
+      jpeg.position(jpeg.position() + Short.BYTES + Byte.BYTES);
+      int height = jpeg.getChar();
+      int width = jpeg.getChar();
+      return marker == BASELINE_FRAME
+          && Math.min(width, height) > 0
+          && Math.max(width, height) <= FACE_PIXELS_MAX;
+    } catch (IllegalArgumentException | BufferUnderflowException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package holdfast.console;
+
+import static holdfast.console.Arguments.account;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import java.util.Optional;
+
+/// The commands that show and set who somebody is.
+final class ProfileCommands {
+  private ProfileCommands() {}
+
+  static void whois(Chat chat, String rest) {
+    String name = account(rest);
+    chat.ask(
+        chat.client.users(name, 1),
+        came -> {
+          if (came.users().isEmpty()) {
+            chat.out.info("There is no account " + name + ". /users lists all.");
+            return;
+          }
+          OkPayload.User user = came.users().getFirst();
+          String seen =
+              user.lastSeen() == 0 ? "" : "; last seen " + chat.dates().dayAndTime(user.lastSeen());
+          String rooms = String.join(", ", chat.roomsOf(user.username()));
+          chat.out.info(
+              "@"
+                  + user.username()
+                  + user.name().map(real -> " (" + real + ")").orElse("")
+                  + (user.online() ? " is online" : " is offline" + seen)
+                  + (user.guest() ? ", as a guest" : "")
+                  + "."
+                  + (rooms.isEmpty() ? "" : " In " + rooms + "."));
+        });
+  }
+
+  static void realName(Chat chat, String rest) {
+    if (rest.isEmpty()) {
+      whois(chat, chat.me);
+      return;
+    }
+    String name = rest.equals("-") ? "" : rest;
+    chat.ask(
+        chat.client.ask(
+            new ClientRequest.SetProfile(RequestHeader.PLAIN, Optional.of(name), Optional.empty()),
+            OkPayload.Written.class),
+        _ ->
+            chat.out.info(
+                name.isEmpty() ? "Your real name is removed." : "Your real name is set."));
+  }
+}

@@ -1,0 +1,74 @@
+/** @import { Store } from './store.js' */
+/** @import { Timers } from './timers.js' */
+import { own } from './messages.js';
+
+// Accounts in one request, without and with their faces (PROTOCOL.md, Limits).
+const NAMES_MAX = 200;
+const FACES_MAX = 20;
+// Collects the accounts of one drawing for one request.
+const GATHER_MS = 20;
+// Guests who have left and webhooks have other names, and no profile.
+const ACCOUNT = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
+
+// Loads the real names and faces of the accounts that the page shows.
+export class Profiles {
+  #store;
+  #timers;
+  #read;
+  #wanted = new Set();
+  #due = new Set();
+  // The next load starts when this one has ended, so that an old answer never replaces a newer one.
+  #loading = Promise.resolve();
+
+  /** @param {Store} store @param {Timers} timers */
+  constructor(store, timers, read) {
+    this.#store = store;
+    this.#timers = timers;
+    this.#read = read;
+  }
+
+  // Loads an account's profile and keeps it up to date.
+  want(username) {
+    if (ACCOUNT.test(username) && !this.#wanted.has(username)) {
+      this.#wanted.add(username);
+      this.refresh([username]);
+    }
+  }
+
+  // Loads profiles again: after a change, or all of them after a time without a connection.
+  refresh(usernames = [...this.#wanted]) {
+    usernames.filter(name => this.#wanted.has(name)).forEach(name => this.#due.add(name));
+    if (this.#due.size === 0) return;
+    this.#timers.once('profiles', GATHER_MS, () => {
+      this.#loading = this.#loading.then(() => this.#load()).catch(() => {});
+    });
+  }
+
+  clear() {
+    this.#wanted.clear();
+    this.#due.clear();
+  }
+
+  async #load() {
+    const due = [...this.#due];
+    this.#due.clear();
+    await this.#ask(due, NAMES_MAX, false);
+    const { profiles } = this.#store.state;
+    await this.#ask(due.filter(name => own(profiles, name)?.faceId && !profiles[name].face), FACES_MAX, true);
+  }
+
+  async #ask(names, max, faces) {
+    for (let from = 0; from < names.length; from += max) {
+      const usernames = names.slice(from, from + max);
+      const answer = await this.#read('PROFILES', { usernames, faces });
+      const profiles = { ...this.#store.state.profiles };
+      const found = answer.profiles.map(({ username, name, face_id: faceId, face }) => {
+        const known = own(profiles, username);
+        const kept = known?.faceId === faceId ? known?.face : undefined;
+        return [username, { name, faceId, face: face ? `data:image/jpeg;base64,${face}` : kept }];
+      });
+      usernames.forEach(name => delete profiles[name]);
+      this.#store.change({ profiles: { ...profiles, ...Object.fromEntries(found) } });
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package holdfast.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import holdfast.chat.model.Profile;
+import holdfast.protocol.TestServers.Person;
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import javax.imageio.ImageIO;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/// Real names and faces.
+final class ProfileTest {
+  private static final String LINEARIZABLE = "'read':'linearizable'";
+
+  private static TestServers servers;
+
+  @BeforeAll
+  static void start() throws Exception {
+    servers = TestServers.shared();
+  }
+
+  private static String picture(String format, int pixels) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ImageIO.write(new BufferedImage(pixels, pixels, BufferedImage.TYPE_INT_RGB), format, out);
+    return Base64.getEncoder().encodeToString(out.toByteArray());
+  }
+
+  private static String face(String base64) {
+    return "{'face':'%s'}".formatted(base64);
+  }
+
+  /// The profile of `person` as the client sees it; missing if there is none.
+  private static JsonNode profile(RawClient client, Person person) throws IOException {
+    String asked = "{'usernames':['%s','no-such'],'faces':true}".formatted(person.name());
+    return client.ok("PROFILES", asked, LINEARIZABLE).path("profiles").path(0);
+  }
+
+  @Test
+  void contactsAndRoomMembersAreToldOfANewName() throws IOException {
+    Person anna = servers.person("anna");
+    String room = "{'room':'#%s'}".formatted(TestServers.freshName("team"));
+    try (RawClient own = servers.as(anna, 1);
+        RawClient contact = servers.as(servers.person("contact"), 2);
+        RawClient member = servers.as(servers.person("member"), 3)) {
+      contact.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(anna.name()));
+      own.ok("CREATE_ROOM", room);
+      member.ok("JOIN_ROOM", room);
+      own.ok("SET_PROFILE", "{'name':' Anna \\u202e\\u00a0 Müller\\u200b'}");
+      for (RawClient client : List.of(own, contact, member)) {
+        JsonNode event = client.profile();
+        assertEquals(anna.name(), event.path("username").asString());
+        assertEquals("Anna Müller", event.path("name").asString());
+      }
+    }
+  }
+
+  @Test
+  void twoPeopleMayHaveOneNameAndASearchFindsBoth() throws IOException {
+    List<Person> both = List.of(servers.person("a"), servers.person("b"));
+    String family = TestServers.freshName("Müller") + "x";
+    try (RawClient first = servers.as(both.getFirst(), 1);
+        RawClient second = servers.as(both.getLast(), 2)) {
+      first.ok("SET_PROFILE", "{'name':'Anna %s'}".formatted(family));
+      second.ok("SET_PROFILE", "{'name':'Anna %s'}".formatted(family));
+      String sought = "{'name':'%s'}".formatted(family.replace("Mü", "mu"));
+      JsonNode found = first.ok("USERS", sought, LINEARIZABLE).path("users");
+      assertEquals(both.stream().map(Person::name).toList(), found.findValuesAsString("username"));
+      assertEquals("Anna " + family, found.path(1).path("name").asString());
+    }
+  }
+
+  @Test
+  void aFaceIsASmallJpegThatChangesAFewTimesADay() throws IOException {
+    Person anna = servers.person("anna");
+    try (RawClient own = servers.as(anna, 1)) {
+      own.ok("SET_PROFILE", "{'name':'Anna'}");
+      own.error("BAD_REQUEST", "SET_PROFILE", face(picture("jpeg", 129)));
+      own.error("BAD_REQUEST", "SET_PROFILE", face(picture("png", 16)));
+      own.error("BAD_REQUEST", "SET_PROFILE", face(picture("jpeg", 16).substring(0, 40)));
+      for (int i = 0; i < Profile.FACES_PER_DAY; i++) {
+        String jpeg = picture("jpeg", 128 - i);
+        own.ok("SET_PROFILE", face(jpeg));
+        assertEquals(jpeg, profile(own, anna).path("face").asString());
+      }
+      own.error("LIMIT", "SET_PROFILE", face(picture("jpeg", 16)));
+      own.ok("SET_PROFILE", face(""));
+      assertFalse(profile(own, anna).has("face_id"));
+      assertEquals("Anna", profile(own, anna).path("name").asString());
+    }
+  }
+
+  @Test
+  void aProfileIsHiddenByABlockAndDeletedWithItsAccount() throws IOException {
+    Person anna = servers.person("anna");
+    String whom = "{'username':'%s'}".formatted(anna.name());
+    try (RawClient own = servers.as(anna, 1);
+        RawClient other = servers.as(servers.person("other"), 2)) {
+      own.ok("SET_PROFILE", "{'name':'Anna'}");
+      other.ok("BLOCK", whom);
+      assertFalse(profile(other, anna).has("name"));
+      other.ok("UNBLOCK", whom);
+      assertEquals("Anna", profile(other, anna).path("name").asString());
+      own.ok("DELETE_ACCOUNT", TestServers.PASSWORD_ONLY);
+      assertFalse(profile(other, anna).has("name"));
+    }
+  }
+}
