@@ -170,6 +170,11 @@ public sealed interface ClientRequest {
           true);
     }
 
+    public static Login byPassword(RequestHeader header, String username, String password) {
+      return new Login(
+          header, Optional.of(username), Optional.of(password), Optional.empty(), Optional.empty());
+    }
+
     /// A login without a ticket.
     public Login(
         RequestHeader header,

@@ -30,7 +30,12 @@ public record RequestHeader(
 
   /// The header of a write that may be repeated.
   public static RequestHeader of(String requestId) {
+    return of(requestId, Optional.empty());
+  }
+
+  /// The header of a write that may be repeated at any later time.
+  public static RequestHeader of(String requestId, Optional<String> since) {
     return new RequestHeader(
-        Optional.of(requestId), PLAIN.since(), PLAIN.minIndex(), PLAIN.ack(), PLAIN.read());
+        Optional.of(requestId), since, PLAIN.minIndex(), PLAIN.ack(), PLAIN.read());
   }
 }

@@ -5,6 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
+import holdfast.client.KnownServers.KnownServer;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;
@@ -16,11 +17,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// State machine of a client: chooses the server, sends and repeats requests, and passes on events.
-/// Called by one thread (`ClientThread`); never blocks. Times are System.nanoTime.
+/// It runs on a virtual thread that is fed by a queue and blocks nowhere else. Times are
+/// System.nanoTime.
 final class ClientLoop {
   /// Maximum number of unanswered requests on a connection. A server stops reading at 1,024, and
   /// PING must still get through.
@@ -33,8 +38,25 @@ final class ClientLoop {
   private static final Set<ErrorCode> ELSEWHERE =
       Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.SHUTTING_DOWN);
 
+  /// Maximum number of queued events. `post` blocks when the queue is full.
+  private static final int INBOX_MAX = 8_192;
+
+  /// Maximum number of events handled before timers are checked.
+  private static final int BATCH_MAX = 256;
+
+  /// If the thread wakes up later than this, the process was paused, ns.
+  private static final long PAUSE_MIN = Duration.ofMillis(250).toNanos();
+
+  /// Maximum sleep, ns.
+  private static final long SLEEP_MAX = Duration.ofSeconds(60).toNanos();
+
+  /// How often a thread that waits for room in the queue checks whether the loop has ended.
+  private static final long POST_MS = 200;
+
   private static final Logger log = LoggerFactory.getLogger(ClientLoop.class);
 
+  private final BlockingQueue<Event> inbox = new ArrayBlockingQueue<>(INBOX_MAX);
+  private final Thread thread = Thread.ofVirtual().name("client-loop").unstarted(this::run);
   private final ClientTimeouts timing;
   private final Dispatcher dispatcher;
   private final KnownServers knownServers;
@@ -50,17 +72,18 @@ final class ClientLoop {
   private Optional<Outage> outage = Optional.empty();
   private volatile Optional<ServerAddress> connectedServer = Optional.empty();
   private volatile Optional<String> applied = Optional.empty();
+  private volatile boolean ended;
 
   /// When `applied` was last asked for.
   private long appliedAskedAt;
 
-  ClientLoop(ClientSettings settings, Dispatcher dispatcher, Dialer dialer) {
+  ClientLoop(ClientSettings settings, ChatClient.Listener listener) {
     this.timing = settings.timing();
-    this.dispatcher = dispatcher;
+    this.dispatcher = new Dispatcher(listener);
     this.knownServers =
         new KnownServers(settings.servers(), timing, new Random(), System.nanoTime());
     this.requests = new PendingRequests(timing);
-    this.finder = new ServerFinder(settings, knownServers, session, dispatcher, dialer);
+    this.finder = new ServerFinder(settings, knownServers, session, dispatcher, this::post);
   }
 
   /// See `ChatClient.token`. Safe for any thread.
@@ -80,34 +103,122 @@ final class ClientLoop {
     return applied;
   }
 
-  void begin(long now) {
-    dispatcher.deliver(new Notice.Connecting(Duration.ZERO));
-    finder.begin(ServerFinder.Reason.UNCONNECTED, now);
+  // ---- the thread
+
+  void start() {
+    thread.start();
+  }
+
+  /// Posts an event to the loop. Blocks while the queue is full. After the loop has ended, requests
+  /// fail and connections are closed.
+  void post(Event event) {
+    try {
+      boolean posted = false;
+      while (!posted && !ended) {
+        posted = inbox.offer(event, POST_MS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      refuse(event);
+      return;
+    }
+    if (ended) {
+      refuse(event);
+      refuseAll();
+    }
+  }
+
+  /// Ends the loop and waits for its thread.
+  void close() {
+    post(new Event.Closed());
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    try {
+      dispatcher.deliver(new Notice.Connecting(Duration.ZERO));
+      finder.begin(ServerFinder.Reason.UNCONNECTED, System.nanoTime());
+      boolean going = true;
+      while (going) {
+        going = runOnce();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      log.error("internal error: the client has stopped", e);
+    } finally {
+      ended = true;
+      shutDown();
+      dispatcher.close();
+      refuseAll();
+    }
+  }
+
+  /// Handles timers and events once. Returns false if the client is to close.
+  private boolean runOnce() throws InterruptedException {
+    long before = System.nanoTime();
+    onTime(before);
+    long nap = untilDue(before, SLEEP_MAX);
+    Event event = inbox.poll(nap, TimeUnit.NANOSECONDS);
+    long now = System.nanoTime();
+    if (event == null && now - before - nap > PAUSE_MIN) {
+      resetTimeouts(now);
+    }
+    for (int handled = 0; event != null; handled++) {
+      if (event instanceof Event.Closed) {
+        return false;
+      }
+      on(event, now);
+      event = handled < BATCH_MAX ? inbox.poll() : null;
+    }
+    return true;
+  }
+
+  private void refuseAll() {
+    for (Event event = inbox.poll(); event != null; event = inbox.poll()) {
+      refuse(event);
+    }
+  }
+
+  private static void refuse(Event event) {
+    switch (event) {
+      case Event.Submitted(var request) -> request.expire("the client is closed").complete();
+      case Event.Connected(var link) -> link.close();
+      case Event.Withdrawn _,
+          Event.ConnectFailed _,
+          Event.FrameReceived _,
+          Event.Disconnected _,
+          Event.Closed _ -> {}
+    }
   }
 
   // ---- events of the loop
 
-  void on(ClientLoopEvent event, long now) {
+  private void on(Event event, long now) {
     switch (event) {
-      case ClientLoopEvent.Submitted(var request) -> requests.add(request);
-      case ClientLoopEvent.Withdrawn(var request) -> {
+      case Event.Submitted(var request) -> requests.add(request);
+      case Event.Withdrawn(var request) -> {
         if (requests.find(request.number).isPresent()) {
           complete(request, request.expire("withdrawn"), now);
           onExpired(request, now);
         }
       }
-      case ClientLoopEvent.Connected(var link) -> finder.onOpened(link, now);
-      case ClientLoopEvent.ConnectFailed(var target, var untrusted) ->
+      case Event.Connected(var link) -> finder.onOpened(link, now);
+      case Event.ConnectFailed(var target, var untrusted) ->
           finder.onNotOpened(target, untrusted, now);
-      case ClientLoopEvent.FrameReceived(var link, var frame) -> onHeard(link, frame, now);
-      case ClientLoopEvent.Disconnected(var link, var why) -> {
+      case Event.FrameReceived(var link, var frame) -> onHeard(link, frame, now);
+      case Event.Disconnected(var link, var why) -> {
         if (isCurrent(link)) {
           lost(link, why, now);
         } else if (finder.has(link)) {
           finder.drop(link, now);
         }
       }
-      case ClientLoopEvent.Closed() -> {}
+      case Event.Closed() -> {}
     }
     afterSearching(now);
   }
@@ -420,7 +531,7 @@ final class ClientLoop {
   // ---- timers
 
   /// Handles expired timers, then sends requests.
-  void onTime(long now) {
+  private void onTime(long now) {
     for (PendingRequest<?> request : requests.expired(now)) {
       complete(
           request,
@@ -491,13 +602,13 @@ final class ClientLoop {
 
   /// Restarts the silence timeouts after a pause of this process, which says nothing about the
   /// servers.
-  void resetTimeouts(long now) {
+  private void resetTimeouts(long now) {
     current.ifPresent(link -> link.markAlive(now));
     finder.resetTimeouts(now);
   }
 
   /// Returns the nanoseconds until the next timer expires, from 0 to `limit`.
-  long untilDue(long now, long limit) {
+  private long untilDue(long now, long limit) {
     long next = requests.untilExpiry(now, limit);
     next = requests.untilRepair(now, next);
     next = finder.untilDue(now, next);
@@ -508,7 +619,7 @@ final class ClientLoop {
   }
 
   /// Closes the connections and fails all unanswered requests.
-  void close() {
+  private void shutDown() {
     finder.end();
     current.ifPresent(ServerConnection::close);
     current = Optional.empty();
@@ -517,5 +628,71 @@ final class ClientLoop {
       requests.remove(request);
       request.expire("the client is closed").complete();
     }
+  }
+
+  /// The time from the loss of a server until another one is connected and all requests that were
+  /// open are answered.
+  private static final class Outage {
+    private final ServerAddress from;
+    private final long since;
+    private Optional<ServerAddress> to = Optional.empty();
+    private int unanswered;
+    private int repeated;
+    private int unknown;
+
+    Outage(ServerAddress from, long since) {
+      this.from = from;
+      this.since = since;
+    }
+
+    /// Records the new connection, on which `newlyRepeated` requests are sent again.
+    void recovered(ServerAddress server, int newlyRepeated) {
+      to = Optional.of(server);
+      unanswered += newlyRepeated;
+      repeated += newlyRepeated;
+    }
+
+    /// Records that the new connection was lost as well.
+    void interrupted() {
+      to = Optional.empty();
+    }
+
+    /// Records that a repeated request was answered or has expired.
+    void answered(boolean gaveUp) {
+      unanswered--;
+      if (gaveUp) {
+        unknown++;
+      }
+    }
+
+    /// Returns the notice for the user once the outage is over.
+    Optional<Notice> over(long now) {
+      if (unanswered > 0) {
+        return Optional.empty();
+      }
+      return to.map(server ->
+          new Notice.FailedOver(from, server, Duration.ofNanos(now - since), repeated, unknown));
+    }
+  }
+
+  /// An event for the loop, posted by another thread.
+  sealed interface Event {
+    record Submitted(PendingRequest<?> pending) implements Event {}
+
+    /// The caller has cancelled the request.
+    record Withdrawn(PendingRequest<?> pending) implements Event {}
+
+    record Connected(ServerConnection link) implements Event {}
+
+    /// The server cannot be reached, or was refused.
+    ///
+    /// @param untrusted why the server was refused, if it answered with an unexpected key
+    record ConnectFailed(KnownServer target, Optional<String> untrusted) implements Event {}
+
+    record FrameReceived(ServerConnection link, ServerFrame frame) implements Event {}
+
+    record Disconnected(ServerConnection link, String why) implements Event {}
+
+    record Closed() implements Event {}
   }
 }

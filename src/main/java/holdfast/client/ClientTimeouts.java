@@ -80,4 +80,22 @@ public record ClientTimeouts(
     Duration wait = backoffMin.multipliedBy(1L << Math.max(0, doublings));
     return wait.compareTo(backoffMax) < 0 ? wait : backoffMax;
   }
+
+  /// Returns these timeouts with another time after which an unanswered request fails.
+  public ClientTimeouts repeatingFor(Duration time) {
+    return new ClientTimeouts(
+        replyPatience,
+        pingPatience,
+        helloPatience,
+        idlePing,
+        replyMax,
+        connectTimeout,
+        stagger,
+        grace,
+        backoffMin,
+        backoffMax,
+        provenAfter,
+        searchNotice,
+        time);
+  }
 }

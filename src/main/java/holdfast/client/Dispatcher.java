@@ -29,10 +29,10 @@ final class Dispatcher {
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>(EVENTS_MAX + NOTICES_MAX + 1);
   private final Semaphore eventPermits = new Semaphore(EVENTS_MAX);
   private final Semaphore noticePermits = new Semaphore(NOTICES_MAX);
-  private final ChatListener listener;
+  private final ChatClient.Listener listener;
   private volatile boolean closed;
 
-  Dispatcher(ChatListener listener) {
+  Dispatcher(ChatClient.Listener listener) {
     this.listener = listener;
     Thread.ofVirtual().name("client-listener").start(this::run);
   }

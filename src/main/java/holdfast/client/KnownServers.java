@@ -2,7 +2,6 @@ package holdfast.client;
 
 import holdfast.api.ServerAddress;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,10 +27,6 @@ final class KnownServers {
     this.timing = timing;
     this.random = random;
     given.forEach(address -> targets.put(address, new KnownServer(address, now)));
-  }
-
-  Collection<HostPort> addresses() {
-    return List.copyOf(targets.keySet());
   }
 
   /// Replaces the reported members.
@@ -91,5 +86,58 @@ final class KnownServers {
 
   void failed(KnownServer target, long now) {
     target.failed(now, timing, random.nextDouble());
+  }
+
+  /// Address of a server with its connection attempts. Owned by the client's loop.
+  static final class KnownServer {
+    private final HostPort address;
+    private int failures;
+    private long nextAttemptAt;
+    private boolean attempting;
+
+    KnownServer(HostPort address, long now) {
+      this.address = address;
+      this.nextAttemptAt = now;
+    }
+
+    HostPort address() {
+      return address;
+    }
+
+    /// Earliest time of the next attempt, ns.
+    long nextAttemptAt() {
+      return nextAttemptAt;
+    }
+
+    /// True from the start of an attempt until its connection is adopted or dropped.
+    boolean attempting() {
+      return attempting;
+    }
+
+    void notBefore(long time) {
+      if (time - nextAttemptAt > 0) {
+        nextAttemptAt = time;
+      }
+    }
+
+    void attemptBegan() {
+      attempting = true;
+    }
+
+    void attemptEnded() {
+      attempting = false;
+    }
+
+    /// Records a failure. The pause before the next attempt doubles up to a maximum; attempts never
+    /// end.
+    void failed(long now, ClientTimeouts timing, double jitter) {
+      failures++;
+      long wait = timing.backoff(failures).toNanos();
+      nextAttemptAt = now + wait + (long) (wait * jitter);
+    }
+
+    void resetFailures() {
+      failures = 0;
+    }
   }
 }

@@ -1,18 +1,14 @@
 package holdfast.client;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ClientRequest;
-import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.ReadLevel;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestTypes;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /// A request that has not been answered. Created by the caller's thread, then owned by the client's
 /// loop.
@@ -24,7 +20,17 @@ final class PendingRequest<T extends OkPayload> {
     WRITE,
     /// Later requests wait for its reply.
     LOGIN,
-    LOGOUT
+    LOGOUT;
+
+    static Kind of(ClientRequest request) {
+      if (request instanceof ClientRequest.Login) {
+        return LOGIN;
+      }
+      if (request instanceof ClientRequest.Logout) {
+        return LOGOUT;
+      }
+      return request instanceof ClientRequest.Write ? WRITE : READ;
+    }
   }
 
   enum State {
@@ -56,31 +62,31 @@ final class PendingRequest<T extends OkPayload> {
   boolean repeated;
 
   private final Optional<String> requestId;
-  private final Function<RequestHeader, ClientRequest> request;
-  private final byte[] first;
+  private final ClientRequest request;
   private long attempts;
 
   /// An `index` that the client knew before the first attempt, if any.
   private Optional<String> since;
 
   /// @param number unique within the client, from 1
+  /// @param newId the request_id if the request needs one and has none
   /// @param applied an `index` that a server has applied, if one is known
   PendingRequest(
       long number,
-      Kind kind,
-      Optional<String> requestId,
+      ClientRequest request,
+      String newId,
       Optional<String> applied,
-      Function<RequestHeader, ClientRequest> request,
       Class<T> type,
       long deadline) {
     this.number = number;
-    this.kind = kind;
-    this.requestId = requestId;
-    this.since = requestId.flatMap(_ -> applied);
+    this.kind = Kind.of(request);
     this.request = request;
     this.type = type;
     this.deadline = deadline;
-    this.first = line(1, Optional.empty());
+    // The request_id makes a repeated LOGOUT of all tokens take effect once.
+    boolean needsId = kind == Kind.WRITE || kind == Kind.LOGOUT;
+    this.requestId = request.header().requestId().or(() -> Optional.of(newId)).filter(_ -> needsId);
+    this.since = request.header().since().or(() -> applied);
   }
 
   /// Extracts the request's number from a frame's `id`. Returns 0 for the client's own requests,
@@ -92,11 +98,7 @@ final class PendingRequest<T extends OkPayload> {
   /// The `id` of the latest attempt. Each attempt has its own, so that a late answer to an earlier
   /// one is recognised.
   long id() {
-    return id(attempts);
-  }
-
-  private long id(long attempt) {
-    return (number << ATTEMPT_BITS) | (attempt & ATTEMPT_MASK);
+    return (number << ATTEMPT_BITS) | (attempts & ATTEMPT_MASK);
   }
 
   boolean wasSent() {
@@ -109,9 +111,8 @@ final class PendingRequest<T extends OkPayload> {
     return attempts > 1;
   }
 
-  /// The request without its frame's header.
   ClientRequest request() {
-    return request.apply(RequestHeader.PLAIN);
+    return request;
   }
 
   /// Encodes the next attempt.
@@ -119,19 +120,19 @@ final class PendingRequest<T extends OkPayload> {
   /// @param applied an `index` that a server has applied, if one is known
   byte[] nextLine(Optional<String> minIndex, Optional<String> applied) {
     attempts++;
-    boolean learned = attempts == 1 && since.isEmpty() && requestId.isPresent();
-    if (learned) {
-      since = applied;
+    if (attempts == 1) {
+      since = since.or(() -> applied);
     }
-    boolean isFirst = attempts == 1 && minIndex.isEmpty() && !(learned && since.isPresent());
-    return isFirst ? first : line(attempts, minIndex);
-  }
-
-  private byte[] line(long attempt, Optional<String> minIndex) {
+    RequestHeader given = request.header();
+    RequestHeader header =
+        new RequestHeader(
+            requestId,
+            requestId.flatMap(_ -> since),
+            given.minIndex().or(() -> minIndex),
+            given.ack(),
+            given.read());
     return ClientCodec.request(
-        Optional.of(Long.toString(id(attempt))),
-        request.apply(
-            new RequestHeader(requestId, since, minIndex, AckLevel.MAJORITY, ReadLevel.LOCAL)));
+        Optional.of(Long.toString(id())), RequestTypes.with(request, header));
   }
 
   /// Result of a request; `complete` completes its future.
@@ -162,13 +163,11 @@ final class PendingRequest<T extends OkPayload> {
   }
 
   Outcome refuse(ServerFrame.Error error, boolean unknown) {
-    ErrorCode code = error.code().orElse(ErrorCode.INTERNAL);
-    return failed(
-        new ChatRefusedException(code, error.message(), unknown, error.pause(Duration.ZERO)));
+    return failed(new ChatException.Refused(error, unknown));
   }
 
   Outcome expire(String why) {
-    return failed(new ChatTimeoutException(why, wasSent()));
+    return failed(new ChatException.Timeout(why, wasSent()));
   }
 
   private Outcome failed(ChatException why) {

@@ -4,8 +4,10 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
+import holdfast.client.KnownServers.KnownServer;
 import holdfast.transport.Connection;
 import holdfast.transport.LineReader;
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;
@@ -32,6 +34,9 @@ final class ServerConnection {
 
   /// A lost packet is sent again after one or two round trips.
   private static final int ROUND_TRIPS_MAX = 4;
+
+  /// Maximum number of queued bytes: room for every request that may be in flight.
+  private static final long QUEUE_BYTES_MAX = 1_024L * (ClientCodec.LINE_BYTES_MAX + 1);
 
   /// State of a connection, judged by the time since its last frame.
   enum Verdict {
@@ -74,11 +79,11 @@ final class ServerConnection {
   /// The reader is waiting for the listener, so silence says nothing about the server.
   private volatile boolean stalled;
 
-  ServerConnection(
-      KnownServer target, InputStream in, Connection connection, Semaphore eventPermits) {
+  ServerConnection(KnownServer target, SecuredSocket socket, Semaphore eventPermits)
+      throws IOException {
     this.target = target;
-    this.in = in;
-    this.connection = connection;
+    this.in = socket.in();
+    this.connection = new Connection(socket, "client-" + target.address(), QUEUE_BYTES_MAX);
     this.eventPermits = eventPermits;
     this.openedAt = System.nanoTime();
     this.lastHeard = openedAt;
@@ -86,15 +91,16 @@ final class ServerConnection {
   }
 
   /// Starts reading: frames and the end of the connection are posted to `loop`.
-  void read(Consumer<ClientLoopEvent> loop) {
+  void read(Consumer<ClientLoop.Event> loop) {
     reader =
         Optional.of(
             Thread.ofVirtual()
                 .name("client-" + target.address() + "-reader")
-                .start(() -> loop.accept(new ClientLoopEvent.Disconnected(this, readToEnd(loop)))));
+                .start(
+                    () -> loop.accept(new ClientLoop.Event.Disconnected(this, readToEnd(loop)))));
   }
 
-  private String readToEnd(Consumer<ClientLoopEvent> loop) {
+  private String readToEnd(Consumer<ClientLoop.Event> loop) {
     try {
       LineReader lines = new LineReader(in, ClientCodec.LINE_BYTES_MAX);
       while (true) {
@@ -106,7 +112,7 @@ final class ServerConnection {
             if (frame instanceof ServerFrame.Pushed) {
               takePermit();
             }
-            loop.accept(new ClientLoopEvent.FrameReceived(this, frame));
+            loop.accept(new ClientLoop.Event.FrameReceived(this, frame));
           }
           case LineReader.TooLarge _ -> {
             return "it sent a frame of more than " + ClientCodec.LINE_BYTES_MAX + " bytes";

@@ -4,9 +4,13 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
+import holdfast.client.KnownServers.KnownServer;
+import holdfast.transport.tls.SecuredSocket;
+import holdfast.transport.tls.ServerTrust;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +53,8 @@ final class ServerFinder {
   private final KnownServers knownServers;
   private final Session session;
   private final Dispatcher dispatcher;
-  private final Dialer dialer;
+  private final Consumer<ClientLoop.Event> loop;
+  private final ServerTrust trust;
   private final String clientName;
   private final List<ServerConnection> helloSent = new ArrayList<>();
   private final List<ServerConnection> candidates = new ArrayList<>();
@@ -84,13 +90,14 @@ final class ServerFinder {
       KnownServers knownServers,
       Session session,
       Dispatcher dispatcher,
-      Dialer dialer) {
+      Consumer<ClientLoop.Event> loop) {
     this.timing = settings.timing();
     this.clientName = settings.name();
     this.knownServers = knownServers;
     this.session = session;
     this.dispatcher = dispatcher;
-    this.dialer = dialer;
+    this.loop = loop;
+    this.trust = settings.trust();
   }
 
   void begin(Reason why, long now) {
@@ -154,6 +161,20 @@ final class ServerFinder {
     return link;
   }
 
+  /// Opens a connection. Blocks, so it runs on a thread of its own.
+  private ClientLoop.Event dial(KnownServer target) {
+    try {
+      SecuredSocket socket = DirectClient.connect(target.address(), trust, timing.connectTimeout());
+      return new ClientLoop.Event.Connected(
+          new ServerConnection(target, socket, dispatcher.eventPermits()));
+    } catch (ServerTrust.UntrustedException e) {
+      return new ClientLoop.Event.ConnectFailed(target, Optional.of(e.getMessage()));
+    } catch (IOException e) {
+      log.debug("cannot connect to {}: {}", target.address(), e.toString());
+      return new ClientLoop.Event.ConnectFailed(target, Optional.empty());
+    }
+  }
+
   void onOpened(ServerConnection link, long now) {
     if (!searching()) {
       link.close();
@@ -161,7 +182,7 @@ final class ServerFinder {
       return;
     }
     helloSent.add(link);
-    dialer.read(link);
+    link.read(loop);
     boolean sent =
         link.send(
             ServerConnection.HELLO_ID,
@@ -220,7 +241,7 @@ final class ServerFinder {
           drop(link, now);
           link.target().notBefore(now + error.pause(Duration.ZERO).toNanos());
           boolean refusesPlain = error.code().equals(Optional.of(ErrorCode.TLS_REQUIRED));
-          if (refusesPlain && !dialer.encryptFromNowOn(link.target())) {
+          if (refusesPlain && !trust.encryptFromNowOn(link.target().address().toString())) {
             reportRefusal(error.message());
           }
         }
@@ -363,7 +384,9 @@ final class ServerFinder {
     }
     for (KnownServer target : knownServers.due(now)) {
       target.attemptBegan();
-      dialer.dial(target);
+      Thread.ofVirtual()
+          .name("client-dialler-" + target.address())
+          .start(() -> loop.accept(dial(target)));
     }
     choose(now);
     if (now - startedAt >= noticeAfter) {

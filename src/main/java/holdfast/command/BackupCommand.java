@@ -1,10 +1,11 @@
 package holdfast.command;
 
+import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
-import holdfast.console.text.TerminalWriter;
-import holdfast.operate.AdminLink;
+import holdfast.console.TerminalWriter;
 import holdfast.operate.BackupFetch;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.StateFile;
@@ -57,7 +58,7 @@ final class BackupCommand extends ConfiguredCommand {
           "not done: no server answers. The data directory of a stopped server can simply be copied");
       return ExitStatus.FAILED;
     }
-    try (AdminLink link = AdminLink.open(config, from.get())) {
+    try (DirectClient link = OperatorClient.connect(config, from.get())) {
       out.println("copying the database of server " + from.get().id());
       out.flush();
       StateFile stateFile =

@@ -1,13 +1,13 @@
 package holdfast.command;
 
 import holdfast.config.ServerConfig;
-import holdfast.console.text.TerminalWriter;
+import holdfast.console.TerminalWriter;
 import holdfast.demo.ClusterDrill;
 import holdfast.demo.DrillException;
 import holdfast.demo.Narrator;
-import holdfast.demo.ShutdownSignal;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -91,7 +91,7 @@ final class BenchCommand implements Callable<Integer> {
     }
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
     try (ClusterDrill drill = ClusterDrill.in(directory, SERVERS, sets);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator)) {
+        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
       drill.startAll();
       drill.awaitAllUp();
       measure(drill.cluster().members());

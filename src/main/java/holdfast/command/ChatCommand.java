@@ -6,7 +6,7 @@ import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.console.ConsoleOptions;
 import holdfast.console.ConsoleStart;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.transport.tls.ServerTrust;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ final class ChatCommand implements Callable<Integer> {
     }
     ServerConfig config = common.loadForClient();
     return config.secret().isPresent()
-        ? remembering.trusting(OperatorTrust.of(config))
+        ? remembering.trusting(OperatorClient.trust(config))
         : remembering;
   }
 

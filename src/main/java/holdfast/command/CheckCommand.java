@@ -1,10 +1,11 @@
 package holdfast.command;
 
+import holdfast.client.ChatException;
+import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
-import holdfast.operate.AdminException;
-import holdfast.operate.AdminLink;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
 import holdfast.operate.RestoreTrial;
 import holdfast.operate.TableComparison;
 import holdfast.replication.log.Member;
@@ -95,9 +96,9 @@ final class CheckCommand extends ConfiguredCommand {
       TableComparison comparison,
       List<String> failures)
       throws ConfigException {
-    try (AdminLink link = AdminLink.open(config, member)) {
+    try (DirectClient link = OperatorClient.connect(config, member)) {
       comparison.ask(link, member.id(), logIndex).forEach(this::say);
-    } catch (AdminException | IOException e) {
+    } catch (ChatException.Refused | IOException e) {
       failures.add(e.getMessage());
       say("server " + member.id() + ": check failed: " + e.getMessage());
     }

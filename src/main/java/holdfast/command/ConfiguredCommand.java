@@ -3,7 +3,6 @@ package holdfast.command;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.config.ConfigException;
-import holdfast.operate.AdminException;
 import holdfast.operate.OperatorClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -52,7 +51,7 @@ abstract class ConfiguredCommand implements Callable<Integer> {
 
   /// Sends a request to the cluster.
   protected final <T extends OkPayload> T ask(ClientRequest request, Class<T> type)
-      throws AdminException, ConfigException, IOException, InterruptedException {
+      throws ConfigException, IOException, InterruptedException {
     try (OperatorClient client = client()) {
       return client.ask(request, type);
     }

@@ -1,6 +1,6 @@
 package holdfast.command;
 
-import holdfast.console.text.TerminalWriter;
+import holdfast.console.TerminalWriter;
 import holdfast.demo.Demo;
 import holdfast.demo.Narrator;
 import holdfast.demo.WebDemo;

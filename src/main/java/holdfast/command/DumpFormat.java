@@ -1,6 +1,6 @@
 package holdfast.command;
 
-import holdfast.console.text.TerminalSanitizer;
+import holdfast.console.TerminalSanitizer;
 import holdfast.storage.ChatDump;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;

@@ -3,9 +3,10 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
-import holdfast.operate.AdminLink;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ final class FoundCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
     }
-    try (AdminLink link = AdminLink.open(config, status.answers().getFirst().member())) {
+    try (DirectClient link = OperatorClient.connect(config, status.answers().getFirst().member())) {
       link.ask(
           new ServerAdmin.FoundCluster(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
       say("a new cluster is founded; servers of the file that start later join it by themselves");

@@ -4,7 +4,7 @@ import holdfast.api.ServerStatus;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.operate.Poll;
 import holdfast.operate.RestartOrder;
 import holdfast.operate.SilentServers;
@@ -80,7 +80,8 @@ final class HealthCommand extends ConfiguredCommand {
   }
 
   private ServerHealth health(ServerConfig config, Member member) throws InterruptedException {
-    ClusterStatus own = ClusterStatus.ask(List.of(member), OperatorTrust.of(config), ANSWER_MAX);
+    ClusterStatus own =
+        ClusterStatus.ask(List.of(member), OperatorClient.trust(config), ANSWER_MAX);
     ServerHealth health =
         ServerHealth.of(member, own.of(member).map(ClusterStatus.Answer::status), live);
     if (own.answers().isEmpty()) {

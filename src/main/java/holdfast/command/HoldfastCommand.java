@@ -1,15 +1,17 @@
 package holdfast.command;
 
+import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.check.FileOwner;
 import holdfast.check.JournalPriority;
 import holdfast.check.LogEncoder;
 import holdfast.check.StandardOutput;
 import holdfast.check.TextFile;
+import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
-import holdfast.console.text.TerminalWriter;
-import holdfast.operate.AdminException;
+import holdfast.console.TerminalWriter;
 import holdfast.operate.LogFile;
+import holdfast.operate.OperatorClient;
 import holdfast.server.StartException;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
@@ -71,6 +73,10 @@ public final class HoldfastCommand implements Runnable {
   /// their output.
   private static final Set<Class<?>> SERVERS =
       Set.of(ServerCommand.class, SuperviseCommand.class, RehearseCommand.class);
+
+  /// Errors of requests that are understood and not allowed.
+  private static final Set<ErrorCode> REFUSALS =
+      Set.of(ErrorCode.BAD_REQUEST, ErrorCode.NO_SUCH_USER, ErrorCode.UNKNOWN_TYPE);
 
   @Spec private CommandSpec spec;
 
@@ -226,11 +232,11 @@ public final class HoldfastCommand implements Runnable {
         command.getErr().println("holdfast: " + e.getMessage());
         yield ExitStatus.USAGE_ERROR;
       }
-      case AdminException e when e.isRefusal() -> {
-        say(command, "refused: " + e.getMessage());
+      case ChatException.Refused e when REFUSALS.contains(e.code()) -> {
+        say(command, "refused: " + OperatorClient.reason(e));
         yield ExitStatus.REFUSED;
       }
-      case AdminException e -> {
+      case ChatException.Refused e -> {
         say(command, e.getMessage() + " (" + e.code() + ")");
         yield ExitStatus.FAILED;
       }

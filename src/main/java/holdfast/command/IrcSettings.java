@@ -4,12 +4,12 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
+import holdfast.client.DirectClient;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
-import holdfast.operate.AdminException;
-import holdfast.operate.AdminLink;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.KeySalt;
@@ -51,7 +51,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
   }
 
   /// @throws IOException if no server listens for IRC clients, or none answers
-  void print() throws AdminException, ConfigException, IOException, InterruptedException {
+  void print() throws ConfigException, IOException, InterruptedException {
     List<Address> addresses = addresses();
     if (addresses.isEmpty()) {
       throw new IOException(
@@ -131,7 +131,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
   /// two. Empty if the cluster does not encrypt.
   ///
   /// @throws IOException if no server answers
-  private String pem() throws ConfigException, AdminException, IOException {
+  private String pem() throws ConfigException, IOException {
     if (config.secret().isEmpty()) {
       return "";
     }
@@ -145,10 +145,10 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
   }
 
   /// Asks one server after the other for the cluster's salt.
-  private String salt() throws ConfigException, AdminException, IOException {
+  private String salt() throws ConfigException, IOException {
     IOException last = new IOException("the file names no server");
     for (Member member : config.servers()) {
-      try (AdminLink link = AdminLink.open(config, member)) {
+      try (DirectClient link = OperatorClient.connect(config, member)) {
         return link.ask(
                 new ClientRequest.Admin(RequestHeader.PLAIN, Optional.empty()),
                 OkPayload.AdminChallenge.class,

@@ -5,23 +5,20 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.chat.model.Registration;
 import holdfast.check.OwnHost;
+import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.config.HttpAddress;
 import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
-import holdfast.operate.LineSocket;
 import holdfast.operate.LocalAddresses;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.storage.sqlite.DirectoryUser;
-import holdfast.wire.ClientCodec;
-import holdfast.wire.FrameException;
-import holdfast.wire.ServerFrame;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -184,8 +181,7 @@ final class OpenCommand extends ConfiguredCommand {
     }
   }
 
-  private void explain(ServerConfig config, Member own, String address)
-      throws FrameException, IOException {
+  private void explain(ServerConfig config, Member own, String address) throws IOException {
     say("\nEverybody in your network can chat here:\n\n  " + address + "\n");
     say(lines(QrCode.encodeText(address, QrCode.Ecc.LOW)));
     if (!isNamed(config)) {
@@ -195,20 +191,17 @@ final class OpenCommand extends ConfiguredCommand {
         .ifPresent(who -> say("From now on " + who + ". To change that: `registration`"));
   }
 
-  private static Optional<String> whoMaySignUp(ServerConfig config, Member own)
-      throws FrameException, IOException {
-    try (LineSocket socket =
-        LineSocket.open(own.host(), own.clientPort(), OperatorTrust.of(config), REQUEST_MAX)) {
-      socket.send(
-          ClientCodec.request(
-              Optional.empty(),
-              new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty())));
-      return ClientCodec.parseServer(socket.receive(REQUEST_MAX)) instanceof ServerFrame.Ok ok
-          ? ClientCodec.payload(OkPayload.Hello.class, ok.payload())
-              .registration()
-              .flatMap(Registration::of)
-              .map(Registration::sentence)
-          : Optional.empty();
+  private static Optional<String> whoMaySignUp(ServerConfig config, Member own) throws IOException {
+    ClientRequest hello =
+        new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
+    try (DirectClient server =
+        DirectClient.open(
+            own.host(), own.clientPort(), OperatorClient.trust(config), REQUEST_MAX)) {
+      return server
+          .ask(hello, OkPayload.Hello.class, REQUEST_MAX)
+          .registration()
+          .flatMap(Registration::of)
+          .map(Registration::sentence);
     }
   }
 

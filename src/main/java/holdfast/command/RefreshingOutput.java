@@ -1,6 +1,6 @@
 package holdfast.command;
 
-import holdfast.console.text.TerminalSanitizer;
+import holdfast.console.TerminalSanitizer;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,12 +1,12 @@
 package holdfast.command;
 
-import holdfast.api.ServerEvent;
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
 import holdfast.client.ChatClient;
-import holdfast.client.ChatListener;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.client.Notice;
 import holdfast.demo.LocalCluster;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
@@ -119,15 +119,25 @@ final class RehearseCommand implements Callable<Integer> {
 
   /// Uses a room, and keeps writing while the primary role is handed over.
   private void chat(LocalCluster cluster) throws Exception {
-    try (ChatClient writer = ChatClient.open(settings(cluster), new Silent())) {
+    try (ChatClient writer = ChatClient.open(settings(cluster))) {
       ChatClient.await(writer.register(NAME, PASSWORD));
       ChatClient.await(writer.login(NAME, PASSWORD));
-      ChatClient.await(writer.createRoom(ROOM, "", false));
+      ChatClient.await(
+          writer.ask(
+              new ClientRequest.CreateRoom(RequestHeader.PLAIN, ROOM, "", false),
+              OkPayload.Written.class));
       for (int i = 0; i < ROUNDS; i++) {
         ChatClient.await(writer.send(ROOM, "line " + i));
         ChatClient.await(writer.history(ROOM, PAGE));
-        ChatClient.await(writer.conversations(PAGE));
-        ChatClient.await(writer.search("line", Optional.empty(), Optional.empty(), PAGE));
+        ChatClient.await(
+            writer.ask(
+                new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), PAGE),
+                OkPayload.Conversations.class));
+        ChatClient.await(
+            writer.ask(
+                new ClientRequest.Search(
+                    RequestHeader.PLAIN, "line", Optional.empty(), Optional.empty(), PAGE),
+                OkPayload.Found.class));
       }
       for (int i = 0; i < HAND_OVERS; i++) {
         ServerId primary = awaitAllUp(cluster);
@@ -147,14 +157,5 @@ final class RehearseCommand implements Callable<Integer> {
             .map(member -> new HostPort(member.host(), member.clientPort()))
             .toList();
     return ClientSettings.of(servers, NAME);
-  }
-
-  /// Ignores events and notices.
-  private static final class Silent implements ChatListener {
-    @Override
-    public void onEvent(ServerEvent event) {}
-
-    @Override
-    public void onNotice(Notice notice) {}
   }
 }

@@ -3,10 +3,10 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
-import holdfast.operate.AdminException;
-import holdfast.operate.AdminLink;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
@@ -67,7 +67,7 @@ final class SurvivorCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
     }
-    try (AdminLink link = AdminLink.open(config, member)) {
+    try (DirectClient link = OperatorClient.connect(config, member)) {
       OkPayload.PrimaryMoved moved =
           link.ask(
               new ServerAdmin.Survive(RequestHeader.PLAIN),
@@ -112,7 +112,7 @@ final class SurvivorCommand extends ConfiguredCommand {
       @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
     ServerConfig config = options.load();
-    try (AdminLink link = AdminLink.open(config, config.server(server))) {
+    try (DirectClient link = OperatorClient.connect(config, config.server(server))) {
       long last = list(link, server, json);
       if (!forget || last == 0) {
         return 0;
@@ -127,8 +127,7 @@ final class SurvivorCommand extends ConfiguredCommand {
   }
 
   /// Prints all writes. Returns the position of the last one, or 0.
-  private long list(AdminLink link, ServerId server, boolean json)
-      throws AdminException, IOException {
+  private long list(DirectClient link, ServerId server, boolean json) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     long last = 0;
     OkPayload.Unreplayables page;
@@ -152,8 +151,8 @@ final class SurvivorCommand extends ConfiguredCommand {
     return last;
   }
 
-  private static OkPayload.Unreplayables ask(AdminLink link, long after, Optional<Long> forget)
-      throws AdminException, IOException {
+  private static OkPayload.Unreplayables ask(DirectClient link, long after, Optional<Long> forget)
+      throws IOException {
     return link.ask(
         new ServerAdmin.Unreplayable(RequestHeader.PLAIN, Optional.of(after), forget),
         OkPayload.Unreplayables.class,

@@ -3,9 +3,10 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
-import holdfast.operate.AdminLink;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
@@ -45,7 +46,7 @@ final class TransferCommand extends ConfiguredCommand {
       out.println("server " + target + " is already primary");
       return 0;
     }
-    try (AdminLink link = AdminLink.open(config, primary.get())) {
+    try (DirectClient link = OperatorClient.connect(config, primary.get())) {
       OkPayload.PrimaryMoved moved =
           link.ask(
               new ServerAdmin.TransferPrimary(RequestHeader.PLAIN, target),

@@ -7,7 +7,7 @@ import holdfast.chat.model.InviteCode;
 import holdfast.check.OwnerOnly;
 import holdfast.check.SpokenSecret;
 import holdfast.check.StandardOutput;
-import holdfast.console.text.TerminalSanitizer;
+import holdfast.console.TerminalSanitizer;
 import holdfast.operate.OperatorClient;
 import holdfast.wire.JsonWriter;
 import holdfast.wire.RecordCodec;

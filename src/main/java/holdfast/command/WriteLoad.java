@@ -2,11 +2,12 @@ package holdfast.command;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.operate.LineSocket;
+import holdfast.client.ChatException;
+import holdfast.client.DirectClient;
 import holdfast.replication.log.Member;
 import holdfast.wire.ClientCodec;
-import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +24,9 @@ import java.util.concurrent.Future;
 
 /// Messages with a fixed number outstanding, through all servers: each reply lets the next message
 /// go. Their receiver is offline, so that nothing is pushed to others.
+///
+/// It sends prepared lines and parses almost none, because it shares the processor with the servers
+/// that it measures. It needs no failover: a server that is gone spoils the figure.
 final class WriteLoad {
   private static final int CONNECTIONS_PER_SERVER = 4;
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
@@ -30,11 +34,11 @@ final class WriteLoad {
   /// Servers answer within 5 s.
   private static final Duration REPLY_MAX = Duration.ofSeconds(30);
 
-  /// Pause after a refused request, unless the server asks for more.
+  /// Pause after a refused message, unless the server asks for more.
   private static final Duration BACKOFF = Duration.ofMillis(20);
 
-  /// How often a refused request is repeated: about a minute.
-  private static final int REPEATS_MAX = 3_000;
+  /// How long a refused registration or login is repeated.
+  private static final Duration SIGN_IN_MAX = Duration.ofMinutes(1);
 
   /// The same in every run, so that servers which are measured often keep only one set of accounts.
   private static final String PASSWORD = "measure twice, cut once";
@@ -45,7 +49,7 @@ final class WriteLoad {
   private static final String TEXT =
       "the night train was late again so we walked along the harbour and talked about the boats that never leave them all";
 
-  // Nearly all lines begin so. They are not parsed: the load must cost less than the servers do.
+  // Nearly all lines begin so.
   private static final byte[] OK = "{\"type\":\"OK\"".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] MESSAGE = "{\"type\":\"MESSAGE\"".getBytes(StandardCharsets.US_ASCII);
 
@@ -71,11 +75,11 @@ final class WriteLoad {
   static double run(List<Member> servers, int outstanding, Duration warmUp, Duration measured)
       throws IOException, InterruptedException {
     int connections = Math.min(outstanding, servers.size() * CONNECTIONS_PER_SERVER);
-    List<LineSocket> sockets = new ArrayList<>();
+    List<DirectClient> sockets = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (int i = 0; i < connections; i++) {
         Member server = servers.get(i % servers.size());
-        sockets.add(LineSocket.open(server.host(), server.clientPort(), CONNECT_MAX));
+        sockets.add(DirectClient.open(server.host(), server.clientPort(), CONNECT_MAX));
         signIn(sockets.get(i), "bench-sender-" + i);
       }
       register(sockets.getFirst(), RECEIVER);
@@ -94,47 +98,35 @@ final class WriteLoad {
     } catch (ExecutionException e) {
       throw new IOException(e.getCause().getMessage(), e);
     } finally {
-      for (LineSocket socket : sockets) {
+      for (DirectClient socket : sockets) {
         socket.close();
       }
     }
   }
 
-  private static void signIn(LineSocket socket, String name)
+  private static void signIn(DirectClient socket, String name)
       throws IOException, InterruptedException {
     register(socket, name);
-    ask(
-        socket,
-        new ClientRequest.Login(
-            RequestHeader.PLAIN,
-            Optional.of(name),
-            Optional.of(PASSWORD),
-            Optional.empty(),
-            Optional.empty()));
+    socket.askRepeatedly(
+        ClientRequest.Login.byPassword(RequestHeader.PLAIN, name, PASSWORD),
+        OkPayload.LoggedIn.class,
+        SIGN_IN_MAX);
   }
 
-  private static void register(LineSocket socket, String name)
+  private static void register(DirectClient socket, String name)
       throws IOException, InterruptedException {
-    ask(
-        socket,
-        new ClientRequest.Register(
-            RequestHeader.of("register-" + name), name, PASSWORD, Optional.empty()));
-  }
-
-  /// Repeats a request until it succeeds, or its name is taken: by an earlier run.
-  private static void ask(LineSocket socket, ClientRequest request)
-      throws IOException, InterruptedException {
-    for (int i = 0; i < REPEATS_MAX; i++) {
-      socket.send(ClientCodec.request(Optional.of("1"), request));
-      Line line = Line.EVENT;
-      while (line == Line.EVENT) {
-        line = receive(socket);
-      }
-      if (line == Line.OK) {
-        return;
+    RequestHeader header = RequestHeader.of("register-" + name);
+    try {
+      socket.askRepeatedly(
+          new ClientRequest.Register(header, name, PASSWORD, Optional.empty()),
+          OkPayload.Registered.class,
+          SIGN_IN_MAX);
+    } catch (ChatException.Refused e) {
+      // An earlier run may have taken the name.
+      if (e.code() != ErrorCode.USERNAME_TAKEN) {
+        throw e;
       }
     }
-    throw new IOException("the servers accept no writes");
   }
 
   /// What a server's line means for its sender.
@@ -145,7 +137,7 @@ final class WriteLoad {
     EVENT
   }
 
-  private static Line receive(LineSocket socket) throws IOException, InterruptedException {
+  private static Line receive(DirectClient socket) throws IOException, InterruptedException {
     byte[] line = socket.receive(REPLY_MAX);
     if (begins(line, OK)) {
       return Line.OK;
@@ -153,12 +145,9 @@ final class WriteLoad {
     if (begins(line, MESSAGE)) {
       return Line.EVENT;
     }
-    return switch (parse(line)) {
+    return switch (DirectClient.parse(line)) {
       case ServerFrame.Ok _ -> Line.OK;
       case ServerFrame.Error error -> {
-        if (error.code().equals(Optional.of(ErrorCode.USERNAME_TAKEN))) {
-          yield Line.OK;
-        }
         if (!error.retry()) {
           throw new IOException("a server refused: " + error.name() + ": " + error.message());
         }
@@ -173,17 +162,9 @@ final class WriteLoad {
     return line.length > with.length && Arrays.equals(line, 0, with.length, with, 0, with.length);
   }
 
-  private static ServerFrame parse(byte[] line) throws IOException {
-    try {
-      return ClientCodec.parseServer(line);
-    } catch (FrameException e) {
-      throw new IOException("invalid reply: " + e.getMessage(), e);
-    }
-  }
-
   /// Writes on one connection until the end. Returns how many messages were acknowledged after the
   /// warm-up.
-  private long write(LineSocket socket, int sender, int outstanding)
+  private long write(DirectClient socket, int sender, int outstanding)
       throws IOException, InterruptedException {
     RequestHeader header = RequestHeader.of(run + "-" + sender + "-" + NUMBER);
     ClientRequest message = new ClientRequest.Send(header, "@" + RECEIVER, TEXT, Optional.empty());

@@ -1,21 +1,18 @@
 package holdfast.console;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.console.Output.PrintedMessage;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
-import holdfast.console.text.ConsoleTexts;
-import holdfast.console.text.Dates;
-import holdfast.console.text.Emoji;
-import holdfast.console.text.Graphemes;
-import holdfast.console.text.TerminalSanitizer;
-import holdfast.console.text.TextTable;
 import holdfast.wire.ErrorSentences;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -36,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A signed-in console. `read` reads lines and gives them to [Commands], which make requests; the
@@ -295,6 +293,12 @@ final class Chat {
 
   // ---- requests
 
+  /// Makes a request, and handles its answer when it comes.
+  <T extends OkPayload> void ask(
+      Function<RequestHeader, ClientRequest> request, Class<T> type, Consumer<T> done) {
+    ask(client.ask(request, type), done);
+  }
+
   /// Waits for an answer without blocking, then handles it.
   <T> void ask(CompletableFuture<T> reply, Consumer<? super T> done) {
     ask(reply, done, why -> error(ConsoleTexts.failure(why)));
@@ -332,16 +336,13 @@ final class Chat {
   void change(ClientRequest.Write request, String said) {
     ask(
         client.ask(request, OkPayload.Written.class),
-        _ -> {
-          if (!said.isEmpty()) {
-            out.info(said);
-          }
-        });
+        said.isEmpty() ? _ -> {} : _ -> out.info(said));
   }
 
   /// Makes a request that the user has not asked for: its failure is not reported.
-  private <T> void askQuietly(CompletableFuture<T> reply, Consumer<? super T> done) {
-    ask(reply, done, _ -> {});
+  private <T extends OkPayload> void askQuietly(
+      ClientRequest request, Class<T> type, Consumer<T> done) {
+    ask(client.ask(request, type), done, _ -> {});
   }
 
   void rows(List<String> rows) {
@@ -541,8 +542,11 @@ final class Chat {
       Conversation from = conversation(name);
       oldest = older && !from.messages.isEmpty() ? from.messages.firstKey() : 0;
     }
+    Optional<Long> upTo = Optional.of(oldest).filter(seq -> seq > 0);
     ask(
-        oldest > 0 ? client.historyBefore(name, oldest, limit) : client.history(name, limit),
+        client.ask(
+            header -> new ClientRequest.History(header, name, upTo, Optional.empty(), limit),
+            OkPayload.History.class),
         page -> print(name, page, oldest > 0),
         why -> notOpened(name, ConsoleTexts.failure(why)));
   }
@@ -591,22 +595,9 @@ final class Chat {
       return;
     }
     String text =
-        message.deleted()
-            ? "(deleted)"
-            : message.text() + (message.edited().isPresent() ? " (edited)" : "");
-    if (isTerminal() && text.startsWith(Commands.DEED)) {
-      text = "*" + text.substring(Commands.DEED.length()) + "*";
-    }
-    long answered = message.replyTo().orElse(0L);
-    if (isTerminal() && answered > 0 && !message.deleted()) {
-      HistoryMessage quoted = conversation(name).messages.get(answered);
-      text =
-          (quoted == null || quoted.deleted()
-                  ? "(to " + (quoted == null ? "" : "deleted ") + "message " + answered + ")"
-                  : "(to " + quoted.sender() + ": " + quoted(quoted.text()) + ")")
-              + "\n"
-              + text;
-    }
+        isTerminal()
+            ? Conversation.decoratedText(message, () -> conversation(name))
+            : Conversation.text(message);
     if (message.sender().equals(me) && name.equals(present)) {
       newestOwn = newest(false);
     }
@@ -700,13 +691,16 @@ final class Chat {
       all.ifPresent(this::learn);
       saved.drafts().forEach((name, text) -> conversation(name).draft = text);
       askQuietly(
-          client.preferences(),
+          new ClientRequest.Preferences(PLAIN),
+          OkPayload.Preferences.class,
           came -> came.preferences().forEach((name, value) -> prefer(name, value)));
       askQuietly(
-          client.users("*", Commands.ROWS),
+          new ClientRequest.Users(PLAIN, "*", Optional.empty(), Commands.ROWS),
+          OkPayload.Users.class,
           came -> learn(people, came.users().stream().map(OkPayload.User::username).toList()));
       askQuietly(
-          client.rooms("*", Commands.ROWS),
+          new ClientRequest.Rooms(PLAIN, "*", Optional.empty(), Commands.ROWS),
+          OkPayload.Rooms.class,
           came -> learn(rooms, came.rooms().stream().map(OkPayload.RoomInfo::room).toList()));
     }
     outbox.restore(saved.unsent());
@@ -724,7 +718,10 @@ final class Chat {
   }
 
   private void loadConversations() {
-    askQuietly(client.conversations(Commands.ROWS), this::learn);
+    askQuietly(
+        new ClientRequest.Conversations(PLAIN, Optional.empty(), Commands.ROWS),
+        OkPayload.Conversations.class,
+        this::learn);
   }
 
   private synchronized void learn(OkPayload.Conversations all) {
@@ -777,11 +774,8 @@ final class Chat {
       conversations.forEach((name, one) -> drafts.put(name, one.draft));
       terminal
           .map(TerminalScreen::typed)
-          .ifPresent(typed -> {
-            if (!typed.isEmpty()) {
-              drafts.put(present, typed);
-            }
-          });
+          .filter(typed -> !typed.isEmpty())
+          .ifPresent(typed -> drafts.put(present, typed));
     }
     drafts.entrySet().removeIf(entry -> entry.getKey().isEmpty() || entry.getValue().isBlank());
     saver.save(present, drafts, outbox.all());
@@ -825,7 +819,8 @@ final class Chat {
       }
       here.read(seq);
     }
-    return client.markRead(name, seq);
+    return client.ask(
+        header -> new ClientRequest.MarkRead(header, name, seq), OkPayload.Written.class);
   }
 
   private void sendTyping() {
@@ -839,7 +834,8 @@ final class Chat {
     lastTyped = typed;
     if (writes && clock.millis() - typingSentAt >= TYPING_EVERY_MS) {
       typingSentAt = clock.millis();
-      var _ = client.typing(present);
+      var _ =
+          client.ask(header -> new ClientRequest.Typing(header, present), OkPayload.Empty.class);
     }
   }
 
@@ -873,14 +869,7 @@ final class Chat {
         conversations.entrySet().stream()
             .filter(entry -> !entry.getKey().equals(present) && entry.getValue().unread() > 0)
             .filter(entry -> !entry.getValue().muted)
-            .map(entry -> {
-              long mentions = entry.getValue().mentions;
-              return "%s %d%s"
-                  .formatted(
-                      entry.getKey(),
-                      entry.getValue().unread(),
-                      mentions == 0 ? "" : " (" + mentions + " for you)");
-            })
+            .map(entry -> entry.getKey() + " " + entry.getValue().unreadText())
             .collect(Collectors.joining(", "));
     if (!unread.isEmpty()) {
       line.append(" · unread: ").append(unread);

@@ -23,10 +23,6 @@ import holdfast.api.RequestHeader;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.MisusedException;
 import holdfast.console.Arguments.Words;
-import holdfast.console.text.Emoji;
-import holdfast.console.text.Graphemes;
-import holdfast.console.text.TerminalSanitizer;
-import holdfast.console.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -243,7 +239,8 @@ final class Commands {
               "/conversations",
               (chat, _) ->
                   chat.ask(
-                      chat.client.conversations(ROWS),
+                      header -> new ClientRequest.Conversations(header, Optional.empty(), ROWS),
+                      OkPayload.Conversations.class,
                       came -> listed(chat, "CONVERSATIONS", came, TextTable.conversations(came))),
               "lists conversations with their unread counts"),
           entry(
@@ -304,7 +301,8 @@ final class Commands {
                   (chat, rest) -> {
                     String in = roomOr(chat, rest);
                     chat.ask(
-                        chat.client.members(in, ROWS),
+                        header -> new ClientRequest.Members(header, in, Optional.empty(), ROWS),
+                        OkPayload.Members.class,
                         came -> {
                           chat.members(
                               in,
@@ -427,7 +425,10 @@ final class Commands {
               "/users [PATTERN]",
               (chat, rest) ->
                   chat.ask(
-                      chat.client.users(pattern(rest, '@'), ROWS),
+                      header ->
+                          new ClientRequest.Users(
+                              header, pattern(rest, '@'), Optional.empty(), ROWS),
+                      OkPayload.Users.class,
                       came ->
                           listed(
                               chat,
@@ -528,7 +529,8 @@ final class Commands {
               (chat, rest) -> {
                 if (rest.isEmpty()) {
                   chat.ask(
-                      chat.client.sessions(),
+                      ClientRequest.Sessions::new,
+                      OkPayload.Sessions.class,
                       came ->
                           chat.rows(
                               TextTable.sessions(
@@ -548,7 +550,8 @@ final class Commands {
               "/status",
               (chat, _) ->
                   chat.ask(
-                      chat.client.status(),
+                      ClientRequest.Status::new,
+                      OkPayload.Status.class,
                       came -> listed(chat, "STATUS", came, TextTable.status(came))),
               "shows the servers and how many more may fail"),
           entry(
@@ -801,7 +804,8 @@ final class Commands {
 
   private static void rooms(Chat chat, String pattern) {
     chat.ask(
-        chat.client.rooms(pattern, ROWS),
+        header -> new ClientRequest.Rooms(header, pattern, Optional.empty(), ROWS),
+        OkPayload.Rooms.class,
         came -> listed(chat, "ROOMS", came, TextTable.rooms(came)));
   }
 

@@ -1,7 +1,6 @@
 package holdfast.console;
 
 import holdfast.api.NameSyntax;
-import holdfast.console.text.Emoji;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

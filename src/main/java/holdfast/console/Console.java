@@ -1,15 +1,14 @@
 package holdfast.console;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
-import holdfast.client.ChatRefusedException;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.console.text.ConsoleTexts;
-import holdfast.console.text.TextTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -133,8 +132,18 @@ public final class Console {
   /// Signs in with the token of an earlier login. Returns empty if it is not valid any more.
   private Optional<OkPayload.LoggedIn> resume(ChatClient client, SavedSessions.Saved session) {
     try {
-      return Optional.of(ChatClient.await(client.login(session.token())));
-    } catch (ChatRefusedException e) {
+      return Optional.of(
+          ChatClient.await(
+              client.ask(
+                  header ->
+                      new ClientRequest.Login(
+                          header,
+                          Optional.empty(),
+                          Optional.empty(),
+                          Optional.of(session.token()),
+                          Optional.empty()),
+                  OkPayload.LoggedIn.class)));
+    } catch (ChatException.Refused e) {
       output.info("You are not signed in any more, " + session.username() + ".");
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));
@@ -199,7 +208,13 @@ public final class Console {
     Optional<OkPayload.Conversations> all = Optional.empty();
     String failure = "";
     try {
-      all = Optional.of(ChatClient.await(chat.client.conversations(Commands.ROWS)));
+      all =
+          Optional.of(
+              ChatClient.await(
+                  chat.client.ask(
+                      header ->
+                          new ClientRequest.Conversations(header, Optional.empty(), Commands.ROWS),
+                      OkPayload.Conversations.class)));
     } catch (ChatException e) {
       failure = ConsoleTexts.failure(e);
     }
@@ -258,7 +273,9 @@ public final class Console {
   /// Deletes a guest's account, so that the name is free at once.
   private void leave(ChatClient client) {
     try {
-      ChatClient.await(client.logout(true));
+      ChatClient.await(
+          client.ask(
+              header -> new ClientRequest.Logout(header, true, false), OkPayload.Empty.class));
       output.info("You have left.");
     } catch (ChatException e) {
       // The servers find out.
@@ -272,7 +289,9 @@ public final class Console {
         sessions.get().delete(username);
         endSession(client);
       }
-      ChatClient.await(client.logout(false));
+      ChatClient.await(
+          client.ask(
+              header -> new ClientRequest.Logout(header, false, false), OkPayload.Empty.class));
       output.info("Signed out.");
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));
@@ -289,12 +308,16 @@ public final class Console {
         LockSupport.parkNanos(SESSION_PAUSE.toNanos());
       }
       current =
-          ChatClient.await(client.sessions()).sessions().stream()
+          ChatClient.await(client.ask(ClientRequest.Sessions::new, OkPayload.Sessions.class))
+              .sessions()
+              .stream()
               .filter(OkPayload.SessionInfo::current)
               .findFirst();
     }
     if (current.isPresent()) {
-      ChatClient.await(client.endSession(current.get().session()));
+      ClientRequest end =
+          new ClientRequest.EndSession(RequestHeader.PLAIN, current.get().session());
+      ChatClient.await(client.ask(end, OkPayload.Written.class));
     }
   }
 }

@@ -3,7 +3,6 @@ package holdfast.console;
 import holdfast.check.StandardOutput;
 import holdfast.check.TextFile;
 import holdfast.client.ClientSettings;
-import holdfast.console.text.TerminalWriter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// A conversation as far as this console knows it. Guarded by its [Chat].
 final class Conversation {
@@ -94,5 +95,35 @@ final class Conversation {
         .limit(limit)
         .filter(message -> !message.deleted() && message.sender().equals(sender) != others)
         .findFirst();
+  }
+
+  /// Formats `14` or `14 (2 for you)`.
+  String unreadText() {
+    return unread() + (mentions == 0 ? "" : " (" + mentions + " for you)");
+  }
+
+  static String text(HistoryMessage message) {
+    return message.deleted()
+        ? "(deleted)"
+        : message.text() + (message.edited().isPresent() ? " (edited)" : "");
+  }
+
+  /// Returns the text for a terminal: an action is marked, and a reply quotes its original.
+  static String decoratedText(HistoryMessage message, Supplier<Conversation> in) {
+    String text = text(message);
+    if (text.startsWith(Commands.DEED)) {
+      text = "*" + text.substring(Commands.DEED.length()) + "*";
+    }
+    long answered = message.replyTo().orElse(0L);
+    if (answered > 0 && !message.deleted()) {
+      HistoryMessage quoted = in.get().messages.get(answered);
+      text =
+          (quoted == null || quoted.deleted()
+                  ? "(to " + (quoted == null ? "" : "deleted ") + "message " + answered + ")"
+                  : "(to " + quoted.sender() + ": " + Chat.quoted(quoted.text()) + ")")
+              + "\n"
+              + text;
+    }
+    return text;
   }
 }

@@ -5,9 +5,8 @@ import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
-import holdfast.client.ChatListener;
+import holdfast.client.ChatClient;
 import holdfast.client.Notice;
-import holdfast.console.text.ConsoleTexts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,7 @@ import java.util.function.UnaryOperator;
 
 /// Handles what the client library reports. Notices that arrive before the login are printed,
 /// events wait for the chat.
-final class Events implements ChatListener {
+final class Events implements ChatClient.Listener {
   private final Output output;
   private final CompletableFuture<ServerAddress> connected = new CompletableFuture<>();
   private final CompletableFuture<Chat> listening = new CompletableFuture<>();

@@ -1,10 +1,6 @@
 package holdfast.console;
 
 import holdfast.console.Output.PrintedMessage;
-import holdfast.console.text.Dates;
-import holdfast.console.text.Graphemes;
-import holdfast.console.text.TerminalSanitizer;
-import holdfast.console.text.Wrapping;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;

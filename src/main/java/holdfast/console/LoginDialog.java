@@ -1,13 +1,11 @@
 package holdfast.console;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
-import holdfast.client.ChatRefusedException;
-import holdfast.console.text.ConsoleTexts;
-import holdfast.console.text.TextTable;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -116,7 +114,13 @@ final class LoginDialog {
       return Optional.empty();
     }
     try {
-      return Optional.of(new Result.In(ChatClient.await(client.loginAsGuest(account.get())), true));
+      return Optional.of(
+          new Result.In(
+              ChatClient.await(
+                  client.ask(
+                      header -> ClientRequest.Login.asGuest(header, account.get()),
+                      OkPayload.LoggedIn.class)),
+              true));
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));
       return Optional.empty();
@@ -131,7 +135,11 @@ final class LoginDialog {
       return false;
     }
     try {
-      ChatClient.await(client.register(name, password.get(), Optional.empty(), true));
+      ChatClient.await(
+          client.ask(
+              header ->
+                  new ClientRequest.Register(header, name, password.get(), Optional.empty(), true),
+              OkPayload.Registered.class));
       output.info(name + " is your account now. Sign in with the password.");
       return true;
     } catch (ChatException e) {
@@ -187,7 +195,7 @@ final class LoginDialog {
   private Optional<Result> login(String password, boolean isNew) {
     try {
       return Optional.of(new Result.In(ChatClient.await(client.login(name, password)), isNew));
-    } catch (ChatRefusedException e) {
+    } catch (ChatException.Refused e) {
       if (e.code() == ErrorCode.BAD_CREDENTIALS) {
         output.error(
             (e.getMessage().contains("one-time")
@@ -224,7 +232,10 @@ final class LoginDialog {
       return Optional.empty();
     }
     try {
-      ChatClient.await(client.setPassword(name, old, chosen.get()));
+      ChatClient.await(
+          client.ask(
+              header -> new ClientRequest.SetPassword(header, Optional.of(name), old, chosen.get()),
+              OkPayload.Written.class));
       output.info("Password changed.");
     } catch (ChatException e) {
       output.error("Password not changed. " + ConsoleTexts.failure(e));
@@ -236,7 +247,12 @@ final class LoginDialog {
   /// Asks whether an account exists. Returns empty if no server answers.
   private Optional<Boolean> exists(String account) {
     try {
-      return Optional.of(ChatClient.await(client.exists(account)).exists());
+      return Optional.of(
+          ChatClient.await(
+                  client.ask(
+                      header -> new ClientRequest.Exists(header, account),
+                      OkPayload.Existence.class))
+              .exists());
     } catch (ChatException e) {
       return Optional.empty();
     }
@@ -260,7 +276,10 @@ final class LoginDialog {
       return;
     }
     try {
-      ChatClient.await(client.setPassword(old, chosen.get()));
+      ChatClient.await(
+          client.ask(
+              header -> new ClientRequest.SetPassword(header, Optional.empty(), old, chosen.get()),
+              OkPayload.PasswordSet.class));
       output.info("Password changed; all other sessions of this account are signed out.");
     } catch (ChatException e) {
       output.error("Password not changed. " + ConsoleTexts.failure(e));
@@ -290,7 +309,10 @@ final class LoginDialog {
 
   private void delete(String password) {
     try {
-      ChatClient.await(client.deleteAccount(password));
+      ChatClient.await(
+          client.ask(
+              header -> new ClientRequest.DeleteAccount(header, password),
+              OkPayload.Written.class));
       output.info(name + " is deleted.");
       name = "";
     } catch (ChatException e) {
@@ -378,12 +400,16 @@ final class LoginDialog {
     Optional<String> given = code;
     while (true) {
       try {
-        ChatClient.await(client.register(account, password, given, true));
+        Optional<String> tried = given;
+        ChatClient.await(
+            client.ask(
+                header -> new ClientRequest.Register(header, account, password, tried, true),
+                OkPayload.Registered.class));
         return login(password, true);
       } catch (ChatException e) {
         output.error(ConsoleTexts.failure(e));
         Optional<ErrorCode> why =
-            e instanceof ChatRefusedException error ? Optional.of(error.code()) : Optional.empty();
+            e instanceof ChatException.Refused error ? Optional.of(error.code()) : Optional.empty();
         if (why.equals(Optional.of(ErrorCode.USERNAME_TAKEN)) && screen.echoes()) {
           return register(account + given.map(word -> " " + word).orElse(""));
         }

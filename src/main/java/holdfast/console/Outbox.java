@@ -3,13 +3,9 @@ package holdfast.console;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.client.ChatException;
-import holdfast.client.ChatRefusedException;
-import holdfast.client.RequestIdentity;
 import holdfast.console.SavedSessions.Unsent;
-import holdfast.console.text.ConsoleTexts;
-import holdfast.console.text.Emoji;
-import holdfast.console.text.TextTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,7 +86,11 @@ final class Outbox {
     }
     if (chat.isTerminal() && !name.equals(chat.present()) && unread > 0) {
       chat.ask(
-          chat.client.historyAfter(name, read, unread),
+          chat.client.ask(
+              header ->
+                  new ClientRequest.History(
+                      header, name, Optional.empty(), Optional.of(read), unread),
+              OkPayload.History.class),
           page -> chat.print(name, page.messages()),
           _ -> {});
     }
@@ -122,14 +122,14 @@ final class Outbox {
               : given;
       sending.put(message.requestId(), message);
     }
+    RequestHeader header =
+        RequestHeader.of(
+            message.requestId(), Optional.of(message.since()).filter(index -> !index.isEmpty()));
+    Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
     CompletableFuture<OkPayload.Sent> reply =
-        chat.client.send(
-            message.conversation(),
-            message.text(),
-            Optional.of(message.replyTo()).filter(seq -> seq > 0),
-            new RequestIdentity(
-                message.requestId(),
-                Optional.of(message.since()).filter(index -> !index.isEmpty())));
+        chat.client.ask(
+            _ -> new ClientRequest.Send(header, message.conversation(), message.text(), replyTo),
+            OkPayload.Sent.class);
     synchronized (chat) {
       replies.put(message.requestId(), reply);
     }
@@ -152,7 +152,7 @@ final class Outbox {
 
   private void onNotSent(Unsent message, ChatException why) {
     boolean forgotten =
-        why instanceof ChatRefusedException refused && refused.code() == ErrorCode.FORGOTTEN;
+        why instanceof ChatException.Refused refused && refused.code() == ErrorCode.FORGOTTEN;
     boolean unknown = why.outcomeUnknown() && !forgotten;
     String to = message.conversation();
     failed.add(unknown ? message : message.under("", ""));

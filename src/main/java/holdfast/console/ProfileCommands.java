@@ -14,7 +14,7 @@ final class ProfileCommands {
   static void whois(Chat chat, String rest) {
     String name = account(rest);
     chat.ask(
-        chat.client.users(name, 1),
+        header -> new ClientRequest.Users(header, name, Optional.empty(), 1), OkPayload.Users.class,
         came -> {
           if (came.users().isEmpty()) {
             chat.out.info("There is no account " + name + ". /users lists all.");

@@ -10,12 +10,11 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.chat.model.InviteCode;
 import holdfast.check.SpokenSecret;
-import holdfast.client.ChatRefusedException;
+import holdfast.client.ChatException;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
-import holdfast.console.text.ConsoleTexts;
-import holdfast.console.text.TextTable;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The commands with which rooms are created, entered and left.
@@ -35,7 +34,9 @@ final class RoomCommands {
     // The room is open before it exists: what is typed next is meant for it, or for nobody.
     chat.open(room);
     chat.ask(
-        chat.client.createRoom(room, named.rest(), isPrivate),
+        chat.client.ask(
+            header -> new ClientRequest.CreateRoom(header, room, named.rest(), isPrivate),
+            OkPayload.Written.class),
         _ -> chat.out.info(room + " was created; you are its owner."),
         why -> chat.notOpened(room, ConsoleTexts.failure(why)));
   }
@@ -43,14 +44,15 @@ final class RoomCommands {
   static void join(Chat chat, String room) {
     chat.open(room);
     chat.ask(
-        chat.client.joinRoom(room),
+        chat.client.ask(
+            header -> new ClientRequest.JoinRoom(header, room), OkPayload.Written.class),
         _ -> {
           chat.out.info("You are in " + room + ".");
           chat.enter(room);
         },
         why -> {
           boolean missing =
-              why instanceof ChatRefusedException refused
+              why instanceof ChatException.Refused refused
                   && refused.code() == ErrorCode.NO_SUCH_ROOM;
           chat.notOpened(
               room,
@@ -121,7 +123,8 @@ final class RoomCommands {
     Runnable leaves =
         () ->
             chat.ask(
-                chat.client.leaveRoom(room),
+                header -> new ClientRequest.LeaveRoom(header, room),
+                OkPayload.Written.class,
                 _ -> {
                   chat.remove(room);
                   chat.out.info("You left " + room + ".");
@@ -131,7 +134,8 @@ final class RoomCommands {
       return;
     }
     chat.ask(
-        chat.client.members(room, Commands.ROWS),
+        header -> new ClientRequest.Members(header, room, Optional.empty(), Commands.ROWS),
+        OkPayload.Members.class,
         came -> {
           List<OkPayload.MemberInfo> others =
               came.members().stream().filter(one -> !one.username().equals(chat.me)).toList();

@@ -4,9 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
-import holdfast.client.ChatRefusedException;
 import holdfast.client.ClientSettings;
-import holdfast.console.text.ConsoleTexts;
 import java.io.LineNumberReader;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -60,7 +58,7 @@ record Script(
     } catch (ChatException e) {
       err.println(ConsoleTexts.failure(e));
       boolean refused =
-          e instanceof ChatRefusedException error && LOGIN_REFUSALS.contains(error.code());
+          e instanceof ChatException.Refused error && LOGIN_REFUSALS.contains(error.code());
       return refused ? Console.LOGIN_FAILED : Console.NOT_CONNECTED;
     }
   }

@@ -2,7 +2,6 @@ package holdfast.console;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
-import holdfast.console.text.TerminalSanitizer;
 import holdfast.wire.ClientCodec;
 import java.io.LineNumberReader;
 import java.io.PrintWriter;

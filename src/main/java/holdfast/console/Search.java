@@ -44,7 +44,8 @@ final class Search {
   void more(int wanted) {
     Optional<String> from = next;
     chat.ask(
-        chat.client.search(query, conversation, from, wanted),
+        header -> new ClientRequest.Search(header, query, conversation, from, wanted),
+        OkPayload.Found.class,
         page -> {
           chat.out.answer("SEARCH", page);
           rows(page);
@@ -102,10 +103,14 @@ final class Search {
     }
     Place place = found.get(number - 1);
     chat.ask(
-        chat.client.historyAfter(
-            place.conversation(),
-            Math.max(0, place.seq() - BEFORE),
-            chat.isTerminal() ? 2 * BEFORE : AROUND),
+        header ->
+            new ClientRequest.History(
+                header,
+                place.conversation(),
+                Optional.empty(),
+                Optional.of(Math.max(0, place.seq() - BEFORE)),
+                chat.isTerminal() ? 2 * BEFORE : AROUND),
+        OkPayload.History.class,
         page -> {
           chat.out.answer("HISTORY", page);
           chat.print(place.conversation(), page.messages());

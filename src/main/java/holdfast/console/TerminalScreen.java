@@ -1,7 +1,5 @@
 package holdfast.console;
 
-import holdfast.console.text.Graphemes;
-import holdfast.console.text.TerminalSanitizer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

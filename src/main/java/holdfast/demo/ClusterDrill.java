@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +27,7 @@ public final class ClusterDrill implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofSeconds(60);
 
   private final LocalCluster cluster;
-  private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
+  private final LossCheck acknowledged = new LossCheck();
   private Optional<SteadyLoad> load = Optional.empty();
 
   private ClusterDrill(LocalCluster cluster) {
@@ -48,7 +51,7 @@ public final class ClusterDrill implements AutoCloseable {
   }
 
   /// The acknowledged messages to verify. Other senders than the load's writers may add theirs.
-  public AcknowledgedWrites acknowledged() {
+  public LossCheck acknowledged() {
     return acknowledged;
   }
 
@@ -84,7 +87,7 @@ public final class ClusterDrill implements AutoCloseable {
   }
 
   /// Returns the load's writes that were acknowledged after `instant` (System.nanoTime).
-  List<LoadWriter.WriteTimes> writesSince(long instant) {
+  List<SteadyLoad.Write> writesSince(long instant) {
     return load().writesSince(instant);
   }
 
@@ -164,16 +167,47 @@ public final class ClusterDrill implements AutoCloseable {
   }
 
   /// Pauses the load, waits until all servers have caught up, and compares their databases.
-  DatabaseVerifier.Report compare() throws InterruptedException, DrillException, SQLException {
+  LossCheck.Report compare() throws InterruptedException, DrillException, SQLException {
     if (load.isPresent()) {
       load().pause();
     }
-    return DatabaseVerifier.compareSettled(cluster.databases(), acknowledged.entries(), START_MAX);
+    return LossCheck.compareSettled(cluster.databases(), acknowledged.entries(), START_MAX);
   }
 
   @Override
   public void close() throws IOException {
     load.ifPresent(SteadyLoad::close);
     cluster.close();
+  }
+
+  /// A failover as seen by the writers.
+  ///
+  /// @param waits each writer's longest time without an acknowledgement
+  /// @param terms number of new terms; 1 if the first election succeeded
+  public record Failover(ServerId killed, ServerId successor, List<Duration> waits, long terms) {
+    /// Target for the median failover after a crash, on loopback.
+    public static final Duration MEDIAN_TARGET = Duration.ofMillis(300);
+
+    /// Target for the longest failover.
+    public static final Duration LONGEST_TARGET = Duration.ofMillis(1500);
+
+    public Failover {
+      waits = List.copyOf(waits);
+    }
+
+    public Duration median() {
+      return median(waits);
+    }
+
+    public Duration longest() {
+      return Collections.max(waits);
+    }
+
+    /// Returns the median; of an even number, the upper of the two middle values.
+    static Duration median(Collection<Duration> durations) {
+      List<Duration> sorted = new ArrayList<>(durations);
+      Collections.sort(sorted);
+      return sorted.get(sorted.size() / 2);
+    }
   }
 }

@@ -1,15 +1,25 @@
 package holdfast.demo;
 
+import holdfast.api.OkPayload;
+import holdfast.api.ServerAddress;
+import holdfast.api.ServerEvent;
 import holdfast.api.ServerStatus;
+import holdfast.client.ChatClient;
+import holdfast.client.Notice;
 import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill.Failover;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// The `demo` command: five servers, two people chatting, two servers killed, and a check that
@@ -47,7 +57,7 @@ public final class Demo {
   public static boolean run(List<String> sets, Narrator narrator, Cue cue)
       throws IOException, ConfigException, InterruptedException, SQLException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator)) {
+        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
       Demo demo = new Demo(drill, narrator, cue);
       try {
         return demo.play();
@@ -79,8 +89,8 @@ public final class Demo {
             .filter(member -> !member.id().equals(primary.id()))
             .findFirst()
             .orElseThrow();
-    try (DemoUser alice = DemoUser.signUp("alice", primary, narrator, drill.acknowledged());
-        DemoUser bob = DemoUser.signUp("bob", other, narrator, drill.acknowledged())) {
+    try (DemoUser alice = new DemoUser("alice", primary);
+        DemoUser bob = new DemoUser("bob", other)) {
       drill.startLoad(WRITERS, PACE);
       narrator.say(
           "In the background %d writers send a numbered message every %d ms each, without end."
@@ -183,7 +193,7 @@ public final class Demo {
   private boolean verify(List<Failover> failovers)
       throws InterruptedException, DrillException, SQLException {
     narrator.chapter("6. Was anything lost?");
-    DatabaseVerifier.Report report = drill.compare();
+    LossCheck.Report report = drill.compare();
     for (Map.Entry<ServerId, String> digest : report.digests().entrySet()) {
       narrator.say(
           "server %s: %s messages on disk, digest %s"
@@ -193,7 +203,7 @@ public final class Demo {
     if (held) {
       narrator.good(
           "All five hold the same messages in the same order. Each of the %s acknowledged ones is"
-              .formatted(Narrator.grouped(drill.acknowledged().entries().size())));
+              .formatted(Narrator.grouped(drill.acknowledged().count())));
       narrator.good("there exactly once, in its sender's order.");
     } else {
       report.faults().forEach(narrator::bad);
@@ -216,5 +226,75 @@ public final class Demo {
               failover.longest().toMillis()));
     }
     return held;
+  }
+
+  /// One of the two people chatting.
+  private final class DemoUser implements ChatClient.Listener, AutoCloseable {
+    private static final Duration HEARD_MAX = Duration.ofSeconds(30);
+    private static final int HEARD_KEPT_MAX = 1_024;
+
+    private final String name;
+
+    private final ChatClient client;
+
+    /// Received texts in order.
+    private final BlockingQueue<String> received = new ArrayBlockingQueue<>(HEARD_KEPT_MAX);
+
+    /// Registers an account through `server` and logs in.
+    DemoUser(String name, Member server) throws InterruptedException, DrillException {
+      this.name = name;
+      this.client = SteadyLoad.signUp(name, name + " likes dolphins", server, this);
+    }
+
+    /// Id of the server that this client is connected to.
+    String server() {
+      return client.server().map(ServerAddress::serverId).orElse("?");
+    }
+
+    /// Sends a message and waits until the other user has received it.
+    void send(DemoUser other, String text) throws DrillException, InterruptedException {
+      long begun = System.nanoTime();
+      OkPayload.Sent sent =
+          SteadyLoad.await(
+              client.send("@" + other.name, text), name + " could not send '" + text + "'");
+      drill.acknowledged().add(name, text, sent.seq());
+      String came = other.received.poll(HEARD_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      if (!text.equals(came)) {
+        throw new DrillException(
+            name
+                + " sent '"
+                + text
+                + "', and "
+                + other.name
+                + (came == null ? " received nothing" : " received '" + came + "'"));
+      }
+      narrator.chat(name, server(), text, Duration.ofNanos(System.nanoTime() - begun));
+    }
+
+    @Override
+    public void onEvent(ServerEvent event) {
+      if (event instanceof ServerEvent.Message message && !message.sender().equals(name)) {
+        received.add(message.text());
+      }
+    }
+
+    @Override
+    public void onNotice(Notice notice) {
+      if (notice instanceof Notice.FailedOver over) {
+        narrator.aside(
+            String.format(
+                Locale.ROOT,
+                "%s's client: server %s is gone; on server %s after %.1f s; nothing lost",
+                name,
+                over.from().serverId(),
+                over.to().serverId(),
+                over.took().toMillis() / 1000.0));
+      }
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
   }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /// A TCP proxy that simulates network faults. It can hold data back in each direction without
@@ -49,8 +50,8 @@ public final class FaultProxy implements AutoCloseable {
   private volatile boolean silentBack;
   private volatile long delayMs;
 
-  private volatile Optional<ProxyLine> lineThere = Optional.empty();
-  private volatile Optional<ProxyLine> lineBack = Optional.empty();
+  private volatile Optional<Line> lineThere = Optional.empty();
+  private volatile Optional<Line> lineBack = Optional.empty();
 
   private FaultProxy(ServerSocket listener, InetSocketAddress target) {
     this.listener = listener;
@@ -92,7 +93,7 @@ public final class FaultProxy implements AutoCloseable {
     long delayMs = Long.parseLong(arguments[3]) / 2;
     double loss = Double.parseDouble(arguments[4]);
     FaultProxy proxy = start(address(arguments[0]), address(arguments[1]));
-    proxy.over(new ProxyLine(rate, delayMs, loss), new ProxyLine(rate, delayMs, loss));
+    proxy.over(new Line(rate, delayMs, loss), new Line(rate, delayMs, loss));
     Thread.currentThread().join();
   }
 
@@ -104,7 +105,7 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Sends what the client says over `there`, and what the server says over `back`. For connections
   /// made from now on.
-  public void over(ProxyLine there, ProxyLine back) {
+  public void over(Line there, Line back) {
     lineThere = Optional.of(there);
     lineBack = Optional.of(back);
   }
@@ -204,7 +205,7 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   private void copy(Socket from, Socket to, boolean there) {
-    Optional<ProxyLine> line = there ? lineThere : lineBack;
+    Optional<Line> line = there ? lineThere : lineBack;
     if (line.isPresent()) {
       copyOver(line.get(), from, to, there);
       return;
@@ -238,7 +239,7 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /// One thread puts pieces on the line, another takes them off.
-  private void copyOver(ProxyLine line, Socket from, Socket to, boolean there) {
+  private void copyOver(Line line, Socket from, Socket to, boolean there) {
     BlockingQueue<Piece> pieces = new ArrayBlockingQueue<>(PIECES_MAX);
     Thread arrivals = Thread.ofVirtual().start(() -> deliver(pieces, from, to, there));
     byte[] buffer = new byte[LINE_BYTES];
@@ -294,5 +295,42 @@ public final class FaultProxy implements AutoCloseable {
   public synchronized void close() throws IOException {
     listener.close();
     breakConnections();
+  }
+
+  /// One direction of a line between places: a rate, a distance, and loss. Any number of
+  /// connections share it. Thread-safe.
+  public static final class Line {
+    /// What the line holds before it lets senders wait, like the buffer of a router.
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final double PERCENT = 100;
+
+    private final long bytesPerSecond;
+    private final long delayNanos;
+    private final double lossPercent;
+    private long freeNanos = System.nanoTime();
+
+    /// @param delayMs what a byte takes to the other end
+    /// @param lossPercent how many pieces of data arrive a round trip later, with all that follows
+    ///   them on their connection, as when TCP sends them again
+    public Line(long bytesPerSecond, long delayMs, double lossPercent) {
+      this.bytesPerSecond = bytesPerSecond;
+      this.delayNanos = TimeUnit.MILLISECONDS.toNanos(delayMs);
+      this.lossPercent = lossPercent;
+    }
+
+    /// Waits until the line takes `bytes`. Returns when they arrive.
+    long send(int bytes) throws InterruptedException {
+      long sent;
+      synchronized (this) {
+        freeNanos =
+            Math.max(freeNanos, System.nanoTime())
+                + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+        sent = freeNanos;
+      }
+      TimeUnit.NANOSECONDS.sleep(sent - System.nanoTime() - QUEUE_NANOS);
+      boolean isLost = ThreadLocalRandom.current().nextDouble() * PERCENT < lossPercent;
+      return sent + (isLost ? 3 : 1) * delayNanos;
+    }
   }
 }

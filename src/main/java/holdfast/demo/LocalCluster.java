@@ -5,15 +5,14 @@ import holdfast.config.ServerConfig;
 import holdfast.operate.JavaCommand;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A cluster of real server processes on this machine, with a temporary folder and free ports.
 /// Closing it kills all servers and deletes the folder.
@@ -178,6 +178,30 @@ public final class LocalCluster implements AutoCloseable {
     return files;
   }
 
+  /// Closes the cluster when this process gets Ctrl-C or SIGTERM, until the result is closed.
+  public Closeable closeOnSignal(Narrator narrator) {
+    Thread hook =
+        new Thread(
+            () -> {
+              narrator.say("interrupted: stopping the servers");
+              narrator.mute();
+              try {
+                close();
+              } catch (IOException e) {
+                // The servers have ended. A folder that remains does no harm.
+              }
+            },
+            "interruption");
+    Runtime.getRuntime().addShutdownHook(hook);
+    return () -> {
+      try {
+        Runtime.getRuntime().removeShutdownHook(hook);
+      } catch (IllegalStateException e) {
+        // The process is exiting, and the hook is running.
+      }
+    };
+  }
+
   /// Keeps the folder when the cluster is closed.
   public synchronized void keepFiles() {
     keepsFiles = true;
@@ -202,23 +226,12 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private static void remove(Path folder) throws IOException {
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, IOException failure)
-              throws IOException {
-            Files.delete(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
+  /// Deletes a folder with all its contents.
+  static void remove(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
   }
 }

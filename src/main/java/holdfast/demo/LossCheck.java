@@ -1,124 +1,347 @@
 package holdfast.demo;
 
+import holdfast.api.AckLevel;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.ReadLevel;
 import holdfast.api.RequestHeader;
-import holdfast.replication.log.Member;
+import holdfast.client.ChatClient;
+import holdfast.operate.Poll;
+import holdfast.replication.log.ServerId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
+import org.sqlite.SQLiteConfig;
 
-/// Reads the acknowledged messages back from the cluster and counts those that are missing. After
-/// each change of the primary it reads all of them again. Runs until its thread is interrupted.
-final class LossCheck implements Runnable {
+/// Records acknowledged messages, and checks that none is lost: while the load runs by reading them
+/// back from the cluster, and at the end in the servers' databases. There all copies must be equal,
+/// every conversation must have consecutive seqs, and every acknowledged message must exist exactly
+/// once and in its sender's order. Safe for any thread.
+public final class LossCheck {
+  /// Maximum number of messages that are read back at once.
   private static final int PAGE_MAX = 200;
-  private static final Duration PAUSE = Duration.ofMillis(250);
 
-  private final AcknowledgedWrites acknowledged;
-  private final List<Member> servers;
-  private final LongSupplier term;
+  private static final Duration READ_BACK_PAUSE = Duration.ofMillis(250);
 
-  /// The messages of each sender, in its order.
-  private final Map<String, List<AcknowledgedWrites.Acknowledged>> bySender = new TreeMap<>();
+  /// Maximum number of faults reported of each kind.
+  private static final int REPORTED_MAX = 5;
 
-  /// How many of a sender's messages were looked for since the last change of the primary.
-  private final Map<String, Integer> checkedOf = new HashMap<>();
+  private static final int BUSY_MILLIS_MAX = 5_000;
 
-  private final Set<AcknowledgedWrites.Acknowledged> missing = new HashSet<>();
-  private int known;
-  private volatile Result result = new Result(0, 0);
+  private static final String MESSAGES =
+      "SELECT m.id, m.low, m.high, m.seq, m.sender, m.time, m.text, a.username FROM message m"
+          + " LEFT JOIN account a ON a.id = m.sender ORDER BY m.id";
 
-  /// @param checked the number of messages looked for since the last change of the primary
-  /// @param lost the number of acknowledged messages that the cluster does not have
-  record Result(int checked, int lost) {}
+  /// An acknowledged message. Each sender uses a text only once.
+  record Acknowledged(String sender, String text, long seq) {}
 
-  /// @param term the present term of the cluster
-  LossCheck(AcknowledgedWrites acknowledged, List<Member> servers, LongSupplier term) {
-    this.acknowledged = acknowledged;
-    this.servers = List.copyOf(servers);
-    this.term = term;
+  /// The state of reading back.
+  ///
+  /// @param checked number of messages looked for since the last change of the primary
+  /// @param lost number of acknowledged messages that the cluster does not have
+  record ReadBack(int checked, int lost) {}
+
+  /// Result of a comparison.
+  ///
+  /// @param messages number of messages on each server
+  /// @param digests digest of all messages by server
+  /// @param faults descriptions of the faults; empty if there are none
+  record Report(long messages, Map<ServerId, String> digests, List<String> faults) {}
+
+  private record Message(long low, long high, long seq, String sender, String text) {}
+
+  private final List<Acknowledged> entries = new ArrayList<>();
+  private volatile ReadBack readBack = new ReadBack(0, 0);
+
+  /// Records an acknowledgement. Each sender calls this in the order of sending.
+  synchronized void add(String sender, String text, long seq) {
+    entries.add(new Acknowledged(sender, text, seq));
   }
 
-  Result result() {
-    return result;
+  synchronized List<Acknowledged> entries() {
+    return List.copyOf(entries);
   }
 
-  @Override
-  public void run() {
-    try (WireSession session =
-        new WireSession(SteadyLoad.READER, SteadyLoad.READER_PASSWORD, servers, 0)) {
-      // It exists: the repeat only lets the session know.
-      session.register();
-      long checkedTerm = term.getAsLong();
+  synchronized int count() {
+    return entries.size();
+  }
+
+  // ---- reading back
+
+  ReadBack readBack() {
+    return readBack;
+  }
+
+  /// Reads the messages back as their receiver, and all of them again in each new term. Runs until
+  /// the thread is interrupted.
+  void keepReadingBack(ChatClient receiver, LongSupplier term) {
+    Set<Acknowledged> missing = new HashSet<>();
+    try {
       while (true) {
-        for (AcknowledgedWrites.Acknowledged write : acknowledged.after(known)) {
-          known++;
-          bySender.computeIfAbsent(write.sender(), sender -> new ArrayList<>()).add(write);
+        long checkedTerm = term.getAsLong();
+        for (int checked = 0; term.getAsLong() == checkedTerm; ) {
+          List<Acknowledged> batch = batch(checked);
+          Set<Acknowledged> stored = fetch(receiver, batch);
+          missing.addAll(batch);
+          missing.removeAll(stored);
+          checked += batch.size();
+          readBack = new ReadBack(checked, missing.size());
+          if (batch.size() < PAGE_MAX) {
+            Thread.sleep(READ_BACK_PAUSE);
+          }
         }
-        if (term.getAsLong() != checkedTerm) {
-          checkedTerm = term.getAsLong();
-          checkedOf.clear();
-        }
-        for (String sender : bySender.keySet()) {
-          check(session, sender);
-        }
-        session.pause(PAUSE);
       }
     } catch (InterruptedException e) {
       // The demonstration ends.
-    } catch (WireSession.RefusedException e) {
+    } catch (ExecutionException e) {
       throw new IllegalStateException("reading messages back", e);
     }
   }
 
-  /// Looks for the messages of a sender that have not been looked for.
-  private void check(WireSession session, String sender)
-      throws InterruptedException, WireSession.RefusedException {
-    List<AcknowledgedWrites.Acknowledged> writes = bySender.get(sender);
-    int next = checkedOf.getOrDefault(sender, 0);
-    while (next < writes.size()) {
-      long before = writes.get(next).seq() - 1;
-      Map<Long, String> found = new HashMap<>();
-      for (OkPayload.HistoryMessage message : page(session, sender, before).messages()) {
-        found.put(message.seq(), message.text());
-      }
-      // All were acknowledged before the page was read, so they must be there.
-      int end = next;
-      while (end < writes.size() && writes.get(end).seq() <= before + PAGE_MAX) {
-        AcknowledgedWrites.Acknowledged write = writes.get(end++);
-        if (write.text().equals(found.get(write.seq()))) {
-          missing.remove(write);
-        } else {
-          missing.add(write);
+  private synchronized List<Acknowledged> batch(int from) {
+    return List.copyOf(entries.subList(from, Math.min(entries.size(), from + PAGE_MAX)));
+  }
+
+  /// Reads a page of each sender's conversation, from its first message in `batch` on. The read is
+  /// linearizable, so it must show what was acknowledged before.
+  private static Set<Acknowledged> fetch(ChatClient receiver, List<Acknowledged> batch)
+      throws InterruptedException, ExecutionException {
+    RequestHeader header =
+        new RequestHeader(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            AckLevel.MAJORITY,
+            ReadLevel.LINEARIZABLE);
+    Set<String> senders = new HashSet<>();
+    Set<Acknowledged> stored = new HashSet<>();
+    for (Acknowledged first : batch) {
+      if (senders.add(first.sender())) {
+        ClientRequest page =
+            new ClientRequest.History(
+                header,
+                "@" + first.sender(),
+                Optional.empty(),
+                Optional.of(first.seq() - 1),
+                PAGE_MAX);
+        for (OkPayload.HistoryMessage found :
+            receiver.ask(page, OkPayload.History.class).get().messages()) {
+          stored.add(new Acknowledged(first.sender(), found.text(), found.seq()));
         }
       }
-      next = end;
-      checkedOf.put(sender, next);
-      result =
-          new Result(checkedOf.values().stream().mapToInt(Integer::intValue).sum(), missing.size());
+    }
+    return stored;
+  }
+
+  // ---- comparing databases
+
+  private static boolean agree(List<Long> applied) {
+    return new HashSet<>(applied).size() == 1;
+  }
+
+  /// Returns the applied index of each database.
+  private static List<Long> appliedIndexes(Map<ServerId, Path> files) throws SQLException {
+    List<Long> applied = new ArrayList<>();
+    for (Path file : files.values()) {
+      try (Connection database = open(file);
+          Statement statement = database.createStatement();
+          ResultSet row = statement.executeQuery("SELECT applied_index FROM state")) {
+        applied.add(row.next() ? row.getLong(1) : 0);
+      }
+    }
+    return applied;
+  }
+
+  /// Compares the databases repeatedly until there are no faults, for at most `patience`. No writer
+  /// may be active. Servers may still be catching up, and a database file shows applied entries
+  /// with a delay; lost messages stay lost.
+  static Report compareSettled(
+      SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged, Duration patience)
+      throws SQLException, InterruptedException {
+    Optional<Report> sound =
+        Poll.until(
+            patience,
+            () ->
+                // Checking the applied indexes first is faster than comparing all messages.
+                agree(appliedIndexes(files))
+                    ? Optional.of(compare(files, acknowledged))
+                        .filter(report -> report.faults().isEmpty())
+                    : Optional.empty());
+    return sound.isPresent() ? sound.get() : compare(files, acknowledged);
+  }
+
+  /// Compares the current state of the databases.
+  static Report compare(SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged)
+      throws SQLException {
+    List<String> faults = new ArrayList<>();
+    List<Long> applied = appliedIndexes(files);
+    if (!agree(applied)) {
+      faults.add("the servers have not caught up: applied up to " + applied);
+    }
+    Map<ServerId, String> digests = new TreeMap<>();
+    ServerId reference = files.firstKey();
+    List<Message> first = new ArrayList<>();
+    digests.put(reference, read(files.get(reference), first));
+    for (Map.Entry<ServerId, Path> file : files.tailMap(reference).entrySet()) {
+      List<Message> messages = new ArrayList<>();
+      String digest = read(file.getValue(), messages);
+      if (!digest.equals(digests.get(reference))) {
+        faults.add(difference(reference, first, file.getKey(), messages));
+      }
+      digests.put(file.getKey(), digest);
+    }
+    checkSeq(first, faults);
+    checkAcknowledged(first, acknowledged, faults);
+    return new Report(first.size(), digests, faults);
+  }
+
+  /// Opens a server's database for reading. On some file systems a running server keeps the index
+  /// of its write-ahead log to itself (`Sqlite`): then a copy is read, which may be torn, as long
+  /// as the server writes.
+  static Connection open(Path file) throws SQLException {
+    Path log = file.resolveSibling(file.getFileName() + "-wal");
+    boolean isShared = Files.exists(file.resolveSibling(file.getFileName() + "-shm"));
+    if (isShared || !Files.exists(log)) {
+      return connect(file);
+    }
+    try {
+      Path folder = Files.createTempDirectory(file.getParent(), "copy-");
+      Path copy = folder.resolve(file.getFileName());
+      try {
+        Files.copy(log, folder.resolve(log.getFileName()));
+        Files.copy(file, copy);
+        Connection connection = connect(copy);
+        try (Statement first = connection.createStatement()) {
+          // Opens the files, which then need no name.
+          first.execute("SELECT count(*) FROM sqlite_schema");
+        }
+        return connection;
+      } finally {
+        LocalCluster.remove(folder);
+      }
+    } catch (IOException e) {
+      throw new SQLException("cannot copy " + file, e);
     }
   }
 
-  private static OkPayload.History page(WireSession session, String sender, long after)
-      throws InterruptedException, WireSession.RefusedException {
-    return session.write(
-        "read",
-        header ->
-            new ClientRequest.History(
-                linearizable(header), "@" + sender, Optional.empty(), Optional.of(after), PAGE_MAX),
-        OkPayload.History.class);
+  private static Connection connect(Path file) throws SQLException {
+    SQLiteConfig config = new SQLiteConfig();
+    config.setReadOnly(true);
+    config.setBusyTimeout(BUSY_MILLIS_MAX);
+    return config.createConnection("jdbc:sqlite:" + file.toUri());
   }
 
-  private static RequestHeader linearizable(RequestHeader header) {
-    return new RequestHeader(
-        Optional.empty(), header.since(), header.minIndex(), header.ack(), ReadLevel.LINEARIZABLE);
+  /// Reads the messages in log order and returns a digest of all their columns.
+  private static String read(Path file, List<Message> messages) throws SQLException {
+    MessageDigest digest = sha256();
+    try (Connection database = open(file);
+        Statement statement = database.createStatement();
+        ResultSet row = statement.executeQuery(MESSAGES)) {
+      while (row.next()) {
+        for (int column = 1; column <= 8; column++) {
+          digest.update(String.valueOf(row.getString(column)).getBytes(StandardCharsets.UTF_8));
+          digest.update((byte) 0);
+        }
+        messages.add(
+            new Message(
+                row.getLong(2),
+                row.getLong(3),
+                row.getLong(4),
+                String.valueOf(row.getString(8)),
+                row.getString(7)));
+      }
+    }
+    return HexFormat.of().formatHex(digest.digest(), 0, 8);
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  private static String difference(
+      ServerId one, List<Message> first, ServerId other, List<Message> second) {
+    int same = 0;
+    while (same < Math.min(first.size(), second.size())
+        && first.get(same).equals(second.get(same))) {
+      same++;
+    }
+    return "servers "
+        + one
+        + " and "
+        + other
+        + " differ: "
+        + first.size()
+        + " and "
+        + second.size()
+        + " messages, the first "
+        + same
+        + " are equal";
+  }
+
+  private static void checkSeq(List<Message> messages, List<String> faults) {
+    Map<List<Long>, Long> last = new HashMap<>();
+    int reported = 0;
+    for (Message message : messages) {
+      List<Long> conversation = List.of(message.low(), message.high());
+      long expected = last.getOrDefault(conversation, 0L) + 1;
+      if (message.seq() != expected && reported++ < REPORTED_MAX) {
+        faults.add("gap: '" + message.text() + "' has seq " + message.seq() + ", not " + expected);
+      }
+      last.put(conversation, message.seq());
+    }
+  }
+
+  private static void checkAcknowledged(
+      List<Message> messages, List<Acknowledged> acknowledged, List<String> faults) {
+    Map<List<String>, Long> stored = new HashMap<>();
+    int reported = 0;
+    for (Message message : messages) {
+      Long before = stored.put(List.of(message.sender(), message.text()), message.seq());
+      if (before != null && reported++ < REPORTED_MAX) {
+        faults.add("duplicate: '" + message.text() + "', seq " + before + " and " + message.seq());
+      }
+    }
+    Map<String, Long> lastOfSender = new HashMap<>();
+    reported = 0;
+    for (Acknowledged message : acknowledged) {
+      Long seq = stored.get(List.of(message.sender(), message.text()));
+      if (seq == null) {
+        if (reported++ < REPORTED_MAX) {
+          faults.add("acknowledged but missing: '" + message.text() + "', seq " + message.seq());
+        }
+        continue;
+      }
+      long before = lastOfSender.getOrDefault(message.sender(), 0L);
+      if ((seq != message.seq() || seq <= before) && reported++ < REPORTED_MAX) {
+        faults.add(
+            "out of order: '%s' was acknowledged with seq %d after %d and is stored with %d"
+                .formatted(message.text(), message.seq(), before, seq));
+      }
+      lastOfSender.put(message.sender(), seq);
+    }
   }
 }

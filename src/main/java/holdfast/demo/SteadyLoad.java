@@ -1,100 +1,229 @@
 package holdfast.demo;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.client.ChatClient;
+import holdfast.client.ClientSettings;
+import holdfast.client.ClientTimeouts;
+import holdfast.client.HostPort;
+import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
-/// A steady load of several writers. Each has its own account and connection, and all write to one
-/// account.
+/// A steady load of several writers. Each has its own account and client, and sends numbered
+/// messages to one account, one at a time.
 final class SteadyLoad implements AutoCloseable {
   /// Maximum time without an acknowledgement.
   static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-  static final String READER = "reader";
-  static final String READER_PASSWORD = "password of the reader";
+  /// Clients outlast any outage that a viewer of `demo --web` may cause.
+  private static final ClientTimeouts TIMEOUTS =
+      ClientTimeouts.STANDARD.repeatingFor(Duration.ofDays(1));
 
-  private final List<LoadWriter> writers = new ArrayList<>();
+  private static final String READER = "reader";
+
+  /// When a write was first sent, and when it was acknowledged (System.nanoTime).
+  record Write(String writer, long begun, long acknowledged) {}
+
+  private final Duration pace;
+  private final LossCheck check;
+  private final Map<String, ChatClient> writers = new LinkedHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
 
-  private SteadyLoad() {}
+  // Guarded by `this`.
+  /// In the order of their acknowledgements.
+  private final List<Write> writes = new ArrayList<>();
 
-  /// Registers the accounts. The writers wait for `resume`.
-  static SteadyLoad start(
-      int writers, Duration pace, AcknowledgedWrites acknowledged, List<Member> servers)
+  private int unanswered;
+  private boolean paused = true;
+  private Optional<String> failure = Optional.empty();
+
+  private SteadyLoad(Duration pace, LossCheck check) {
+    this.pace = pace;
+    this.check = check;
+  }
+
+  /// Registers the accounts, spread over the servers. The writers wait for `resume`.
+  ///
+  /// @param pace minimum time between the starts of two messages of a writer
+  static SteadyLoad start(int writers, Duration pace, LossCheck check, List<Member> servers)
       throws InterruptedException, DrillException {
-    try (WireSession reader = new WireSession(READER, READER_PASSWORD, servers, 0)) {
-      reader.register();
-    } catch (WireSession.RefusedException e) {
-      throw new DrillException("cannot register the first account: " + e.getMessage());
+    signUp(READER, servers.getFirst()).close();
+    SteadyLoad load = new SteadyLoad(pace, check);
+    try {
+      for (int i = 1; i <= writers; i++) {
+        String name = "writer-" + i;
+        ChatClient client = signUp(name, servers.get(i % servers.size()));
+        load.writers.put(name, client);
+        load.threads.add(Thread.ofVirtual().name(name).start(() -> load.write(name, client)));
+      }
+      return load;
+    } catch (DrillException | InterruptedException e) {
+      load.close();
+      throw e;
     }
-    SteadyLoad load = new SteadyLoad();
-    for (int i = 1; i <= writers; i++) {
-      LoadWriter writer =
-          new LoadWriter("writer-" + i, "@" + READER, pace, acknowledged, servers, i);
-      load.writers.add(writer);
-      load.threads.add(Thread.ofVirtual().name("writer-" + i).start(writer));
-    }
-    for (LoadWriter writer : load.writers) {
-      load.check(writer.awaitIdle(RECOVERY_MAX), "the writers' accounts were not registered");
-    }
-    return load;
   }
 
-  void resume() {
-    writers.forEach(LoadWriter::resume);
+  /// Opens a client of the account that receives the messages.
+  static ChatClient reader(Member server) throws InterruptedException, DrillException {
+    return signUp(READER, server);
   }
 
-  /// Waits until every sent message is acknowledged.
+  private static ChatClient signUp(String name, Member server)
+      throws InterruptedException, DrillException {
+    return signUp(name, "password of " + name, server, new ChatClient.Listener() {});
+  }
+
+  /// Opens a client that starts on `server`, registers an account and logs in. A second call with
+  /// the same name repeats the same registration, and so only logs in.
+  static ChatClient signUp(
+      String name, String password, Member server, ChatClient.Listener listener)
+      throws InterruptedException, DrillException {
+    List<HostPort> first = List.of(new HostPort(server.host(), server.clientPort()));
+    ChatClient client = ChatClient.open(new ClientSettings(first, "demo", TIMEOUTS), listener);
+    RequestHeader header = RequestHeader.of("register-" + name);
+    try {
+      await(
+          client.ask(
+              new ClientRequest.Register(header, name, password, Optional.empty()),
+              OkPayload.Registered.class),
+          name + " cannot register");
+      await(client.login(name, password), name + " cannot log in");
+      return client;
+    } catch (DrillException | InterruptedException e) {
+      client.close();
+      throw e;
+    }
+  }
+
+  /// Waits for a reply for at most `RECOVERY_MAX`.
+  ///
+  /// @param failure begins the message if there is none
+  static <T> T await(Future<T> reply, String failure) throws InterruptedException, DrillException {
+    try {
+      return reply.get(RECOVERY_MAX.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw new DrillException(failure + ": " + e.getCause().getMessage());
+    } catch (TimeoutException e) {
+      throw new DrillException(failure + ": no reply within " + RECOVERY_MAX.toSeconds() + " s");
+    }
+  }
+
+  private void write(String name, ChatClient client) {
+    try {
+      for (long number = 1; ; number++) {
+        long begun = begin();
+        String text = "message " + number + " of " + name;
+        check.add(name, text, client.send("@" + READER, text).get().seq());
+        onAcknowledged(name, begun);
+        Thread.sleep(pace.minusNanos(System.nanoTime() - begun));
+      }
+    } catch (InterruptedException e) {
+      // The load has ended.
+    } catch (ExecutionException e) {
+      synchronized (this) {
+        failure = Optional.of(name + ": " + e.getCause().getMessage());
+      }
+    }
+  }
+
+  /// Waits while the load is paused. Returns the start time of the next message.
+  private synchronized long begin() throws InterruptedException {
+    while (paused) {
+      wait();
+    }
+    unanswered++;
+    return System.nanoTime();
+  }
+
+  private synchronized void onAcknowledged(String writer, long begun) {
+    unanswered--;
+    writes.add(new Write(writer, begun, System.nanoTime()));
+  }
+
+  synchronized void resume() {
+    paused = false;
+    notifyAll();
+  }
+
+  /// Stops sending, and waits until every sent message is acknowledged.
   void pause() throws InterruptedException, DrillException {
-    writers.forEach(LoadWriter::pause);
-    for (LoadWriter writer : writers) {
-      check(writer.awaitIdle(RECOVERY_MAX), "a message was not acknowledged");
+    synchronized (this) {
+      paused = true;
     }
+    awaitThat(() -> unanswered == 0, "a message was not acknowledged");
   }
 
   /// Waits until every writer has an acknowledgement for a message sent after `instant`.
   void awaitProgressSince(long instant) throws InterruptedException, DrillException {
-    for (LoadWriter writer : writers) {
-      check(writer.awaitProgressSince(instant, RECOVERY_MAX), "no write was acknowledged");
+    for (String writer : writers.keySet()) {
+      awaitThat(
+          () ->
+              writesSince(instant).stream()
+                  .anyMatch(write -> write.writer().equals(writer) && write.begun() - instant > 0),
+          "no write was acknowledged");
     }
   }
 
-  private void check(boolean inTime, String what) throws DrillException {
-    checkFailures();
-    if (!inTime) {
-      throw new DrillException(what + " within " + RECOVERY_MAX.toSeconds() + " s");
+  private void awaitThat(BooleanSupplier condition, String otherwise)
+      throws InterruptedException, DrillException {
+    Poll.Look<Boolean, DrillException> look =
+        () -> {
+          synchronized (this) {
+            checkFailures();
+            return Optional.of(true).filter(_ -> condition.getAsBoolean());
+          }
+        };
+    if (Poll.until(RECOVERY_MAX, look).isEmpty()) {
+      throw new DrillException(otherwise + " within " + RECOVERY_MAX.toSeconds() + " s");
     }
   }
 
-  /// @throws DrillException if a write was refused
-  void checkFailures() throws DrillException {
-    for (LoadWriter writer : writers) {
-      if (writer.failure().isPresent()) {
-        throw new DrillException("unexpected refusal: " + writer.failure().get());
-      }
+  /// @throws DrillException if a write was refused, which ends a writer
+  synchronized void checkFailures() throws DrillException {
+    if (failure.isPresent()) {
+      throw new DrillException("unexpected refusal: " + failure.get());
     }
   }
 
   /// Returns each writer's longest time without an acknowledgement since `instant`.
   List<Duration> longestWaitsSince(long instant) {
-    return writers.stream().map(writer -> writer.longestWaitSince(instant)).toList();
+    Map<String, Long> last = new HashMap<>();
+    Map<String, Long> longest = new HashMap<>();
+    for (Write write : writesSince(instant)) {
+      long wait = write.acknowledged() - last.getOrDefault(write.writer(), instant);
+      longest.merge(write.writer(), wait, Math::max);
+      last.put(write.writer(), write.acknowledged());
+    }
+    return writers.keySet().stream()
+        .map(writer -> Duration.ofNanos(longest.getOrDefault(writer, 0L)))
+        .toList();
   }
 
-  /// Returns the writes that were acknowledged after `instant`.
-  List<LoadWriter.WriteTimes> writesSince(long instant) {
-    return writers.stream().flatMap(writer -> writer.writesSince(instant).stream()).toList();
+  /// Returns the writes that were acknowledged after `instant`, the oldest first.
+  synchronized List<Write> writesSince(long instant) {
+    int first = writes.size();
+    while (first > 0 && writes.get(first - 1).acknowledged() - instant > 0) {
+      first--;
+    }
+    return List.copyOf(writes.subList(first, writes.size()));
   }
 
   @Override
   public void close() {
     threads.forEach(Thread::interrupt);
-    try {
-      for (Thread thread : threads) {
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    writers.values().forEach(ChatClient::close);
   }
 }

@@ -1,10 +1,20 @@
 package holdfast.demo;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.client.ChatClient;
+import holdfast.client.ChatException;
+import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.wire.ClientCodec;
+import holdfast.wire.FrameException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +55,7 @@ public final class WebDemo implements AutoCloseable {
   private final DemoSite site;
   private final List<Thread> threads = new ArrayList<>();
   private final List<ServerWatch> watches;
-  private final LossCheck check;
+  private Optional<ChatClient> reader = Optional.empty();
 
   /// Wall clock minus System.nanoTime, ms.
   private final long clockMs =
@@ -59,11 +69,7 @@ public final class WebDemo implements AutoCloseable {
     this.cables = cables;
     List<Member> members = drill.cluster().members();
     watches = members.stream().map(ServerWatch::new).toList();
-    check =
-        new LossCheck(
-            drill.acknowledged(),
-            members,
-            () -> watches.stream().mapToLong(ServerWatch::term).max().orElse(0));
+
     members.forEach(member -> conditions.put(member.id(), Condition.RUNNING));
     site = DemoSite.open(new Buttons());
   }
@@ -75,7 +81,7 @@ public final class WebDemo implements AutoCloseable {
   public static boolean run(List<String> sets, Narrator narrator, Consumer<URI> onReady)
       throws IOException, ConfigException, InterruptedException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator);
+        Closeable _ = drill.cluster().closeOnSignal(narrator);
         WebDemo demo = start(drill)) {
       onReady.accept(demo.address());
       while (true) {
@@ -104,14 +110,23 @@ public final class WebDemo implements AutoCloseable {
       drill.awaitAllUp();
       drill.startLoad(WRITERS, PACE);
       for (ServerWatch watch : demo.watches) {
-        demo.threads.add(Thread.ofVirtual().name("watch-" + watch.server().id()).start(watch));
+        demo.threads.add(Thread.ofVirtual().name("watch-" + watch.server.id()).start(watch));
       }
-      demo.threads.add(Thread.ofVirtual().name("loss-check").start(demo.check));
+      ChatClient reader = SteadyLoad.reader(cluster.members().getFirst());
+      demo.reader = Optional.of(reader);
+      demo.threads.add(
+          Thread.ofVirtual()
+              .name("loss-check")
+              .start(() -> drill.acknowledged().keepReadingBack(reader, demo::term)));
       return demo;
     } catch (IOException | InterruptedException | DrillException e) {
       demo.close();
       throw e;
     }
+  }
+
+  private long term() {
+    return watches.stream().mapToLong(watch -> watch.term).max().orElse(0);
   }
 
   URI address() {
@@ -186,7 +201,7 @@ public final class WebDemo implements AutoCloseable {
   // ---- what the page shows
 
   private synchronized String state(long sinceMs) {
-    LossCheck.Result checked = check.result();
+    LossCheck.ReadBack checked = drill.acknowledged().readBack();
     return """
     {"now":%d,"acknowledged":%d,"checked":%d,"lost":%d,\
     "conditions":{%s},"status":{%s},"elections":{%s},"actions":[%s],"writes":[%s]}\
@@ -199,8 +214,8 @@ public final class WebDemo implements AutoCloseable {
             conditions.entrySet().stream()
                 .map(entry -> "\"%s\":\"%s\"".formatted(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining(",")),
-            replies(ServerWatch::status),
-            replies(ServerWatch::elections),
+            replies(watch -> watch.status),
+            replies(watch -> watch.elections),
             done.stream()
                 .map(action ->
                     "{\"time\":%d,\"server\":\"%s\",\"action\":\"%s\"}"
@@ -216,7 +231,7 @@ public final class WebDemo implements AutoCloseable {
                 .apply(watch)
                 .map(reply ->
                     "\"%s\":{\"time\":%d,\"reply\":%s}"
-                        .formatted(watch.server().id(), reply.timeMs(), reply.json()))
+                        .formatted(watch.server.id(), reply.timeMs(), reply.json()))
                 .stream())
         .collect(Collectors.joining(","));
   }
@@ -237,6 +252,75 @@ public final class WebDemo implements AutoCloseable {
   public void close() throws IOException {
     site.close();
     threads.forEach(Thread::interrupt);
+    reader.ifPresent(ChatClient::close);
     cables.close();
+  }
+
+  /// Asks one server for STATUS several times a second, and for ELECTIONS after each change of the
+  /// primary. Runs until its thread is interrupted; any thread may read the last answers.
+  private static final class ServerWatch implements Runnable {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /// Beyond this time the server counts as silent.
+    private static final Duration ANSWER_MAX = Duration.ofMillis(800);
+
+    /// A reply as it was received.
+    ///
+    /// @param timeMs when, ms since the epoch
+    /// @param json the payload
+    record Reply(long timeMs, String json) {}
+
+    private final Member server;
+    private volatile Optional<Reply> status = Optional.empty();
+    private volatile Optional<Reply> elections = Optional.empty();
+
+    /// The term of the last answer; 0 before the first.
+    private volatile long term;
+
+    ServerWatch(Member server) {
+      this.server = server;
+    }
+
+    @Override
+    public void run() {
+      try {
+        while (true) {
+          try (DirectClient socket =
+              DirectClient.open(server.host(), server.clientPort(), ANSWER_MAX)) {
+            watch(socket);
+          } catch (ChatException | IOException | FrameException e) {
+            // It is down, paused or starting: try again.
+          }
+          Thread.sleep(PAUSE);
+        }
+      } catch (InterruptedException e) {
+        // The demonstration ends.
+      }
+    }
+
+    private void watch(DirectClient socket)
+        throws IOException, FrameException, InterruptedException {
+      String known = "";
+      while (true) {
+        byte[] answer = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), ANSWER_MAX);
+        status = Optional.of(reply(answer));
+        OkPayload.Status now = ClientCodec.payload(OkPayload.Status.class, answer);
+        term = now.term();
+        String primary = now.primary().orElse("") + "/" + now.term();
+        if (!primary.equals(known)) {
+          elections =
+              Optional.of(
+                  reply(
+                      socket.askJson(
+                          new ClientRequest.Elections(RequestHeader.PLAIN), ANSWER_MAX)));
+          known = primary;
+        }
+        Thread.sleep(PAUSE);
+      }
+    }
+
+    private static Reply reply(byte[] payload) {
+      return new Reply(System.currentTimeMillis(), new String(payload, StandardCharsets.UTF_8));
+    }
   }
 }

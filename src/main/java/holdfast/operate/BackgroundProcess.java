@@ -2,6 +2,7 @@ package holdfast.operate;
 
 import holdfast.check.FileOwner;
 import holdfast.check.OwnerOnly;
+import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
@@ -79,7 +80,7 @@ public final class BackgroundProcess {
             "--address",
             MemberReader.text(member),
             "--seed",
-            LineSocket.address(seed.host(), seed.peerPort()));
+            new HostPort(seed.host(), seed.peerPort()).toString());
     return start(config, member.id(), words, sets);
   }
 

@@ -3,6 +3,7 @@ package holdfast.operate;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.StoreException;
@@ -26,20 +27,20 @@ public final class BackupFetch {
   /// Copies the database to `target`, which must not exist.
   ///
   /// @param progress receives the percentage
-  public static StateFile run(AdminLink link, Path target, LongConsumer progress)
-      throws AdminException, IOException, StoreException {
+  public static StateFile run(DirectClient link, Path target, LongConsumer progress)
+      throws IOException, StoreException {
     if (Files.exists(target)) {
       throw new IOException(target + " already exists: choose another name");
     }
-    return BackupFile.<AdminException>write(
+    return BackupFile.<IOException>write(
         target.resolveSibling(target.getFileName() + ".part"),
         target,
         reached -> part(link, Optional.of(reached).filter(text -> !text.isEmpty())).part(),
         (bytes, total) -> progress.accept(Math.min(PERCENT, PERCENT * bytes / Math.max(1, total))));
   }
 
-  private static OkPayload.BackupPart part(AdminLink link, Optional<String> after)
-      throws AdminException, IOException {
+  private static OkPayload.BackupPart part(DirectClient link, Optional<String> after)
+      throws IOException {
     return link.ask(
         new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after),
         OkPayload.BackupPart.class,

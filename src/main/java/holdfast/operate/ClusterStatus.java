@@ -4,6 +4,9 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
+import holdfast.client.ChatException;
+import holdfast.client.DirectClient;
+import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
@@ -11,7 +14,6 @@ import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.ServerTrust;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
-import holdfast.wire.ServerFrame;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -83,8 +85,8 @@ public record ClusterStatus(
         answers,
         silence.strangers,
         asked.stream()
-            .filter(
-                member -> trust.isOutdated(LineSocket.address(member.host(), member.clientPort())))
+            .filter(member ->
+                trust.isOutdated(new HostPort(member.host(), member.clientPort()).toString()))
             .map(Member::id)
             .collect(Collectors.toSet()),
         trust.clusterKey());
@@ -104,7 +106,7 @@ public record ClusterStatus(
       throws InterruptedException {
     List<String> addresses =
         members.stream()
-            .map(member -> LineSocket.address(member.host(), member.clientPort()))
+            .map(member -> new HostPort(member.host(), member.clientPort()).toString())
             .toList();
     return ask(members, ServerTrust.ofUser(addresses), timeout);
   }
@@ -149,7 +151,7 @@ public record ClusterStatus(
   /// Asks `members`, and then members that the cluster has at other addresses.
   static ClusterStatus askCluster(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
-    ServerTrust trust = OperatorTrust.of(config);
+    ServerTrust trust = OperatorClient.trust(config);
     boolean mayBePlain = config.encryption().plainClients();
     Silence silence = new Silence();
     ClusterStatus first = ask(members, trust, mayBePlain, timeout, silence);
@@ -173,16 +175,15 @@ public record ClusterStatus(
 
   private static Optional<Answer> ask(
       Member member, ServerTrust trust, boolean mayBePlain, Duration timeout, Silence silence) {
-    try (LineSocket socket = LineSocket.open(member.host(), member.clientPort(), trust, timeout)) {
-      socket.send(
-          ClientCodec.request(Optional.empty(), new ClientRequest.Status(RequestHeader.PLAIN)));
-      if (ClientCodec.parseServer(socket.receive(timeout)) instanceof ServerFrame.Ok ok) {
-        return Optional.of(
-            new Answer(
-                member,
-                ClientCodec.payload(OkPayload.Status.class, ok.payload()),
-                new String(ok.payload(), StandardCharsets.UTF_8)));
-      }
+    try (DirectClient socket =
+        DirectClient.open(member.host(), member.clientPort(), trust, timeout)) {
+      byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
+      return Optional.of(
+          new Answer(
+              member,
+              ClientCodec.payload(OkPayload.Status.class, json),
+              new String(json, StandardCharsets.UTF_8)));
+    } catch (ChatException.Refused e) {
       return Optional.empty();
     } catch (ServerTrust.OtherKeyException e) {
       silence.strangers.add(member.id());
@@ -197,8 +198,7 @@ public record ClusterStatus(
         return Optional.empty();
       }
       // A server without a configured secret takes a TLS handshake for a line. It is on this
-      // machine,
-      // so it answers soon unless it is paused.
+      // machine, so it answers soon unless it is paused.
       Duration patience =
           e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_FRACTION) : timeout;
       Optional<Answer> plain = ask(member, ServerTrust.unencrypted(), false, patience, silence);

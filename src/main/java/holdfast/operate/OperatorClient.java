@@ -5,17 +5,24 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.ChatException;
+import holdfast.client.DirectClient;
+import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
+import holdfast.config.LocalSecret;
+import holdfast.config.OperatorKey;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.transport.tls.ClusterAuthority;
+import holdfast.transport.tls.ServerTrust;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -25,6 +32,8 @@ import java.util.function.Consumer;
 /// have a request_id. For one thread.
 public final class OperatorClient implements Closeable {
   private static final Duration STATUS_MAX = Duration.ofSeconds(1);
+  private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
+  private static final Duration PROOF_MAX = Duration.ofSeconds(5);
 
   /// Longer than a server waits for the result.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
@@ -40,12 +49,81 @@ public final class OperatorClient implements Closeable {
   /// The servers to ask next.
   private final Deque<Member> servers = new ArrayDeque<>();
 
-  private Optional<AdminLink> link = Optional.empty();
+  private Optional<DirectClient> link = Optional.empty();
 
   /// @param notice is told why a request is repeated
   public OperatorClient(ServerConfig config, Consumer<String> notice) {
     this.config = config;
     this.notice = notice;
+  }
+
+  /// Trusts the key derived from the configured secret and the salt that a server shows. Without a
+  /// secret, all servers are on this machine and do not encrypt.
+  public static ServerTrust trust(ServerConfig config) {
+    return config
+        .secret()
+        .map(secret -> trust(config.clusterName(), secret))
+        .orElseGet(ServerTrust::unencrypted);
+  }
+
+  /// Trusts the servers that have this secret.
+  public static ServerTrust trust(String clusterName, ClusterSecret secret) {
+    return ServerTrust.derived(salt ->
+        secret.valid().stream()
+            .map(each ->
+                ClusterAuthority.of(
+                        clusterName, salt, each.key(ClusterSecret.Use.AUTHORITY, salt.text()))
+                    .fingerprint())
+            .toList());
+  }
+
+  /// Connects to one server and authenticates with the operator key.
+  ///
+  /// @throws ConfigException if the key cannot be read on this machine
+  /// @throws ChatException.Refused if the server refuses the key
+  public static DirectClient connect(ServerConfig config, Member member)
+      throws ConfigException, IOException {
+    ClusterSecret secret = LocalSecret.forCommand(config);
+    DirectClient link =
+        DirectClient.open(member.host(), member.clientPort(), trust(config), CONNECT_MAX);
+    try {
+      prove(link, secret.valid(), member.id());
+      return link;
+    } catch (ChatException | IOException e) {
+      link.close();
+      throw e;
+    }
+  }
+
+  /// @param secrets if there are two, some servers know only one of them
+  private static void prove(DirectClient link, List<ClusterSecret> secrets, ServerId server)
+      throws IOException {
+    OkPayload.AdminChallenge challenge =
+        link.ask(
+            new ClientRequest.Admin(RequestHeader.PLAIN, Optional.empty()),
+            OkPayload.AdminChallenge.class,
+            PROOF_MAX);
+    String proof =
+        new OperatorKey(secrets.getFirst(), challenge.salt()).proof(challenge.nonce(), server);
+    try {
+      link.ask(
+          new ClientRequest.Admin(RequestHeader.PLAIN, Optional.of(proof)),
+          OkPayload.Empty.class,
+          PROOF_MAX);
+    } catch (ChatException.Refused e) {
+      if (secrets.size() == 1) {
+        throw e;
+      }
+      prove(link, secrets.subList(1, secrets.size()), server);
+    }
+  }
+
+  /// Returns the reason of a refusal, for an operator.
+  public static String reason(ChatException.Refused refusal) {
+    // A server of an older version knows nothing of the request, not even why it is refused.
+    return refusal.code() == ErrorCode.UNKNOWN_TYPE
+        ? "the server asked runs an older version; upgrade all servers first"
+        : refusal.getMessage();
   }
 
   /// The header of a request about people.
@@ -55,10 +133,10 @@ public final class OperatorClient implements Closeable {
 
   /// Sends a request until a server answers it.
   ///
-  /// @throws AdminException if it is refused
+  /// @throws ChatException.Refused if it is refused
   /// @throws IOException if no server answers, or the result is unknown
   public <T extends OkPayload> T ask(ClientRequest request, Class<T> type)
-      throws AdminException, ConfigException, IOException, InterruptedException {
+      throws ConfigException, IOException, InterruptedException {
     long deadline = System.nanoTime() + REPEAT_MAX.toNanos();
     boolean isUnknown = false;
     String said = "";
@@ -69,14 +147,14 @@ public final class OperatorClient implements Closeable {
       String why;
       try {
         if (link.isEmpty()) {
-          link = Optional.of(AdminLink.open(config, servers.removeFirst()));
+          link = Optional.of(connect(config, servers.removeFirst()));
         }
         return link.get().ask(request, type, ANSWER_MAX);
-      } catch (AdminException e) {
+      } catch (ChatException.Refused e) {
         if (!mayRepeat(request, e.code())) {
           throw e;
         }
-        isUnknown |= e.code().equals(ErrorCode.TIMEOUT.name());
+        isUnknown |= e.outcomeUnknown();
         why = e.getMessage();
       } catch (IOException e) {
         isUnknown |= link.isPresent();
@@ -123,11 +201,8 @@ public final class OperatorClient implements Closeable {
 
   /// Whether the request may succeed later or on another server. Changes of members that time out
   /// say what they wait for.
-  private static boolean mayRepeat(ClientRequest request, String code) {
-    boolean isWaiting = request instanceof ServerAdmin && code.equals(ErrorCode.TIMEOUT.name());
-    return !isWaiting
-        && Arrays.stream(ErrorCode.values())
-            .anyMatch(known -> known.retry() && known.name().equals(code));
+  private static boolean mayRepeat(ClientRequest request, ErrorCode code) {
+    return code.retry() && !(request instanceof ServerAdmin && code == ErrorCode.TIMEOUT);
   }
 
   @Override

@@ -3,6 +3,7 @@ package holdfast.operate;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
@@ -37,12 +38,7 @@ public final class RestoreTrial {
   ///
   /// @throws StartException if no server starts with it
   public static OkPayload.Checked run(StateFile backup, Path place)
-      throws AdminException,
-          ConfigException,
-          IOException,
-          InterruptedException,
-          StartException,
-          StoreException {
+      throws ConfigException, IOException, InterruptedException, StartException, StoreException {
     Path folder = Files.createTempDirectory(place, "restore-trial-");
     try {
       ServerConfig config = config(folder);
@@ -50,7 +46,7 @@ public final class RestoreTrial {
       Member member = config.servers().getFirst();
       try (Server _ = Server.start(config, member.id())) {
         awaitPrimary(config, member);
-        try (AdminLink link = AdminLink.open(config, member)) {
+        try (DirectClient link = OperatorClient.connect(config, member)) {
           return link.ask(
               new ServerAdmin.Check(RequestHeader.PLAIN, Optional.empty()),
               OkPayload.Checked.class,

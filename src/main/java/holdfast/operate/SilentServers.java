@@ -2,6 +2,7 @@ package holdfast.operate;
 
 import holdfast.api.ServerStatus;
 import holdfast.check.OwnHost;
+import holdfast.client.HostPort;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -64,7 +65,7 @@ public final class SilentServers {
             "runs (%s) and does not answer at %s yet: it prepares its data, or waits for its disk%s"
                 .formatted(
                     process.get(),
-                    LineSocket.address(member.host(), member.clientPort()),
+                    new HostPort(member.host(), member.clientPort()),
                     Files.isReadable(log) ? "; its log: " + log : "");
         causes.add(
             new Cause(

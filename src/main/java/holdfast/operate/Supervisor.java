@@ -4,6 +4,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
 import holdfast.api.ServerStatus;
+import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
@@ -275,7 +276,7 @@ public final class Supervisor {
         servers.remove(dead);
         servers.add(new Supervised(fresh, Optional.of(primary.member())));
         return;
-      } catch (AdminException | ConfigException | IOException e) {
+      } catch (ChatException | ConfigException | IOException e) {
         why = e.getMessage();
       }
     }

@@ -3,6 +3,7 @@ package holdfast.operate;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,8 +23,7 @@ public final class TableComparison {
 
   /// Lets the server at the other end of `link` check its tables up to `logIndex`. Returns lines
   /// that report the result.
-  public List<String> ask(AdminLink link, ServerId id, long logIndex)
-      throws AdminException, IOException {
+  public List<String> ask(DirectClient link, ServerId id, long logIndex) throws IOException {
     OkPayload.Checked checked =
         link.ask(
             new ServerAdmin.Check(RequestHeader.PLAIN, Optional.of(logIndex)),

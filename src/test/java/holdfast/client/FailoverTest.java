@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
 import holdfast.transport.tls.ServerTrust;
 import java.time.Duration;
@@ -102,8 +103,10 @@ class FailoverTest extends ClientFixture {
   void withdrawnWriteIsNotRepeated() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script(SWALLOW_WRITES);
-    RequestIdentity identity = new RequestIdentity("console-1", Optional.of("i1.5"));
-    CompletableFuture<OkPayload.Sent> one = client.send("#team", "one", Optional.empty(), identity);
+    RequestHeader header = RequestHeader.of("console-1", Optional.of("i1.5"));
+    CompletableFuture<OkPayload.Sent> one =
+        client.ask(
+            new ClientRequest.Send(header, "#team", "one", Optional.empty()), OkPayload.Sent.class);
     assertEquals("i1.5", first.next(ClientRequest.Send.class).header().since().orElseThrow());
     one.cancel(false);
     get(client.send("#team", "two"));
@@ -395,7 +398,7 @@ class FailoverTest extends ClientFixture {
     first.script(SWALLOW_WRITES);
     second.script(SWALLOW_WRITES);
     ChatException why = failure(client.send("#team", "lost"));
-    assertInstanceOf(ChatTimeoutException.class, why);
+    assertInstanceOf(ChatException.Timeout.class, why);
     assertTrue(why.outcomeUnknown());
   }
 
@@ -406,7 +409,7 @@ class FailoverTest extends ClientFixture {
     CompletableFuture<OkPayload.Sent> reply = client.send("#team", "late");
     first.next(ClientRequest.Send.class);
     client.close();
-    assertInstanceOf(ChatTimeoutException.class, failure(reply));
+    assertInstanceOf(ChatException.Timeout.class, failure(reply));
     assertFalse(failure(client.send("#team", "too late")).outcomeUnknown());
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// Records a client's events and notices.
-final class RecordingListener implements ChatListener {
+final class RecordingListener implements ChatClient.Listener {
   private final BlockingQueue<Notice> notices = new LinkedBlockingQueue<>();
   private final BlockingQueue<ServerEvent> events = new LinkedBlockingQueue<>();
   private final List<Notice> all = new CopyOnWriteArrayList<>();

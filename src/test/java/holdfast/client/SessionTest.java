@@ -10,6 +10,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,7 +66,12 @@ class SessionTest extends ClientFixture {
       }
       return false;
     });
-    OkPayload.PasswordSet set = get(client.setPassword("correct horse", "battery staple"));
+    OkPayload.PasswordSet set =
+        get(
+            client.ask(
+                new ClientRequest.SetPassword(
+                    RequestHeader.PLAIN, Optional.empty(), "correct horse", "battery staple"),
+                OkPayload.PasswordSet.class));
     assertEquals("h1.alice", set.token());
     ClientRequest.Login login =
         second.next(ClientRequest.Login.class, byName -> byName.password().isPresent());
@@ -92,7 +98,12 @@ class SessionTest extends ClientFixture {
       return false;
     });
     assertInstanceOf(
-        ChatRefusedException.class, failure(client.setPassword("correct horse", "battery staple")));
+        ChatException.Refused.class,
+        failure(
+            client.ask(
+                new ClientRequest.SetPassword(
+                    RequestHeader.PLAIN, Optional.empty(), "correct horse", "battery staple"),
+                OkPayload.PasswordSet.class)));
     assertEquals(0, heard.count(Notice.LoggedOut.class));
   }
 
@@ -106,7 +117,10 @@ class SessionTest extends ClientFixture {
       }
       return false;
     });
-    get(client.deleteAccount("correct horse"));
+    get(
+        client.ask(
+            new ClientRequest.DeleteAccount(RequestHeader.PLAIN, "correct horse"),
+            OkPayload.Written.class));
     first.kill();
     heard.next(Notice.FailedOver.class);
     assertEquals("", second.peers().getFirst().account());
@@ -133,7 +147,8 @@ class SessionTest extends ClientFixture {
     });
     first.peers().getFirst().pushError(ErrorCode.NOT_LOGGED_IN);
     ChatException why = failure(client.send("#team", "hello"));
-    assertEquals(ErrorCode.NOT_LOGGED_IN, assertInstanceOf(ChatRefusedException.class, why).code());
+    assertEquals(
+        ErrorCode.NOT_LOGGED_IN, assertInstanceOf(ChatException.Refused.class, why).code());
     assertFalse(why.outcomeUnknown());
     heard.next(Notice.LoggedOut.class);
     assertEquals(1, heard.count(Notice.LoggedOut.class));
@@ -142,7 +157,9 @@ class SessionTest extends ClientFixture {
   @Test
   void failoverAfterLogoutDoesNotLogIn() {
     ChatClient client = alice(LONG_TIMEOUTS);
-    get(client.logout(false));
+    get(
+        client.ask(
+            new ClientRequest.Logout(RequestHeader.PLAIN, false, false), OkPayload.Empty.class));
     first.kill();
     heard.next(Notice.FailedOver.class);
     assertEquals(List.of(), second.all(ClientRequest.Login.class));
@@ -153,7 +170,7 @@ class SessionTest extends ClientFixture {
     ChatClient client = client(LONG_TIMEOUTS);
     ChatException why = failure(client.login("alice", "guess"));
     assertEquals(
-        ErrorCode.BAD_CREDENTIALS, assertInstanceOf(ChatRefusedException.class, why).code());
+        ErrorCode.BAD_CREDENTIALS, assertInstanceOf(ChatException.Refused.class, why).code());
   }
 
   @Test
@@ -319,14 +336,14 @@ class SessionTest extends ClientFixture {
       return true;
     });
     ChatException why = failure(client.history("#team", 5));
-    assertEquals(ErrorCode.RATE_LIMITED, assertInstanceOf(ChatRefusedException.class, why).code());
+    assertEquals(ErrorCode.RATE_LIMITED, assertInstanceOf(ChatException.Refused.class, why).code());
   }
 
   @Test
   void invalidRequestIsRefusedByClient() {
     ChatClient client = alice(LONG_TIMEOUTS);
     ChatException why = failure(client.send("#team", "x".repeat(300_000)));
-    assertEquals(ErrorCode.BAD_REQUEST, assertInstanceOf(ChatRefusedException.class, why).code());
+    assertEquals(ErrorCode.BAD_REQUEST, assertInstanceOf(ChatException.Refused.class, why).code());
     assertEquals("`text` must have 1 to 8192 characters; it has 300000", why.getMessage());
     get(client.send("#team", "short"));
   }

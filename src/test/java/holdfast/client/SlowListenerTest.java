@@ -21,8 +21,8 @@ class SlowListenerTest extends ClientFixture {
   private final BlockingQueue<Notice> lost = new LinkedBlockingQueue<>();
 
   /// Blocks until the test releases it.
-  private final ChatListener slow =
-      new ChatListener() {
+  private final ChatClient.Listener slow =
+      new ChatClient.Listener() {
         @Override
         public void onEvent(ServerEvent event) {
           try {
@@ -77,7 +77,7 @@ class SlowListenerTest extends ClientFixture {
             new ClientSettings(List.of(silent.address()), "test", SHORT_TIMEOUTS), heard)) {
       heard.next(Notice.Connected.class);
       silent.mute();
-      var _ = other.status();
+      var _ = other.ask(ClientRequest.Status::new, OkPayload.Status.class);
       heard.next(Notice.Lost.class);
     }
   }

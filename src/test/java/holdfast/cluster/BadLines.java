@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.demo.FaultProxy;
-import holdfast.demo.ProxyLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -229,8 +228,8 @@ public final class BadLines {
         servers
             .proxy(one, other)
             .over(
-                new ProxyLine(bytesPerSecond, oneWayMs, lossPercent),
-                new ProxyLine(bytesPerSecond, oneWayMs, lossPercent));
+                new FaultProxy.Line(bytesPerSecond, oneWayMs, lossPercent),
+                new FaultProxy.Line(bytesPerSecond, oneWayMs, lossPercent));
       }
     }
     servers.startAll();

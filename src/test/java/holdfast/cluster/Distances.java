@@ -1,6 +1,6 @@
 package holdfast.cluster;
 
-import holdfast.demo.ProxyLine;
+import holdfast.demo.FaultProxy;
 import holdfast.protocol.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,8 +34,8 @@ public final class Distances {
   private static void measure(long roundTripMs, double lossPercent) throws Exception {
     try (ServerProcesses servers = ServerProcesses.createWithProxies(SERVERS)) {
       for (int one : servers.all()) {
-        ProxyLine up = new ProxyLine(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
-        ProxyLine down = new ProxyLine(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
+        FaultProxy.Line up = new FaultProxy.Line(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
+        FaultProxy.Line down = new FaultProxy.Line(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
         for (int other : servers.allBut(one)) {
           servers.proxy(one, other).over(up, down);
         }

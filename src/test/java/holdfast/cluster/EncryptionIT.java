@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.client.DirectClient;
 import holdfast.config.ClusterSecret;
-import holdfast.operate.LineSocket;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.protocol.FreePorts;
 import holdfast.transport.tls.ServerTrust;
 import java.io.ByteArrayOutputStream;
@@ -169,11 +169,11 @@ final class EncryptionIT {
     }
   }
 
-  private LineSocket connect(Tap tap, ServerTrust trust) throws IOException {
-    return LineSocket.open(here.getHostAddress(), tap.listener.getLocalPort(), trust, PATIENCE);
+  private DirectClient connect(Tap tap, ServerTrust trust) throws IOException {
+    return DirectClient.open(here.getHostAddress(), tap.listener.getLocalPort(), trust, PATIENCE);
   }
 
-  private static String ask(LineSocket client, String request) throws IOException {
+  private static String ask(DirectClient client, String request) throws IOException {
     client.send((request.replace('\'', '"') + "\n").getBytes(UTF_8));
     String reply = new String(client.receive(PATIENCE), UTF_8);
     while (!reply.contains("\"id\"")) {
@@ -182,13 +182,13 @@ final class EncryptionIT {
     return reply;
   }
 
-  private static void insist(LineSocket client, String request) throws Exception {
+  private static void insist(DirectClient client, String request) throws Exception {
     ServerProcesses.await(request, () -> ask(client, request).contains("\"OK\""));
   }
 
   @Test
   void recordedTrafficContainsNoPasswordNameOrMessage() throws Exception {
-    ServerTrust trust = OperatorTrust.of("holdfast", new ClusterSecret(SECRET));
+    ServerTrust trust = OperatorClient.trust("holdfast", new ClusterSecret(SECRET));
     ServerProcesses.await(
         "both servers",
         () -> {
@@ -196,8 +196,8 @@ final class EncryptionIT {
           connect(clientTaps.getLast(), trust).close();
           return true;
         });
-    try (LineSocket alice = connect(clientTaps.getFirst(), trust);
-        LineSocket bob = connect(clientTaps.getLast(), trust)) {
+    try (DirectClient alice = connect(clientTaps.getFirst(), trust);
+        DirectClient bob = connect(clientTaps.getLast(), trust)) {
       insist(
           alice,
           "{'type':'REGISTER','id':'1','request_id':'a1','payload':{'username':'alicia','password':'open-sesame'}}");
@@ -238,7 +238,7 @@ final class EncryptionIT {
     ServerProcesses.await(
         "a server",
         () -> {
-          try (LineSocket plain = connect(clientTaps.getFirst(), ServerTrust.unencrypted())) {
+          try (DirectClient plain = connect(clientTaps.getFirst(), ServerTrust.unencrypted())) {
             assertEquals(
                 "{\"type\":\"OK\",\"id\":\"1\"",
                 ask(plain, "{'type':'PING','id':'1'}").substring(0, 21));

@@ -7,14 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.api.ServerEvent;
 import holdfast.client.ChatClient;
-import holdfast.client.ChatListener;
-import holdfast.client.ChatRefusedException;
+import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.client.Notice;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,21 +29,22 @@ final class GuestsIT {
             .map(number -> (number + first - 2) % servers.all().size() + 1)
             .map(number -> new HostPort("127.0.0.1", servers.clientPort(number)))
             .toList();
-    return ChatClient.open(
-        ClientSettings.of(all, "guests-it"),
-        new ChatListener() {
-          @Override
-          public void onEvent(ServerEvent event) {}
-
-          @Override
-          public void onNotice(Notice notice) {}
-        });
+    return ChatClient.open(ClientSettings.of(all, "guests-it"));
   }
 
   private static List<String> members(ChatClient client) throws Exception {
-    return ChatClient.await(client.members("#class", 10)).members().stream()
+    return ChatClient.await(
+            client.ask(
+                new ClientRequest.Members(RequestHeader.PLAIN, "#class", Optional.empty(), 10),
+                OkPayload.Members.class))
+        .members()
+        .stream()
         .map(OkPayload.MemberInfo::username)
         .toList();
+  }
+
+  private static void write(ChatClient client, ClientRequest.Write request) {
+    ChatClient.await(client.ask(request, OkPayload.Written.class));
   }
 
   /// Bob's server may hear a moment later than others that the guest is gone.
@@ -71,21 +70,37 @@ final class GuestsIT {
           ChatClient anna = client(servers, primary)) {
         ChatClient.await(teacher.register("bob", PASSWORD));
         ChatClient.await(teacher.login("bob", PASSWORD));
-        ChatClient.await(teacher.createRoom("#class", "", false));
-        assertTrue(ChatClient.await(anna.loginAsGuest("anna")).guest());
-        ChatClient.await(anna.joinRoom("#class"));
+        write(teacher, new ClientRequest.CreateRoom(RequestHeader.PLAIN, "#class", "", false));
+        assertTrue(
+            ChatClient.await(
+                    anna.ask(
+                        ClientRequest.Login.asGuest(RequestHeader.PLAIN, "anna"),
+                        OkPayload.LoggedIn.class))
+                .guest());
+        write(anna, new ClientRequest.JoinRoom(RequestHeader.PLAIN, "#class"));
         ChatClient.await(anna.send("#class", "before"));
         int lost = Integer.parseInt(anna.server().orElseThrow().serverId());
         servers.kill(lost);
         ChatClient.await(anna.send("#class", "after"));
         assertEquals(List.of("anna", "bob"), members(teacher));
         servers.start(lost);
-        ChatClient.await(anna.logout(true));
+        ChatClient.await(
+            anna.ask(
+                new ClientRequest.Logout(RequestHeader.PLAIN, true, false), OkPayload.Empty.class));
         awaitAlone(teacher);
 
-        ChatClient.await(anna.loginAsGuest("anna"));
-        assertEquals(List.of(), ChatClient.await(anna.conversations(10)).conversations());
-        ChatClient.await(anna.joinRoom("#class"));
+        ChatClient.await(
+            anna.ask(
+                ClientRequest.Login.asGuest(RequestHeader.PLAIN, "anna"),
+                OkPayload.LoggedIn.class));
+        assertEquals(
+            List.of(),
+            ChatClient.await(
+                    anna.ask(
+                        new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), 10),
+                        OkPayload.Conversations.class))
+                .conversations());
+        write(anna, new ClientRequest.JoinRoom(RequestHeader.PLAIN, "#class"));
         List<OkPayload.HistoryMessage> old =
             ChatClient.await(anna.history("#class", 10)).messages();
         assertEquals(
@@ -94,13 +109,12 @@ final class GuestsIT {
         assertEquals(
             "FORBIDDEN",
             org.junit.jupiter.api.Assertions.assertThrows(
-                    ChatRefusedException.class,
+                    ChatException.Refused.class,
                     () ->
-                        ChatClient.await(
-                            anna.ask(
-                                new ClientRequest.Delete(
-                                    RequestHeader.PLAIN, "#class", List.of(1L), false),
-                                OkPayload.Written.class)))
+                        write(
+                            anna,
+                            new ClientRequest.Delete(
+                                RequestHeader.PLAIN, "#class", List.of(1L), false)))
                 .code()
                 .name());
       }

@@ -3,7 +3,7 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.ClusterSecret;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
 import holdfast.transport.tls.ServerTrust;
@@ -116,7 +116,7 @@ final class LaunchedServer implements AutoCloseable {
 
   /// Knows the server by its secret.
   static ServerTrust trust() {
-    return OperatorTrust.of("holdfast", new ClusterSecret(SECRET));
+    return OperatorClient.trust("holdfast", new ClusterSecret(SECRET));
   }
 
   RawClient connect() throws IOException {

@@ -2,7 +2,7 @@ package holdfast.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.demo.ProxyLine;
+import holdfast.demo.FaultProxy;
 import holdfast.protocol.RawClient;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -20,8 +20,8 @@ final class NarrowLineIT {
 
   private static void narrow(ServerProcesses servers) {
     for (int one : servers.all()) {
-      ProxyLine up = new ProxyLine(BYTES_PER_SECOND, ONE_WAY_MS, 0);
-      ProxyLine down = new ProxyLine(BYTES_PER_SECOND, ONE_WAY_MS, 0);
+      FaultProxy.Line up = new FaultProxy.Line(BYTES_PER_SECOND, ONE_WAY_MS, 0);
+      FaultProxy.Line down = new FaultProxy.Line(BYTES_PER_SECOND, ONE_WAY_MS, 0);
       servers.allBut(one).forEach(other -> servers.proxy(one, other).over(up, down));
     }
   }

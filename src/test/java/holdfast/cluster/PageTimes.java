@@ -1,11 +1,11 @@
 package holdfast.cluster;
 
-import holdfast.api.ServerEvent;
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
-import holdfast.client.ChatListener;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.client.Notice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,14 +25,6 @@ final class PageTimes {
 
   private PageTimes() {}
 
-  private static final class Silent implements ChatListener {
-    @Override
-    public void onEvent(ServerEvent event) {}
-
-    @Override
-    public void onNotice(Notice notice) {}
-  }
-
   /// Arguments: a server's address, the number of conversations, and the number of messages to
   /// write first.
   public static void main(String[] arguments) throws Exception {
@@ -40,12 +32,15 @@ final class PageTimes {
     int conversations = Integer.parseInt(arguments[1]);
     int messages = Integer.parseInt(arguments[2]);
     ClientSettings settings = ClientSettings.of(List.of(server), "page-times");
-    try (ChatClient client = ChatClient.open(settings, new Silent())) {
+    try (ChatClient client = ChatClient.open(settings)) {
       ChatClient.await(client.register(READER, PASSWORD));
       ChatClient.await(client.login(READER, PASSWORD));
       List<CompletableFuture<?>> rooms = new ArrayList<>();
       for (int i = 0; i < conversations; i++) {
-        rooms.add(client.createRoom(room(i), "", true));
+        rooms.add(
+            client.ask(
+                new ClientRequest.CreateRoom(RequestHeader.PLAIN, room(i), "", true),
+                OkPayload.Written.class));
       }
       CompletableFuture.allOf(rooms.toArray(CompletableFuture[]::new)).join();
       CompletableFuture<?> last = rooms.getLast();
@@ -55,8 +50,23 @@ final class PageTimes {
       last.join();
       long middle = Math.max(1, messages / conversations / 2);
       measure("newest page", i -> client.history(room(i % conversations), PAGE));
-      measure("earlier page", i -> client.historyBefore(room(i % conversations), middle, PAGE));
-      measure("conversations", _ -> client.conversations(PAGE));
+      measure(
+          "earlier page",
+          i ->
+              client.ask(
+                  new ClientRequest.History(
+                      RequestHeader.PLAIN,
+                      room(i % conversations),
+                      Optional.of(middle),
+                      Optional.empty(),
+                      PAGE),
+                  OkPayload.History.class));
+      measure(
+          "conversations",
+          _ ->
+              client.ask(
+                  new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), PAGE),
+                  OkPayload.Conversations.class));
       measure("common word", _ -> search(client, "train"));
       measure("rare word", _ -> search(client, "xylophone"));
     }
@@ -67,7 +77,10 @@ final class PageTimes {
   }
 
   private static CompletableFuture<?> search(ChatClient client, String word) {
-    return client.search(word, Optional.empty(), Optional.empty(), PAGE);
+    return client.ask(
+        new ClientRequest.Search(
+            RequestHeader.PLAIN, word, Optional.empty(), Optional.empty(), PAGE),
+        OkPayload.Found.class);
   }
 
   private static void measure(String what, IntFunction<CompletableFuture<?>> request) {

@@ -3,7 +3,6 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.demo.FaultProxy;
-import holdfast.demo.ProxyLine;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
 import java.io.IOException;
@@ -208,8 +207,8 @@ final class ServerProcesses implements AutoCloseable {
 
   /// Narrows the lines between `one` and all others, for connections made from now on.
   void narrow(int one, long bytesPerSecond) {
-    ProxyLine in = new ProxyLine(bytesPerSecond, 0, 0);
-    ProxyLine out = new ProxyLine(bytesPerSecond, 0, 0);
+    FaultProxy.Line in = new FaultProxy.Line(bytesPerSecond, 0, 0);
+    FaultProxy.Line out = new FaultProxy.Line(bytesPerSecond, 0, 0);
     proxies.forEach((pair, proxy) -> {
       if (pair.getFirst() == one) {
         proxy.over(out, in);

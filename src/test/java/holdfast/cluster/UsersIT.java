@@ -3,17 +3,18 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
-import holdfast.api.ServerEvent;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
-import holdfast.client.ChatListener;
-import holdfast.client.ChatRefusedException;
+import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.client.Notice;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,20 +29,12 @@ final class UsersIT {
         ClientSettings.of(
             servers.clientPorts().stream().map(port -> new HostPort("127.0.0.1", port)).toList(),
             "users-it");
-    return ChatClient.open(
-        settings,
-        new ChatListener() {
-          @Override
-          public void onEvent(ServerEvent event) {}
-
-          @Override
-          public void onNotice(Notice notice) {}
-        });
+    return ChatClient.open(settings);
   }
 
   private static ErrorCode refusal(ChatClient client, String name, String password) {
     return Assertions.assertThrows(
-            ChatRefusedException.class, () -> ChatClient.await(client.login(name, password)))
+            ChatException.Refused.class, () -> ChatClient.await(client.login(name, password)))
         .code();
   }
 
@@ -55,7 +48,10 @@ final class UsersIT {
         ChatClient.await(client.register("eve", PASSWORD));
         ChatClient.await(client.login("bob", PASSWORD));
         ChatClient.await(client.send("@eve", "hello eve"));
-        ChatClient.await(client.logout(false));
+        ChatClient.await(
+            client.ask(
+                new ClientRequest.Logout(RequestHeader.PLAIN, false, false),
+                OkPayload.Empty.class));
         String said = Commands.ok(servers, "user", "reset", "bob");
         String oneTime = said.substring(said.indexOf(": ") + 2).lines().findFirst().orElseThrow();
         Commands.ok(servers, "user", "disable", "eve");
@@ -63,7 +59,11 @@ final class UsersIT {
         assertEquals(ErrorCode.BAD_CREDENTIALS, refusal(client, "bob", PASSWORD));
         assertEquals(ErrorCode.PASSWORD_EXPIRED, refusal(client, "bob", oneTime));
         assertEquals(ErrorCode.FORBIDDEN, refusal(client, "eve", PASSWORD));
-        ChatClient.await(client.setPassword("bob", oneTime, "my own choice"));
+        ChatClient.await(
+            client.ask(
+                new ClientRequest.SetPassword(
+                    RequestHeader.PLAIN, Optional.of("bob"), oneTime, "my own choice"),
+                OkPayload.Written.class));
         Commands.ok(servers, "user", "announce", "server", "one", "has", "died");
         Commands.ok(servers, "user", "enable", "eve");
         assertEquals(

@@ -72,7 +72,7 @@ final class StartWatchTest {
       while (next >= 0 && next != '\n') {
         next = socket.getInputStream().read();
       }
-      socket.getOutputStream().write(ClientCodec.ok(Optional.empty(), status));
+      socket.getOutputStream().write(ClientCodec.ok(Optional.of("1"), status));
     } catch (IOException e) {
       // The test has ended.
     }

@@ -3,7 +3,6 @@ package holdfast.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.console.text.Emoji;
 import java.util.List;
 import org.jline.reader.Candidate;
 import org.jline.reader.ParsedLine;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.console.Output.PrintedMessage;
-import holdfast.console.text.TextTable;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;

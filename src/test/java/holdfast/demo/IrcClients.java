@@ -1,8 +1,10 @@
 package holdfast.demo;
 
+import holdfast.client.ChatClient;
 import holdfast.config.ConfigException;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -74,7 +76,7 @@ public final class IrcClients implements AutoCloseable {
     List<String> all = new ArrayList<>(IrcUsers.servers(SERVERS));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator);
+        Closeable _ = drill.cluster().closeOnSignal(narrator);
         IrcClients clients = new IrcClients(drill, narrator)) {
       boolean held;
       try {
@@ -102,11 +104,8 @@ public final class IrcClients implements AutoCloseable {
     List<Member> members = cluster.members();
     List<String> names = List.of("dora", "wanda", "ivan", "paul", "carla");
     for (String name : names) {
-      try (WireSession session = new WireSession(name, IrcUsers.PASSWORD, members, 0)) {
-        session.register();
-      } catch (WireSession.RefusedException e) {
-        throw new DrillException(name + " cannot register: " + e.getMessage());
-      }
+      SteadyLoad.signUp(name, IrcUsers.PASSWORD, members.getFirst(), new ChatClient.Listener() {})
+          .close();
     }
     List<String> options = new ArrayList<>(List.of("--config", cluster.config().file().toString()));
     sets.forEach(set -> options.addAll(List.of("--set", set)));
@@ -224,7 +223,7 @@ public final class IrcClients implements AutoCloseable {
             .map(Member::id)
             .toList());
     drill.awaitAllUp();
-    DatabaseVerifier.Report report = drill.compare();
+    LossCheck.Report report = drill.compare();
     List<String> stored = stored();
     awaitAll(stored.getLast());
     narrator.chapter("%d lines in the database of each server".formatted(stored.size()));
@@ -287,8 +286,7 @@ public final class IrcClients implements AutoCloseable {
   /// The numbered lines in the first server's database.
   private List<String> stored() throws SQLException {
     List<String> texts = new ArrayList<>();
-    try (Connection database =
-            DatabaseVerifier.open(drill.cluster().databases().firstEntry().getValue());
+    try (Connection database = LossCheck.open(drill.cluster().databases().firstEntry().getValue());
         Statement statement = database.createStatement();
         ResultSet row = statement.executeQuery("SELECT text FROM message ORDER BY id")) {
       while (row.next()) {

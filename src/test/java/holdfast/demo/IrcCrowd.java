@@ -2,6 +2,7 @@ package holdfast.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.client.ChatClient;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import java.io.BufferedReader;
@@ -89,10 +90,15 @@ public final class IrcCrowd {
       atOnce.acquire();
       Thread.ofVirtual()
           .start(() -> {
-            try (WireSession session = new WireSession(name, PASSWORD, members, first)) {
-              session.register();
+            try {
+              SteadyLoad.signUp(
+                      name,
+                      PASSWORD,
+                      members.get(first % members.size()),
+                      new ChatClient.Listener() {})
+                  .close();
               done.countDown();
-            } catch (InterruptedException | WireSession.RefusedException e) {
+            } catch (InterruptedException | DrillException e) {
               throw new IllegalStateException(name + " cannot register", e);
             } finally {
               atOnce.release();

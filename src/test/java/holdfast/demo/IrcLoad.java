@@ -2,11 +2,13 @@ package holdfast.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.api.ClientRequest;
-import holdfast.api.OkPayload;
+import holdfast.client.ChatClient;
+import holdfast.client.ClientSettings;
+import holdfast.client.HostPort;
 import holdfast.config.ConfigException;
 import holdfast.replication.log.Member;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
@@ -15,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /// The check behind test-scripts/irc-load.sh. A JSON client writes and measures how long each write
 /// takes, in turn with and without load at the IRC ports of the same servers: a thousand clients
@@ -41,7 +42,7 @@ public final class IrcLoad implements AutoCloseable {
   private final ClusterDrill drill;
   private final Narrator narrator;
   private final List<String> sets;
-  private final WireSession writer;
+  private final ChatClient writer;
   private final List<Process> processes = new ArrayList<>();
   private int writes;
 
@@ -49,7 +50,10 @@ public final class IrcLoad implements AutoCloseable {
     this.drill = drill;
     this.narrator = narrator;
     this.sets = sets;
-    this.writer = new WireSession("writer", IrcUsers.PASSWORD, drill.cluster().members(), 0);
+    Member first = drill.cluster().members().getFirst();
+    this.writer =
+        ChatClient.open(
+            ClientSettings.of(List.of(new HostPort(first.host(), first.clientPort())), "check"));
   }
 
   /// `[CLIENTS] [--set KEY=VALUE]...`
@@ -59,11 +63,11 @@ public final class IrcLoad implements AutoCloseable {
   }
 
   private static boolean run(int clients, List<String> sets, Narrator narrator)
-      throws IOException, ConfigException, InterruptedException, WireSession.RefusedException {
+      throws IOException, ConfigException, InterruptedException, DrillException {
     List<String> all = new ArrayList<>(IrcUsers.servers(SERVERS));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator);
+        Closeable _ = drill.cluster().closeOnSignal(narrator);
         IrcLoad load = new IrcLoad(drill, narrator, all)) {
       drill.startAll();
       drill.awaitAllUp();
@@ -86,9 +90,9 @@ public final class IrcLoad implements AutoCloseable {
     void change() throws IOException, InterruptedException;
   }
 
-  private void measure(int clients)
-      throws IOException, InterruptedException, WireSession.RefusedException {
-    writer.register();
+  private void measure(int clients) throws IOException, InterruptedException {
+    ChatClient.await(writer.register("writer", IrcUsers.PASSWORD));
+    ChatClient.await(writer.login("writer", IrcUsers.PASSWORD));
     write(SIDE);
     narrator.chapter("Writes of a JSON client: median, p99, slowest, without and with");
     long[] before = write(SIDE);
@@ -121,8 +125,7 @@ public final class IrcLoad implements AutoCloseable {
   }
 
   /// Measures with and without a load in turn.
-  private void pairs(String what, Load begin, Load end)
-      throws IOException, InterruptedException, WireSession.RefusedException {
+  private void pairs(String what, Load begin, Load end) throws IOException, InterruptedException {
     List<Long> without = new ArrayList<>();
     List<Long> with = new ArrayList<>();
     for (int i = 0; i < PAIRS; i++) {
@@ -154,18 +157,15 @@ public final class IrcLoad implements AutoCloseable {
   }
 
   /// Writes for a while. Returns how long each write took, sorted.
-  private long[] write(Duration length) throws InterruptedException, WireSession.RefusedException {
+  private long[] write(Duration length) throws InterruptedException {
     List<Long> nanos = new ArrayList<>();
     long end = System.nanoTime() + length.toNanos();
     while (System.nanoTime() - end < 0) {
       long begun = System.nanoTime();
       String text = "write " + ++writes;
-      writer.write(
-          text.replace(' ', '-'),
-          header -> new ClientRequest.Send(header, "@writer", text, Optional.empty()),
-          OkPayload.Sent.class);
+      ChatClient.await(writer.send("@writer", text));
       nanos.add(System.nanoTime() - begun);
-      writer.pause(PACE);
+      Thread.sleep(PACE);
     }
     return nanos.stream().mapToLong(Long::longValue).sorted().toArray();
   }

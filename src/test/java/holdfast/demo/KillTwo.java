@@ -1,6 +1,8 @@
 package holdfast.demo;
 
 import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill.Failover;
+import java.io.Closeable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -42,7 +44,7 @@ public final class KillTwo {
   public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator)) {
+        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
       return new KillTwo(drill, narrator).run(rounds, writers);
     }
   }
@@ -75,7 +77,7 @@ public final class KillTwo {
     Failover second = drill.awaitFailover(drill.killPrimary());
     drill.restart(List.of(first.killed(), second.killed()));
     drill.awaitAllUp();
-    DatabaseVerifier.Report report = drill.compare();
+    LossCheck.Report report = drill.compare();
     String line =
         String.format(
             Locale.ROOT,

@@ -1,9 +1,11 @@
 package holdfast.demo;
 
 import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill.Failover;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -51,7 +53,7 @@ public final class LastSurvivor {
     List<String> all = new ArrayList<>(List.of(TAKEOVER));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator)) {
+        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
       return new LastSurvivor(drill, narrator).run(rounds, writers);
     }
   }
@@ -94,7 +96,7 @@ public final class LastSurvivor {
     drill.awaitAllUp();
     rounds.awaitTolerated(1);
     rounds.awaitRescued();
-    DatabaseVerifier.Report report = drill.compare();
+    LossCheck.Report report = drill.compare();
     List<String> faults = rounds.faults(report);
     first.addAll(one.waits());
     second.addAll(two.waits());

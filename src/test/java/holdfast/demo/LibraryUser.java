@@ -1,14 +1,14 @@
 package holdfast.demo;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
-import holdfast.client.ChatListener;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.client.Notice;
 import holdfast.replication.log.Member;
 import java.util.List;
 import java.util.Optional;
@@ -16,14 +16,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// A program that uses the JSON protocol by way of the client library. It owns the room.
-final class LibraryUser implements RoomUser, ChatListener {
+final class LibraryUser implements RoomUser, ChatClient.Listener {
   private final String name;
   private final String room;
-  private final AcknowledgedWrites acknowledged;
+  private final LossCheck acknowledged;
   private final ChatClient client;
   private final Queue<String> shown = new ConcurrentLinkedQueue<>();
 
-  private LibraryUser(String name, String room, Member server, AcknowledgedWrites acknowledged) {
+  private LibraryUser(String name, String room, Member server, LossCheck acknowledged) {
     this.name = name;
     this.room = room;
     this.acknowledged = acknowledged;
@@ -34,12 +34,15 @@ final class LibraryUser implements RoomUser, ChatListener {
   }
 
   /// Signs in to an account that exists, and creates the room.
-  static LibraryUser open(String name, String room, Member server, AcknowledgedWrites acknowledged)
+  static LibraryUser open(String name, String room, Member server, LossCheck acknowledged)
       throws DrillException {
     LibraryUser user = new LibraryUser(name, room, server, acknowledged);
     try {
       ChatClient.await(user.client.login(name, IrcUsers.PASSWORD));
-      ChatClient.await(user.client.createRoom(room, "", false));
+      ChatClient.await(
+          user.client.ask(
+              new ClientRequest.CreateRoom(RequestHeader.PLAIN, room, "", false),
+              OkPayload.Written.class));
       return user;
     } catch (ChatException e) {
       user.close();
@@ -78,11 +81,6 @@ final class LibraryUser implements RoomUser, ChatListener {
     if (event instanceof ServerEvent.Message message) {
       shown.add(message.text());
     }
-  }
-
-  @Override
-  public void onNotice(Notice notice) {
-    // Its view must be complete, whatever happens.
   }
 
   @Override

@@ -75,10 +75,8 @@ final class Rounds {
 
   /// Waits until that many more messages are acknowledged.
   void awaitMessages(int messages) throws InterruptedException, DrillException, SQLException {
-    int wanted = drill.acknowledged().entries().size() + messages;
-    await(
-        "%d more messages".formatted(messages),
-        () -> drill.acknowledged().entries().size() >= wanted);
+    int wanted = drill.acknowledged().count() + messages;
+    await("%d more messages".formatted(messages), () -> drill.acknowledged().count() >= wanted);
   }
 
   /// Waits until the cluster tolerates that many failures. Returns the primary's status.
@@ -104,7 +102,7 @@ final class Rounds {
   }
 
   /// Returns the faults after servers that were alone have been merged.
-  List<String> faults(DatabaseVerifier.Report report) throws SQLException {
+  List<String> faults(LossCheck.Report report) throws SQLException {
     List<String> faults = new ArrayList<>(report.faults());
     long unreplayable = rows("SELECT count(*) FROM unreplayable");
     if (unreplayable > 0) {
@@ -116,7 +114,7 @@ final class Rounds {
   private long rows(String query) throws SQLException {
     long rows = 0;
     for (Path file : drill.cluster().databases().values()) {
-      try (Connection database = DatabaseVerifier.open(file);
+      try (Connection database = LossCheck.open(file);
           Statement statement = database.createStatement();
           ResultSet row = statement.executeQuery(query)) {
         rows += row.next() ? row.getLong(1) : 0;

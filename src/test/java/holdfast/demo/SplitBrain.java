@@ -1,10 +1,12 @@
 package holdfast.demo;
 
+import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -55,7 +57,7 @@ public final class SplitBrain {
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
         ProxyNetwork cables = ProxyNetwork.create(drill.cluster());
-        ShutdownSignal _ = ShutdownSignal.closes(drill.cluster(), narrator)) {
+        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
       return new SplitBrain(drill, cables, narrator, messages).run(rounds);
     }
   }
@@ -113,7 +115,7 @@ public final class SplitBrain {
       rounds.awaitRescued();
       people.writeTogether();
       return conclude(round, left, right);
-    } catch (WireSession.RefusedException e) {
+    } catch (ChatException e) {
       throw new DrillException("unexpected refusal: " + e.getMessage());
     }
   }
@@ -142,7 +144,7 @@ public final class SplitBrain {
       throws InterruptedException, DrillException, SQLException {
     SortedMap<ServerId, Path> files = drill.cluster().databases();
     // Messages of the losing timeline get new seqs, in the same order.
-    DatabaseVerifier.Report report = DatabaseVerifier.compareSettled(files, List.of(), START_MAX);
+    LossCheck.Report report = LossCheck.compareSettled(files, List.of(), START_MAX);
     List<String> faults = rounds.faults(report);
     // The databases may have been equal just before the last messages were committed to them.
     Path file = files.get(left.id());
@@ -164,7 +166,7 @@ public final class SplitBrain {
   /// earlier one of their sender.
   private List<String> missing(Path file) throws SQLException {
     Map<List<String>, Long> stored = new HashMap<>();
-    try (Connection database = DatabaseVerifier.open(file);
+    try (Connection database = LossCheck.open(file);
         Statement statement = database.createStatement();
         ResultSet row =
             statement.executeQuery(
@@ -176,7 +178,7 @@ public final class SplitBrain {
     }
     List<String> faults = new ArrayList<>();
     Map<String, Long> last = new HashMap<>();
-    for (AcknowledgedWrites.Acknowledged message : drill.acknowledged().entries()) {
+    for (LossCheck.Acknowledged message : drill.acknowledged().entries()) {
       long id = stored.getOrDefault(List.of(message.sender(), message.text()), 0L);
       if (id <= last.getOrDefault(message.sender(), 0L)) {
         faults.add("missing or reordered: '" + message.text() + "' of " + message.sender());

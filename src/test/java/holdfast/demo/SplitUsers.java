@@ -2,7 +2,12 @@ package holdfast.demo;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.client.ChatClient;
+import holdfast.client.DirectClient;
 import holdfast.replication.log.Member;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,15 +15,17 @@ import java.util.Optional;
 /// The users who write while a cluster is split. Alice and bob know each other and write on
 /// different sides to the same conversation. On each side, a new user registers and creates a room.
 final class SplitUsers implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
   private final int round;
-  private final AcknowledgedWrites acknowledged;
+  private final LossCheck acknowledged;
   private final List<Member> everywhere;
   private final String alice;
   private final String bob;
-  private final List<WireSession> sessions = new ArrayList<>();
+  private final List<DirectClient> sessions = new ArrayList<>();
   private long requests;
 
-  private SplitUsers(int round, List<Member> everywhere, AcknowledgedWrites acknowledged) {
+  private SplitUsers(int round, List<Member> everywhere, LossCheck acknowledged) {
     this.round = round;
     this.everywhere = List.copyOf(everywhere);
     this.acknowledged = acknowledged;
@@ -27,13 +34,11 @@ final class SplitUsers implements AutoCloseable {
   }
 
   /// Registers alice and bob.
-  static SplitUsers signUp(int round, List<Member> servers, AcknowledgedWrites acknowledged)
-      throws InterruptedException, WireSession.RefusedException {
+  static SplitUsers signUp(int round, List<Member> servers, LossCheck acknowledged)
+      throws InterruptedException, DrillException {
     SplitUsers people = new SplitUsers(round, servers, acknowledged);
-    for (String name : List.of(people.alice, people.bob)) {
-      people.person(name, servers).register();
-    }
-    people.say(people.signedIn(people.alice, servers), people.alice, "@" + people.bob, "hi");
+    people.client(people.bob).close();
+    people.sayAnywhere(people.alice, people.bob, "hi");
     return people;
   }
 
@@ -41,44 +46,49 @@ final class SplitUsers implements AutoCloseable {
     return "password of " + name;
   }
 
-  private WireSession person(String name, List<Member> servers) {
-    WireSession session = new WireSession(name, password(name), servers, 0);
-    sessions.add(session);
-    return session;
+  private ChatClient client(String name) throws InterruptedException, DrillException {
+    return SteadyLoad.signUp(
+        name, password(name), everywhere.getFirst(), new ChatClient.Listener() {});
   }
 
-  /// Returns a session that is logged in. Repeating the registration with the same request_id
-  /// creates no second account.
-  private WireSession signedIn(String name, List<Member> servers)
-      throws InterruptedException, WireSession.RefusedException {
-    WireSession session = person(name, servers);
-    session.register();
+  /// Logs in with a client that cannot move to the other side. Repeating the registration with the
+  /// same request_id creates no second account.
+  private DirectClient signedIn(String name, Member side) throws InterruptedException, IOException {
+    DirectClient session = DirectClient.open(side.host(), side.clientPort(), PATIENCE);
+    sessions.add(session);
+    session.askRepeatedly(
+        new ClientRequest.Register(
+            RequestHeader.of("register-" + name), name, password(name), Optional.empty()),
+        OkPayload.Registered.class,
+        PATIENCE);
+    session.askRepeatedly(
+        ClientRequest.Login.byPassword(RequestHeader.PLAIN, name, password(name)),
+        OkPayload.LoggedIn.class,
+        PATIENCE);
     return session;
   }
 
   /// Writes on both sides, one after the other. Neither side sees the other's messages.
-  void write(Member left, Member right, int messages)
-      throws InterruptedException, WireSession.RefusedException {
+  void write(Member left, Member right, int messages) throws InterruptedException, IOException {
     writeOn(left, "left", alice, bob, messages);
     writeOn(right, "right", bob, alice, messages);
   }
 
   private void writeOn(Member side, String name, String who, String whom, int messages)
-      throws InterruptedException, WireSession.RefusedException {
-    WireSession known = signedIn(who, List.of(side));
+      throws InterruptedException, IOException {
+    DirectClient known = signedIn(who, side);
     for (int number = 1; number <= messages; number++) {
       say(known, who, "@" + whom, "message %d on the %s side".formatted(number, name));
     }
     String stranger = name + "-" + round;
     String room = "#" + stranger;
-    WireSession newcomer = person(stranger, List.of(side));
-    newcomer.register();
-    newcomer.write(
-        request(),
-        header -> new ClientRequest.CreateRoom(header, room, "made on one side", false),
-        OkPayload.Written.class);
-    known.write(
-        request(), header -> new ClientRequest.JoinRoom(header, room), OkPayload.Written.class);
+    DirectClient newcomer = signedIn(stranger, side);
+    newcomer.askRepeatedly(
+        new ClientRequest.CreateRoom(request(), room, "made on one side", false),
+        OkPayload.Written.class,
+        PATIENCE);
+    known.askRepeatedly(
+        new ClientRequest.JoinRoom(request(), room), OkPayload.Written.class, PATIENCE);
     for (int number = 1; number <= messages; number++) {
       say(newcomer, stranger, room, "message %d into a new room".formatted(number));
     }
@@ -87,45 +97,56 @@ final class SplitUsers implements AutoCloseable {
 
   /// Edits a message on the side where it was written. Its seq may change when the sides are
   /// merged.
-  private void correctLast(WireSession session, String who, String room)
-      throws InterruptedException, WireSession.RefusedException {
+  private void correctLast(DirectClient session, String who, String room)
+      throws InterruptedException, IOException {
     String first = "said by mistake in round " + round;
     OkPayload.Sent sent =
-        session.write(
-            request(),
-            header -> new ClientRequest.Send(header, room, first, Optional.empty()),
-            OkPayload.Sent.class);
+        session.askRepeatedly(
+            new ClientRequest.Send(request(), room, first, Optional.empty()),
+            OkPayload.Sent.class,
+            PATIENCE);
     String text = "corrected in round " + round;
-    session.write(
-        request(),
-        header -> new ClientRequest.Edit(header, room, sent.seq(), text),
-        OkPayload.Written.class);
+    session.askRepeatedly(
+        new ClientRequest.Edit(request(), room, sent.seq(), text),
+        OkPayload.Written.class,
+        PATIENCE);
     acknowledged.add(who, text, sent.seq());
   }
 
   /// Alice and bob continue their conversation after the merge.
-  void writeTogether() throws InterruptedException, WireSession.RefusedException {
-    say(signedIn(alice, everywhere), alice, "@" + bob, "together again");
-    say(signedIn(bob, everywhere), bob, "@" + alice, "so we are");
+  void writeTogether() throws InterruptedException, DrillException {
+    sayAnywhere(alice, bob, "together again");
+    sayAnywhere(bob, alice, "so we are");
   }
 
-  private void say(WireSession session, String who, String to, String words)
-      throws InterruptedException, WireSession.RefusedException {
+  private void sayAnywhere(String who, String whom, String words)
+      throws InterruptedException, DrillException {
+    String text = words + " (" + round + ")";
+    try (ChatClient client = client(who)) {
+      acknowledged.add(
+          who, text, SteadyLoad.await(client.send("@" + whom, text), who + " cannot write").seq());
+    }
+  }
+
+  private void say(DirectClient session, String who, String to, String words)
+      throws InterruptedException, IOException {
     String text = words + " (" + round + ")";
     OkPayload.Sent sent =
-        session.write(
-            request(),
-            header -> new ClientRequest.Send(header, to, text, Optional.empty()),
-            OkPayload.Sent.class);
+        session.askRepeatedly(
+            new ClientRequest.Send(request(), to, text, Optional.empty()),
+            OkPayload.Sent.class,
+            PATIENCE);
     acknowledged.add(who, text, sent.seq());
   }
 
-  private String request() {
-    return "split-%d-%d".formatted(round, ++requests);
+  private RequestHeader request() {
+    return RequestHeader.of("split-%d-%d".formatted(round, ++requests));
   }
 
   @Override
-  public void close() {
-    sessions.forEach(WireSession::close);
+  public void close() throws IOException {
+    for (DirectClient session : sessions) {
+      session.close();
+    }
   }
 }

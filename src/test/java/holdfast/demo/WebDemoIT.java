@@ -82,6 +82,8 @@ final class WebDemoIT {
               state -> agree(state) && state.path("checked").asInt() > 50);
       assertEquals(0, end.path("lost").asInt());
       assertEquals(6, end.path("actions").size());
+      drill.acknowledged().add("reader", "never sent", 1);
+      await(page, "a loss to be noticed", state -> state.path("lost").asInt() == 1);
     }
   }
 

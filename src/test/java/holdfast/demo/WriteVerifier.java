@@ -39,7 +39,7 @@ public final class WriteVerifier {
   /// be on this machine, and the accounts must not exist yet.
   private static boolean run(ServerConfig config, int writers, InputStream end, Narrator narrator)
       throws IOException, InterruptedException, SQLException {
-    AcknowledgedWrites acknowledged = new AcknowledgedWrites();
+    LossCheck acknowledged = new LossCheck();
     long begun = System.nanoTime();
     try (SteadyLoad load = SteadyLoad.start(writers, PACE, acknowledged, config.servers())) {
       load.resume();
@@ -52,7 +52,7 @@ public final class WriteVerifier {
           String.format(
               Locale.ROOT,
               "%s messages acknowledged; longest time without an acknowledgement: %d ms",
-              Narrator.grouped(acknowledged.entries().size()),
+              Narrator.grouped(acknowledged.count()),
               load.longestWaitsSince(begun).stream()
                   .mapToLong(Duration::toMillis)
                   .max()
@@ -64,15 +64,13 @@ public final class WriteVerifier {
     return compare(config, acknowledged, narrator);
   }
 
-  private static boolean compare(
-      ServerConfig config, AcknowledgedWrites acknowledged, Narrator narrator)
+  private static boolean compare(ServerConfig config, LossCheck acknowledged, Narrator narrator)
       throws SQLException, InterruptedException {
     SortedMap<ServerId, Path> files = new TreeMap<>();
     for (Member member : config.servers()) {
       files.put(member.id(), config.directory(member.id()).resolve("holdfast.db"));
     }
-    DatabaseVerifier.Report report =
-        DatabaseVerifier.compareSettled(files, acknowledged.entries(), SETTLED_MAX);
+    LossCheck.Report report = LossCheck.compareSettled(files, acknowledged.entries(), SETTLED_MAX);
     report
         .digests()
         .forEach((id, digest) ->

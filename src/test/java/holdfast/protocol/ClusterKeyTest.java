@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.NewCluster;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.operate.Recovery;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -30,7 +30,7 @@ final class ClusterKeyTest {
   private static String key(ServerConfig config, Member server) throws InterruptedException {
     Optional<String> key = Optional.empty();
     while (key.isEmpty()) {
-      key = ClusterStatus.ask(List.of(server), OperatorTrust.of(config), LONG).key();
+      key = ClusterStatus.ask(List.of(server), OperatorClient.trust(config), LONG).key();
     }
     return key.get();
   }

@@ -4,16 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import holdfast.api.ServerEvent;
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
-import holdfast.client.ChatListener;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.client.Notice;
 import holdfast.config.ServerConfig;
-import holdfast.operate.AdminLink;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.OperatorTrust;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.ServerTrust;
 import java.nio.file.Files;
@@ -42,7 +41,7 @@ final class SecretChangeTest {
     while (key.isEmpty()) {
       key =
           ClusterStatus.ask(
-                  List.of(config.server(new ServerId(server))), OperatorTrust.of(config), LONG)
+                  List.of(config.server(new ServerId(server))), OperatorClient.trust(config), LONG)
               .key();
     }
     return key.get();
@@ -53,15 +52,7 @@ final class SecretChangeTest {
     List<HostPort> addresses =
         List.of(
             new HostPort("127.0.0.1", servers.port(1)), new HostPort("127.0.0.1", servers.port(2)));
-    return ChatClient.open(
-        ClientSettings.of(addresses, "test/1").trusting(ServerTrust.of(key)),
-        new ChatListener() {
-          @Override
-          public void onEvent(ServerEvent event) {}
-
-          @Override
-          public void onNotice(Notice notice) {}
-        });
+    return ChatClient.open(ClientSettings.of(addresses, "test/1").trusting(ServerTrust.of(key)));
   }
 
   private String login(int server, String token) throws Exception {
@@ -89,7 +80,8 @@ final class SecretChangeTest {
       servers.awaitPrimary();
       for (int server = 1; server <= SERVERS; server++) {
         last = login(server, last);
-        AdminLink.open(servers.config(), servers.config().server(new ServerId(server))).close();
+        OperatorClient.connect(servers.config(), servers.config().server(new ServerId(server)))
+            .close();
       }
       assertEquals(outdated.get(changed - 1), status().outdated());
     }
@@ -117,10 +109,16 @@ final class SecretChangeTest {
             "they would be locked out");
         String both =
             change(NEW + "old: " + OLD, first, List.of(Set.of(new ServerId(2)), Set.of()));
-        ChatClient.await(client.conversations(1));
+        ChatClient.await(
+            client.ask(
+                new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), 1),
+                OkPayload.Conversations.class));
         assertEquals(both, login(1, both));
         String last = change(NEW, both, List.of(Set.of(), Set.of()));
-        ChatClient.await(client.conversations(1));
+        ChatClient.await(
+            client.ask(
+                new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), 1),
+                OkPayload.Conversations.class));
         login(1, last);
         login(2, client.token().orElseThrow());
       }

@@ -47,7 +47,15 @@ class TidyTest {
               Map.entry("console", Set.of("client", "api", "wire")),
               Map.entry(
                   "operate",
-                  Set.of("config", "api", "wire", "replication", "storage", "server", "transport")),
+                  Set.of(
+                      "config",
+                      "api",
+                      "wire",
+                      "replication",
+                      "storage",
+                      "server",
+                      "transport",
+                      "client")),
               Map.entry(
                   "demo", Set.of("config", "operate", "client", "api", "wire", "replication")),
               Map.entry(

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.operate.LineSocket;
+import holdfast.client.DirectClient;
 import holdfast.transport.IoThreads;
 import holdfast.transport.LineChannel;
 import holdfast.transport.LineHandler;
@@ -217,7 +217,7 @@ final class TlsPortTest {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     int address = listener.socket().getLocalPort();
     ServerTrust trust = ServerTrust.remembered(file, List.of("127.0.0.1:" + address));
-    try (LineSocket client = LineSocket.open("127.0.0.1", address, trust, LONG)) {
+    try (DirectClient client = DirectClient.open("127.0.0.1", address, trust, LONG)) {
       for (String line : List.of("one", "two")) {
         client.send((line + "\n").getBytes(UTF_8));
         assertEquals(line, new String(client.receive(LONG), UTF_8));
@@ -249,7 +249,7 @@ final class TlsPortTest {
           });
       assertThrows(
           ServerTrust.NotEncryptedException.class,
-          () -> LineSocket.open("127.0.0.1", address, trust, LONG).close());
+          () -> DirectClient.open("127.0.0.1", address, trust, LONG).close());
       assertEquals(PeerEncryption.FIRST_BYTE, firstByte.get().byteValue());
     }
   }

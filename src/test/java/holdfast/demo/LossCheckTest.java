@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks that the comparison detects each kind of fault.
-final class DatabaseVerifierTest {
+final class LossCheckTest {
   private static final long ALICE = 3;
   private static final long APPLIED = 10;
 
@@ -59,12 +59,12 @@ final class DatabaseVerifierTest {
     }
   }
 
-  private List<String> faults(AcknowledgedWrites.Acknowledged... acknowledged) throws SQLException {
-    return DatabaseVerifier.compare(files, List.of(acknowledged)).faults();
+  private List<String> faults(LossCheck.Acknowledged... acknowledged) throws SQLException {
+    return LossCheck.compare(files, List.of(acknowledged)).faults();
   }
 
-  private static AcknowledgedWrites.Acknowledged acknowledged(String text, long seq) {
-    return new AcknowledgedWrites.Acknowledged("alice", text, seq);
+  private static LossCheck.Acknowledged acknowledged(String text, long seq) {
+    return new LossCheck.Acknowledged("alice", text, seq);
   }
 
   @Test
@@ -72,8 +72,8 @@ final class DatabaseVerifierTest {
     for (int id = 1; id <= 3; id++) {
       database(id, new Row(7, 1, "a"), new Row(9, 2, "b"));
     }
-    DatabaseVerifier.Report report =
-        DatabaseVerifier.compare(files, List.of(acknowledged("a", 1), acknowledged("b", 2)));
+    LossCheck.Report report =
+        LossCheck.compare(files, List.of(acknowledged("a", 1), acknowledged("b", 2)));
     assertEquals(List.of(), report.faults());
     assertEquals(2, report.messages());
     assertEquals(3, report.digests().size());
@@ -134,7 +134,7 @@ final class DatabaseVerifierTest {
   void differentMessageIdIsDetected() throws SQLException {
     database(1, new Row(7, 1, "a"));
     database(2, new Row(8, 1, "a"));
-    DatabaseVerifier.Report report = DatabaseVerifier.compare(files, List.of());
+    LossCheck.Report report = LossCheck.compare(files, List.of());
     assertEquals(1, report.faults().size());
     assertNotEquals(report.digests().get(new ServerId(1)), report.digests().get(new ServerId(2)));
   }
@@ -149,7 +149,7 @@ final class DatabaseVerifierTest {
   @Test
   void missingMessageIsReportedAfterTimeout() throws Exception {
     database(1, new Row(7, 1, "a"));
-    DatabaseVerifier.Report report =
+    LossCheck.Report report =
         settled(Duration.ofMillis(50), acknowledged("a", 1), acknowledged("b", 2));
     assertEquals(List.of("acknowledged but missing: 'b', seq 2"), report.faults());
   }
@@ -160,7 +160,7 @@ final class DatabaseVerifierTest {
     Row second = new Row(8, 2, "b");
     database(1, first, second);
     database(2, APPLIED - 1, first);
-    FutureTask<DatabaseVerifier.Report> report =
+    FutureTask<LossCheck.Report> report =
         new FutureTask<>(
             () -> settled(Duration.ofMinutes(1), acknowledged("a", 1), acknowledged("b", 2)));
     Thread.ofPlatform().start(report);
@@ -173,8 +173,8 @@ final class DatabaseVerifierTest {
     assertEquals(List.of(), report.get().faults());
   }
 
-  private DatabaseVerifier.Report settled(
-      Duration patience, AcknowledgedWrites.Acknowledged... acknowledged) throws Exception {
-    return DatabaseVerifier.compareSettled(files, List.of(acknowledged), patience);
+  private LossCheck.Report settled(Duration patience, LossCheck.Acknowledged... acknowledged)
+      throws Exception {
+    return LossCheck.compareSettled(files, List.of(acknowledged), patience);
   }
 }

@@ -1,10 +1,9 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.client.ChatException;
-import holdfast.client.ChatRefusedException;
 import holdfast.client.Notice;
 import holdfast.wire.ErrorSentences;
 import java.time.Duration;
@@ -17,7 +16,7 @@ public final class ConsoleTexts {
 
   /// Explains why a request failed, and what to do about it if known.
   public static String failure(ChatException why) {
-    if (!(why instanceof ChatRefusedException error)) {
+    if (!(why instanceof ChatException.Refused error)) {
       return why.outcomeUnknown()
           ? "No server answered; the request may or may not have been carried out."
           : "No server answered; the request was not carried out.";

@@ -1,6 +1,9 @@
-package holdfast.operate;
+package holdfast.client;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.transport.tls.ServerTrust;
 import holdfast.wire.ClientCodec;
@@ -17,16 +20,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// A blocking connection that sends and receives lines, for one thread. Used to ask servers for
-/// their status, and by tools that need the raw protocol. Other programs use the client library.
-public final class LineSocket implements Closeable {
+/// A blocking client of one given server, without failover: for requests that concern that server,
+/// such as STATUS, and for raw lines. For one thread.
+public final class DirectClient implements Closeable {
   /// Maximum length of a received line, bytes.
   public static final int LINE_BYTES_MAX = 1 << 20;
 
   private static final int BUFFER_BYTES = 16 << 10;
 
-  private final InetSocketAddress address;
-  private final String name;
+  /// How often PING is sent while a reply is outstanding: more often than any server's idle
+  /// timeout.
+  private static final Duration PING_EVERY = Duration.ofMillis(500);
+
+  private final HostPort address;
   private final ServerTrust trust;
   private final Duration timeout;
 
@@ -37,6 +43,7 @@ public final class LineSocket implements Closeable {
   private final ByteArrayOutputStream unanswered = new ByteArrayOutputStream();
 
   private boolean isAnswered;
+  private long lastId;
 
   /// Received bytes that have not been returned: `buffer[from]` to `buffer[to - 1]`.
   private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -47,42 +54,109 @@ public final class LineSocket implements Closeable {
   /// Start of a line whose end has not been received.
   private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
 
-  private LineSocket(InetSocketAddress address, String name, ServerTrust trust, Duration timeout)
-      throws IOException {
+  private DirectClient(HostPort address, ServerTrust trust, Duration timeout) throws IOException {
     this.address = address;
-    this.name = name;
+
     this.trust = trust;
     this.timeout = timeout;
-    connection = connect();
+    connection = connect(address, trust, timeout);
   }
 
   /// Connects within `timeout`. Trusts the key that a server on another machine showed on this
   /// user's first connection.
-  public static LineSocket open(String host, int port, Duration timeout) throws IOException {
-    return open(host, port, ServerTrust.ofUser(List.of(address(host, port))), timeout);
-  }
-
-  /// Returns `host:port`, under which a server's key is remembered.
-  public static String address(String host, int port) {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  public static DirectClient open(String host, int port, Duration timeout) throws IOException {
+    return open(
+        host, port, ServerTrust.ofUser(List.of(new HostPort(host, port).toString())), timeout);
   }
 
   /// Connects within `timeout`. The TLS handshake may take the same time again.
-  public static LineSocket open(String host, int port, ServerTrust trust, Duration timeout)
+  public static DirectClient open(String host, int port, ServerTrust trust, Duration timeout)
       throws IOException {
-    return new LineSocket(new InetSocketAddress(host, port), address(host, port), trust, timeout);
+    return new DirectClient(new HostPort(host, port), trust, timeout);
   }
 
-  private SecuredSocket connect() throws IOException {
+  /// Opens a socket, encrypted if `trust` requires it.
+  static SecuredSocket connect(HostPort address, ServerTrust trust, Duration timeout)
+      throws IOException {
     Socket socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
-      socket.connect(address, Math.toIntExact(timeout.toMillis()));
-      return trust.secure(socket, name, timeout);
+      socket.connect(
+          new InetSocketAddress(address.host(), address.port()),
+          Math.toIntExact(timeout.toMillis()));
+      return trust.secure(socket, address.toString(), timeout);
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;
     }
+  }
+
+  /// Sends a request and waits for its reply. Events are ignored.
+  ///
+  /// @throws ChatException.Refused if the server refuses the request
+  /// @throws IOException if the connection fails, or no reply arrives within `patience`
+  public <T extends OkPayload> T ask(ClientRequest request, Class<T> answer, Duration patience)
+      throws IOException {
+    try {
+      return ClientCodec.payload(answer, askJson(request, patience));
+    } catch (FrameException e) {
+      throw invalid(e);
+    }
+  }
+
+  /// Asks, and repeats the request for up to `patience` while the server refuses it temporarily.
+  public <T extends OkPayload> T askRepeatedly(
+      ClientRequest request, Class<T> answer, Duration patience)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + patience.toNanos();
+    while (true) {
+      try {
+        return ask(request, answer, patience);
+      } catch (ChatException.Refused e) {
+        if (!e.code().retry() || System.nanoTime() - deadline >= 0) {
+          throw e;
+        }
+        Thread.sleep(e.retryAfter().plus(ClientTimeouts.STANDARD.backoffMin()));
+      }
+    }
+  }
+
+  /// Asks, and returns the reply's payload as received.
+  public byte[] askJson(ClientRequest request, Duration patience) throws IOException {
+    Optional<String> id = Optional.of(Long.toString(++lastId));
+    send(ClientCodec.request(id, request));
+    long deadline = System.nanoTime() + patience.toNanos();
+    while (true) {
+      long left = deadline - System.nanoTime();
+      try {
+        ServerFrame frame = parse(receive(Duration.ofNanos(Math.min(left, PING_EVERY.toNanos()))));
+        if (frame instanceof ServerFrame.Ok ok && ok.id().equals(id)) {
+          return ok.payload();
+        }
+        if (frame instanceof ServerFrame.Error error && error.id().equals(id)) {
+          throw new ChatException.Refused(
+              error, error.code().equals(Optional.of(ErrorCode.TIMEOUT)));
+        }
+      } catch (SocketTimeoutException e) {
+        if (left <= PING_EVERY.toNanos()) {
+          throw new SocketTimeoutException("no reply within " + patience.toSeconds() + " s");
+        }
+        send(ClientCodec.request(Optional.empty(), new ClientRequest.Ping(RequestHeader.PLAIN)));
+      }
+    }
+  }
+
+  /// Parses a line from `receive`.
+  public static ServerFrame parse(byte[] line) throws IOException {
+    try {
+      return ClientCodec.parseServer(line);
+    } catch (FrameException e) {
+      throw invalid(e);
+    }
+  }
+
+  private static IOException invalid(FrameException e) {
+    return new IOException("the server sent an invalid frame: " + e.getMessage(), e);
   }
 
   /// Sends a frame, which must end with a newline.
@@ -119,7 +193,7 @@ public final class LineSocket implements Closeable {
     partial.reset();
     if (!isAnswered) {
       isAnswered = true;
-      if (refusesPlain(line) && trust.encryptFromNowOn(name)) {
+      if (refusesPlain(line) && trust.encryptFromNowOn(address.toString())) {
         encrypt();
         return receive(timeout);
       }
@@ -145,7 +219,7 @@ public final class LineSocket implements Closeable {
   /// An address of this machine leads elsewhere, as a container's published port does.
   private void encrypt() throws IOException {
     connection.close();
-    connection = connect();
+    connection = connect(address, trust, timeout);
     from = to;
     connection.out().write(unanswered.toByteArray());
     connection.out().flush();

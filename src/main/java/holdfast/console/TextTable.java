@@ -1,4 +1,4 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;

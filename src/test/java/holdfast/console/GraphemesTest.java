@@ -1,4 +1,4 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

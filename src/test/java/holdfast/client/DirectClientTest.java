@@ -1,9 +1,14 @@
-package holdfast.operate;
+package holdfast.client;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.wire.ClientCodec;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,22 +17,25 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class LineSocketTest {
+final class DirectClientTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofMillis(20);
+  private static final ClientRequest HELP = new ClientRequest.Help(RequestHeader.PLAIN);
 
   private ServerSocket listener;
-  private LineSocket client;
+  private DirectClient client;
   private Socket server;
 
   @BeforeEach
   void connect() throws IOException {
     listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    client = LineSocket.open("127.0.0.1", listener.getLocalPort(), LONG);
+    client = DirectClient.open("127.0.0.1", listener.getLocalPort(), LONG);
     server = listener.accept();
   }
 
@@ -44,6 +52,40 @@ final class LineSocketTest {
 
   private String line(Duration timeout) throws IOException {
     return new String(client.receive(timeout), StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void replyIsFoundAmongOtherFrames() throws IOException {
+    server
+        .getOutputStream()
+        .write(
+            ClientCodec.error(
+                Optional.empty(), ErrorCode.SHUTTING_DOWN, "soon", OptionalLong.empty()));
+    server.getOutputStream().write(ClientCodec.ok(Optional.empty(), new OkPayload.Empty()));
+    server
+        .getOutputStream()
+        .write(ClientCodec.ok(Optional.of("1"), new OkPayload.HelpText("mine")));
+    assertEquals("mine", client.ask(HELP, OkPayload.HelpText.class, LONG).text());
+    assertThrows(SocketTimeoutException.class, () -> client.askJson(HELP, SHORT));
+  }
+
+  @Test
+  void onlyTemporaryRefusalsAreRepeated() throws IOException {
+    server
+        .getOutputStream()
+        .write(
+            ClientCodec.error(
+                Optional.of("1"), ErrorCode.NO_PRIMARY, "wait", OptionalLong.empty()));
+    server
+        .getOutputStream()
+        .write(
+            ClientCodec.error(
+                Optional.of("2"), ErrorCode.FORBIDDEN, "never", OptionalLong.empty()));
+    ChatException.Refused refusal =
+        assertThrows(
+            ChatException.Refused.class,
+            () -> client.askRepeatedly(HELP, OkPayload.HelpText.class, LONG));
+    assertEquals(ErrorCode.FORBIDDEN, refusal.code());
   }
 
   @Test
@@ -85,7 +127,7 @@ final class LineSocketTest {
         Thread.ofVirtual()
             .start(() -> {
               try {
-                server.getOutputStream().write(new byte[LineSocket.LINE_BYTES_MAX + 1]);
+                server.getOutputStream().write(new byte[DirectClient.LINE_BYTES_MAX + 1]);
               } catch (IOException e) {
                 // Expected: the client has closed the connection.
               }

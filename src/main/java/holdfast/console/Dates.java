@@ -1,4 +1,4 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import java.time.Instant;
 import java.time.ZoneId;

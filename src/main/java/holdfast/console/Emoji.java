@@ -1,4 +1,4 @@
-package holdfast.console.text;
+package holdfast.console;
 
 import java.io.BufferedReader;
 import java.io.IOException;

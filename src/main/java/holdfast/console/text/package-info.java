@@ -1,2 +1,0 @@
-/// Text for terminals: width, wrapping, tables, emoji, and removal of control characters.
-package holdfast.console.text;
