@@ -14,7 +14,8 @@ final class ProfileCommands {
   static void whois(Chat chat, String rest) {
     String name = account(rest);
     chat.ask(
-        header -> new ClientRequest.Users(header, name, Optional.empty(), 1), OkPayload.Users.class,
+        header -> new ClientRequest.Users(header, name, Optional.empty(), 1),
+        OkPayload.Users.class,
         came -> {
           if (came.users().isEmpty()) {
             chat.out.info("There is no account " + name + ". /users lists all.");

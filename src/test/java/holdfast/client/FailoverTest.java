@@ -108,6 +108,8 @@ class FailoverTest extends ClientFixture {
         client.ask(
             new ClientRequest.Send(header, "#team", "one", Optional.empty()), OkPayload.Sent.class);
     assertEquals("i1.5", first.next(ClientRequest.Send.class).header().since().orElseThrow());
+    // Otherwise a new connection to the first server could win the search.
+    first.refuse();
     one.cancel(false);
     get(client.send("#team", "two"));
     assertEquals("two", second.next(ClientRequest.Send.class).text());
