@@ -150,7 +150,7 @@ public final class ChatClient implements AutoCloseable {
         OkPayload.LoggedIn.class);
   }
 
-  /// @param to `@account` or `#room`
+  /// Sends a message to an `@account` or a `#room`.
   public CompletableFuture<OkPayload.Sent> send(String to, String text) {
     return ask(
         header -> new ClientRequest.Send(header, to, text, Optional.empty()), OkPayload.Sent.class);
