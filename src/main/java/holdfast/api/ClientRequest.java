@@ -324,6 +324,16 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Adds a message to the account's private list, or removes it.
+  record Save(
+      RequestHeader header, String conversation, long seq, @As(absent = "false") boolean remove)
+      implements MessageWrite {
+    public Save {
+      conversation = Rules.conversation("conversation", conversation);
+      Rules.seq("seq", seq);
+    }
+  }
+
   record MarkRead(RequestHeader header, String conversation, long seq) implements MessageWrite {
     public MarkRead {
       conversation = Rules.conversation("conversation", conversation);
@@ -538,6 +548,13 @@ public sealed interface ClientRequest {
   record Pins(RequestHeader header, String room, Optional<String> before) implements MessageRead {
     public Pins {
       room = Rules.room("room", room);
+      before.ifPresent(SearchToken::parse);
+    }
+  }
+
+  /// The messages that the account has saved.
+  record Saved(RequestHeader header, Optional<String> before) implements MessageRead {
+    public Saved {
       before.ifPresent(SearchToken::parse);
     }
   }

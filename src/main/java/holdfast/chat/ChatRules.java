@@ -14,6 +14,9 @@ import java.util.Optional;
 /// nothing. If several refusals apply, their order follows PROTOCOL, but an account that is not a
 /// member of a room is told only that.
 final class ChatRules {
+  /// The maximum number of messages that one account saves.
+  static final int SAVED_MAX = 200;
+
   private static final long MS_A_SECOND = 1_000;
 
   private final ChatState state;
@@ -82,6 +85,7 @@ final class ChatRules {
                   ? accessRefusal(change, actor, react.conversation())
                   : sendRefusal(change, actor, react.conversation()))
               .orElseGet(() -> messages.react(change, actor, react));
+      case Command.Save save -> save(change, actor, save);
       case Command.MarkRead mark -> markRead(change, actor, mark);
       case Command.CreateRoom create -> rooms.create(change, actor, create);
       case Command.JoinRoom join -> rooms.join(change, actor, join.room());
@@ -157,6 +161,44 @@ final class ChatRules {
     messages.addMentions(message);
     change.emit(_ -> ChatEvent.MessageSent.of(message));
     return new Outcome.Sent(change.id(), conversation, seq, change.time());
+  }
+
+  /// At the limit, saved messages that the account can no longer read make room: it cannot name
+  /// them.
+  private Outcome save(ChatChange change, long account, Command.Save save) {
+    Optional<Outcome> barred = accessRefusal(change, account, save.conversation());
+    if (barred.isPresent()) {
+      return barred.get();
+    }
+    if (seqOf(save.message(), save.conversation()).isEmpty()
+        || (!save.remove() && !isReadable(account, save.message()))) {
+      return MessageRules.noSuchMessage(change);
+    }
+    List<Long> saved = state.saved(account);
+    if (saved.contains(save.message()) != save.remove()) {
+      return change.done();
+    }
+    if (!save.remove() && saved.size() >= SAVED_MAX) {
+      List<Long> gone = saved.stream().filter(message -> !isReadable(account, message)).toList();
+      if (gone.isEmpty()) {
+        return change.refused(
+            Refusal.LIMIT,
+            "you have saved " + SAVED_MAX + " messages, which is the limit; remove one first");
+      }
+      gone.forEach(message -> state.setSaved(account, message, false));
+    }
+    state.setSaved(account, save.message(), !save.remove());
+    return change.done();
+  }
+
+  private boolean isReadable(long account, long id) {
+    return state
+        .message(id)
+        .filter(message ->
+            !message.deleted() && !state.isHidden(account, message.conversation(), message.seq()))
+        .map(Message::conversation)
+        .filter(in -> !in.isRoom() || state.member(in.roomId(), account).isPresent())
+        .isPresent();
   }
 
   private Outcome markRead(ChatChange change, long reader, Command.MarkRead mark) {

@@ -113,6 +113,11 @@ public interface ChatState {
 
   void removeBlock(long account, long blocked);
 
+  /// The ids of the messages that `account` has saved, descending. They may be deleted since.
+  List<Long> saved(long account);
+
+  void setSaved(long account, long message, boolean isSaved);
+
   Optional<String> preference(long account, String name);
 
   int preferenceCount(long account);

@@ -382,6 +382,12 @@ public sealed interface Command {
       long time, RequestKey request, long room, @As(name = "whom") long account, RoomRole role)
       implements Write {}
 
+  /// Adds a message to the account's saved ones, or removes it.
+  @Since(6)
+  record Save(
+      long time, RequestKey request, ConversationId conversation, long message, boolean remove)
+      implements Write {}
+
   /// Pins a message of the room, or ends that.
   @Since(3)
   record Pin(long time, RequestKey request, long room, long message, boolean remove)

@@ -75,6 +75,9 @@ public final class IdTranslation {
               .map(at ->
                   new Command.React(
                       c.time(), key, at.conversation, at.message, c.emoji(), c.remove()));
+      case Command.Save c ->
+          messageRef(c.conversation(), c.message())
+              .map(at -> new Command.Save(c.time(), key, at.conversation, at.message, c.remove()));
       case Command.MarkRead c -> markRead(c, key);
       case Command.CreateRoom c ->
           Optional.of(new Command.CreateRoom(c.time(), key, c.room(), c.topic(), c.isPrivate()));

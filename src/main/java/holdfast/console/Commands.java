@@ -418,9 +418,30 @@ final class Commands {
               (chat, rest) -> {
                 String in = roomOr(chat, rest);
                 chat.search = new Search(chat, Optional.of(in), "");
-                chat.search.pins(in, Optional.empty());
+                chat.search.list(
+                    from -> new ClientRequest.Pins(PLAIN, in, from),
+                    Optional.empty(),
+                    "No message is pinned in " + in + ". Its moderators can: /pin N");
               },
               "lists the pinned messages of a room"),
+          entry(
+              "/save [N]",
+              (chat, rest) -> save(chat, rest.isEmpty() ? newest(chat) : number(rest), false),
+              "saves a message for you only; without N the newest"),
+          entry(
+              "/unsave N",
+              (chat, rest) -> save(chat, number(given(rest)), true),
+              "removes a message of the open conversation from your saved ones"),
+          entry(
+              "/saved",
+              (chat, _) -> {
+                chat.search = new Search(chat, Optional.empty(), "");
+                chat.search.list(
+                    from -> new ClientRequest.Saved(PLAIN, from),
+                    Optional.empty(),
+                    "You have no saved messages. /save N saves one.");
+              },
+              "lists your saved messages"),
           entry(
               "/users [PATTERN]",
               (chat, rest) ->
@@ -585,7 +606,9 @@ final class Commands {
 
   static final List<Group> GROUPS =
       List.of(
-          new Group("messages", "msg reply edit delete hide react unreact retry me numbers"),
+          new Group(
+              "messages",
+              "msg reply edit delete hide react unreact save unsave saved retry me numbers"),
           new Group("finding", "search show more history"),
           new Group("conversations", "conversations query room next last"),
           new Group(
@@ -835,6 +858,12 @@ final class Commands {
       String in = roomOr(chat, words.rest());
       chat.change(request.of(PLAIN, in, who), done.formatted(who, in));
     };
+  }
+
+  private static void save(Chat chat, long seq, boolean remove) {
+    chat.change(
+        new ClientRequest.Save(PLAIN, here(chat), seq, remove),
+        remove ? "Removed." : "Saved. /saved lists it.");
   }
 
   private static String pinsOf(Chat chat) {

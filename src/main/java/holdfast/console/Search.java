@@ -2,10 +2,10 @@ package holdfast.console;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
-import holdfast.api.RequestHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The last search, whose results have numbers for `/show`. A server answers early with what it has
 /// found; then the search goes on by itself until there are enough results or all was searched.
@@ -66,20 +66,19 @@ final class Search {
         });
   }
 
-  /// Lists the pinned messages of a room as results.
-  void pins(String room, Optional<String> from) {
+  /// Lists all pages of pinned or saved messages as results.
+  ///
+  /// @param request the request for the page that begins at a place
+  /// @param none what to say if there is no message
+  void list(Function<Optional<String>, ClientRequest> request, Optional<String> from, String none) {
     chat.ask(
-        chat.client.ask(
-            new ClientRequest.Pins(RequestHeader.PLAIN, room, from), OkPayload.Found.class),
+        chat.client.ask(request.apply(from), OkPayload.Found.class),
         page -> {
           rows(page);
           if (page.next().isPresent()) {
-            pins(room, page.next());
+            list(request, page.next(), none);
           } else {
-            chat.out.info(
-                found.isEmpty()
-                    ? "No message is pinned in " + room + ". Its moderators can: /pin N"
-                    : "/show 1 opens the first.");
+            chat.out.info(found.isEmpty() ? none : "/show 1 opens the first.");
           }
         });
   }

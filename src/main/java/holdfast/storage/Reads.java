@@ -192,6 +192,15 @@ public final class Reads {
     return read(reader -> reader.rows().sessions(account));
   }
 
+  /// The ids below `before` of the messages that `account` has saved, descending.
+  public List<Long> saved(long account, long before, int limit) {
+    return read(reader -> reader.rows().saved(account, before, limit));
+  }
+
+  public Optional<Message> message(long id) {
+    return read(reader -> reader.rows().message(id));
+  }
+
   /// The account's preferences, ordered by name.
   public Map<String, String> preferences(long account) {
     return read(reader -> reader.rows().preferences(account));

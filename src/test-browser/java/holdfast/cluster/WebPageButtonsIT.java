@@ -64,6 +64,7 @@ final class WebPageButtonsIT {
       writeInTheRoom();
       useTheMenuOfMessages();
       usePins();
+      saveAMessage();
       findThings();
       changeTheRoom();
       inviteAndRemove();
@@ -187,6 +188,23 @@ final class WebPageButtonsIT {
     bob.button("Pinned").click();
     pins.getByText("Nothing is pinned.").waitFor();
     bob.button("Close").click();
+  }
+
+  private void saveAMessage() {
+    chooseFor("hello bob", "Save for me");
+    click("Dismiss");
+    Locator dialog = alice.page().getByRole(AriaRole.DIALOG);
+    toList();
+    click("Saved messages");
+    dialog.getByRole(AriaRole.LINK, new Locator.GetByRoleOptions().setName("Show")).click();
+    assertThat(dialog).hasCount(0);
+    alice.sees("hello bob");
+    toList();
+    click("Saved messages");
+    click("Remove");
+    dialog.getByText("Nothing is saved.").waitFor();
+    click("Close");
+    alice.page().getByRole(AriaRole.LINK, named("^#town")).click();
   }
 
   private void findThings() {

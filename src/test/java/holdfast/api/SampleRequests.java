@@ -94,6 +94,8 @@ public final class SampleRequests {
               new ClientRequest.SetRole(header, "#r", "bob", "moderator"),
               new ClientRequest.Pin(header, "#r", 12),
               new ClientRequest.Unpin(header, "#r", 12),
+              new ClientRequest.Save(header, "#r", 12, true),
+              new ClientRequest.Saved(header, Optional.of(SearchToken.text(7))),
               new ClientRequest.Pins(header, "#r", Optional.of(SearchToken.text(7))),
               new ClientRequest.SetTopic(header, "#r", "")));
       requests.addAll(byTopic(header, cursor));

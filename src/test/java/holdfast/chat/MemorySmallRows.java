@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// The small tables in memory: blocks, preferences, invitations, and the state's timelines. Also
-/// records undo steps for every table.
+/// The small tables in memory: blocks, preferences, saved, invitations, and the state's timelines.
+/// Also records undo steps for every table.
 public abstract class MemorySmallRows implements ChatState {
   private record Invitation(long room, long account) {}
 
@@ -27,6 +27,8 @@ public abstract class MemorySmallRows implements ChatState {
 
   private record PreferenceName(long account, String name) {}
 
+  private record Saved(long account, long message) {}
+
   private record SessionKey(long account, long id) {}
 
   final Journal journal;
@@ -34,6 +36,7 @@ public abstract class MemorySmallRows implements ChatState {
   private final Map<BanKey, RoomBan> bans = new HashMap<>();
   private final Map<Block, Boolean> blocks = new HashMap<>();
   private final Map<PreferenceName, String> preferences = new HashMap<>();
+  private final Map<Saved, Boolean> saved = new HashMap<>();
   private final Map<SessionKey, LoginSession> sessions = new HashMap<>();
   private final Map<Digest, InviteCode> codes = new HashMap<>();
 
@@ -51,6 +54,7 @@ public abstract class MemorySmallRows implements ChatState {
     copy.bans.putAll(bans);
     copy.blocks.putAll(blocks);
     copy.preferences.putAll(preferences);
+    copy.saved.putAll(saved);
     copy.sessions.putAll(sessions);
     copy.codes.putAll(codes);
     copy.profiles.putAll(profiles);
@@ -118,6 +122,7 @@ public abstract class MemorySmallRows implements ChatState {
     removeAll(blocks, block -> block.account() == account);
     removeAll(profiles, owner -> owner == account);
     removeAll(preferences, preference -> preference.account() == account);
+    removeAll(saved, row -> row.account() == account);
     removeAll(invitations, invitation -> invitation.account() == account);
     removeAll(bans, ban -> ban.account() == account);
     removeAll(codes, code -> codes.get(code).by() == account);
@@ -167,6 +172,25 @@ public abstract class MemorySmallRows implements ChatState {
   @Override
   public void removeBlock(long account, long blocked) {
     remove(blocks, new Block(account, blocked));
+  }
+
+  @Override
+  public List<Long> saved(long account) {
+    return saved.keySet().stream()
+        .filter(row -> row.account() == account)
+        .map(Saved::message)
+        .sorted()
+        .toList()
+        .reversed();
+  }
+
+  @Override
+  public void setSaved(long account, long message, boolean isSaved) {
+    if (isSaved) {
+      put(saved, new Saved(account, message), true);
+    } else {
+      remove(saved, new Saved(account, message));
+    }
   }
 
   @Override

@@ -308,6 +308,15 @@ public final class ErrorTable {
       UNPIN | carol | {'room':'#open','seq':1} | NOT_A_MEMBER
       UNPIN | bob | {'room':'#open','seq':1} | FORBIDDEN
 
+      SAVE | alice | {'conversation':'#open'} | BAD_REQUEST
+      SAVE | alice | {'conversation':'#open','seq':1} | BAD_REQUEST | 'request_id':'used'
+      SAVE | alice | {'conversation':'@no-such','seq':1} | NO_SUCH_USER
+      SAVE | alice | {'conversation':'#no-such','seq':1} | NO_SUCH_ROOM
+      SAVE | alice | {'conversation':'#open','seq':3} | NO_SUCH_MESSAGE
+      SAVE | carol | {'conversation':'#open','seq':1} | NOT_A_MEMBER
+
+      SAVED | alice | {'before':'yesterday'} | BAD_REQUEST
+
       PINS | alice | {'room':'open'} | BAD_REQUEST
       PINS | alice | {'room':'#no-such'} | NO_SUCH_ROOM
       PINS | alice | {'room':'#over'} | NO_SUCH_ROOM

@@ -167,6 +167,7 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.talk()), LINEARIZABLE),
         Ask.of(owner, "BANS", "{'room':'%s'}".formatted(before.talk())),
+        Ask.of(owner, "SAVED", "{}"),
         Ask.of(owner, "PINS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "SYNC", "{'cursor':'%s'}".formatted(cursorBefore)),

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,51 @@ final class RoomRolesTest {
       assertChange(b, name, "unpinned", alice, alice);
       assertEquals(0, b.ok("PINS", room(name)).path("messages").size());
     }
+  }
+
+  @Test
+  void savedMessagesArePrivateAndThoseThatCannotBeReadMakeRoom() throws Exception {
+    String name = fresh();
+    int limit = 200;
+    String save = "{'conversation':'" + name + "','seq':%d,'remove':%b}";
+    try (RawClient a = servers.as(servers.person("saver"), 1);
+        RawClient b = servers.as(servers.person("saver"), 2)) {
+      a.ok("CREATE_ROOM", room(name));
+      b.ok("JOIN_ROOM", room(name));
+      for (int seq = 1; seq <= limit + 1; seq++) {
+        a.ok("SEND", "{'to':'%s','text':'line %d'}".formatted(name, seq));
+      }
+      for (int seq = 1; seq <= limit; seq++) {
+        b.ok("SAVE", save.formatted(seq, false));
+      }
+      assertEquals(
+          "LIMIT",
+          b.ask("SAVE", save.formatted(limit + 1, false)).path("payload").path("code").asString());
+      a.ok("DELETE", "{'conversation':'%s','seq':7}".formatted(name));
+      b.ok("SAVE", save.formatted(limit + 1, false));
+      b.ok("SAVE", save.formatted(9, true));
+      assertEquals(
+          IntStream.rangeClosed(1, limit + 1)
+              .filter(seq -> seq != 7 && seq != 9)
+              .boxed()
+              .toList()
+              .reversed(),
+          savedBy(b));
+      assertEquals(List.of(), savedBy(a));
+      b.ok("LEAVE_ROOM", room(name));
+      assertEquals(List.of(), savedBy(b));
+    }
+  }
+
+  private static List<Integer> savedBy(RawClient client) throws IOException {
+    List<Integer> found = new ArrayList<>();
+    String next = "";
+    do {
+      JsonNode page = client.ok("SAVED", next.isEmpty() ? "{}" : "{'before':'" + next + "'}");
+      page.path("messages").forEach(message -> found.add(message.path("seq").asInt()));
+      next = page.path("next").asString("");
+    } while (!next.isEmpty());
+    return found;
   }
 
   @Test

@@ -62,6 +62,7 @@ final class ProtocolPageTest {
           Map.entry("BANS", Set.of(OkPayload.Bans.class)),
           Map.entry("INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),
           Map.entry("ALL_INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),
+          Map.entry("SAVED", Set.of(OkPayload.Found.class)),
           Map.entry("PINS", Set.of(OkPayload.Found.class)),
           Map.entry("ACCOUNTS", Set.of(OkPayload.Accounts.class)),
           Map.entry("SEND", Set.of(OkPayload.Sent.class)),

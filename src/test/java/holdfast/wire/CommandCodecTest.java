@@ -140,7 +140,8 @@ class CommandCodecTest {
         new Command.SetRole(TIME, BY_ALICE, 9, 17, RoomRole.MODERATOR),
         new Command.SetRole(TIME, BY_ALICE, 9, 17, RoomRole.MEMBER),
         new Command.SetTopic(TIME, BY_ALICE, 9, ""),
-        new Command.Pin(TIME, BY_ALICE, 9, LARGE_ID, true));
+        new Command.Pin(TIME, BY_ALICE, 9, LARGE_ID, true),
+        new Command.Save(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, true));
   }
 
   @ParameterizedTest

@@ -55,6 +55,9 @@ final class Queries {
   /// the screen within 100 ms. Its work is done in steps of 5 ms, between which others read.
   private static final long SEARCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(80);
 
+  /// Saved messages that one SAVED looks at.
+  private static final int SAVED_PAGE = 50;
+
   private static final OkPayload RESET = new OkPayload.Synced(Optional.empty(), false, true);
 
   private final Reads reads;
@@ -84,6 +87,7 @@ final class Queries {
       case ClientRequest.History history -> history(history, login);
       case ClientRequest.Search search -> search(search, login);
       case ClientRequest.Pins pins -> pins(pins, login);
+      case ClientRequest.Saved saved -> saved(saved, login);
     };
   }
 
@@ -252,6 +256,37 @@ final class Queries {
     }
     names.requireParty(conversation, request.room(), login);
     return new OkPayload.Found(found, next, next.isPresent(), false);
+  }
+
+  /// The newest message first. Those that the account can no longer read are left out, so a page
+  /// may be empty although more follow.
+  private OkPayload saved(ClientRequest.Saved request, Login login) {
+    long last = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
+    List<OkPayload.FoundMessage> found = new ArrayList<>();
+    long bytes = 0;
+    int seen = 0;
+    for (long id : reads.saved(login.account(), last, SAVED_PAGE + 1)) {
+      Optional<OkPayload.FoundMessage> shown = readable(id, login);
+      bytes += shown.map(one -> budget.bytesOf(one.message())).orElse(0L);
+      if (seen++ == SAVED_PAGE || (!found.isEmpty() && bytes > budget.pageBytes())) {
+        return new OkPayload.Found(found, Optional.of(SearchToken.text(last)), true, false);
+      }
+      shown.ifPresent(found::add);
+      last = id;
+    }
+    return new OkPayload.Found(found, Optional.empty(), false, false);
+  }
+
+  /// Checks the membership last, as `NameResolver.requireParty` demands.
+  private Optional<OkPayload.FoundMessage> readable(long id, Login login) {
+    return reads
+        .message(id)
+        .flatMap(row ->
+            message(row.conversation(), row.seq(), login)
+                .filter(shown -> !shown.message().deleted())
+                .filter(_ ->
+                    !row.conversation().isRoom()
+                        || reads.member(row.conversation().roomId(), login.account()).isPresent()));
   }
 
   /// The message `seq`, unless the reader has hidden it.

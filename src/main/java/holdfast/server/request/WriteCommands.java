@@ -104,6 +104,11 @@ final class WriteCommands {
             emoji(react, conversation, login.account()),
             react.remove());
       }
+      case ClientRequest.Save save -> {
+        ConversationId conversation = names.placeOfMessage(save.conversation(), login);
+        long message = names.messageAt(conversation, save.seq()).id();
+        yield new Command.Save(UNSTAMPED, key, conversation, message, save.remove());
+      }
       case ClientRequest.MarkRead mark -> markRead(mark, login, key);
     };
   }

@@ -19,6 +19,10 @@ abstract class AccountRelations implements ChatState {
   private final PreparedQuery blockCount;
   private final PreparedQuery addBlock;
   private final PreparedQuery removeBlock;
+  private final PreparedQuery saved;
+  private final PreparedQuery addSaved;
+  private final PreparedQuery removeSaved;
+  private final PreparedQuery removeSavedOf;
   private final PreparedQuery preference;
   private final PreparedQuery preferenceCount;
   private final PreparedQuery setPreference;
@@ -61,6 +65,10 @@ abstract class AccountRelations implements ChatState {
     blockCount = main.prepare("SELECT count(*) FROM block WHERE account = ?");
     addBlock = main.prepare("INSERT INTO block(account, blocked) VALUES (?, ?)");
     removeBlock = main.prepare("DELETE FROM block WHERE account = ? AND blocked = ?");
+    saved = main.prepare("SELECT message FROM saved WHERE account = ? ORDER BY message DESC");
+    addSaved = main.prepare("INSERT INTO saved(account, message) VALUES (?, ?)");
+    removeSaved = main.prepare("DELETE FROM saved WHERE account = ? AND message = ?");
+    removeSavedOf = main.prepare("DELETE FROM saved WHERE account = ?");
     preference = main.prepare("SELECT value FROM preference WHERE account = ? AND name = ?");
     preferenceCount = main.prepare("SELECT count(*) FROM preference WHERE account = ?");
     setPreference =
@@ -134,6 +142,16 @@ abstract class AccountRelations implements ChatState {
   @Override
   public void removeBlock(long account, long blocked) {
     removeBlock.with(account, blocked).update();
+  }
+
+  @Override
+  public List<Long> saved(long account) {
+    return saved.with(account).list(row -> row.getLong(1));
+  }
+
+  @Override
+  public void setSaved(long account, long message, boolean isSaved) {
+    (isSaved ? addSaved : removeSaved).with(account, message).update();
   }
 
   @Override
@@ -310,6 +328,7 @@ abstract class AccountRelations implements ChatState {
     removeInviteCodesBy.with(account).update();
     removeBlocksOf.with(account).update();
     removeProfile.with(account).update();
+    removeSavedOf.with(account).update();
     removePreferencesOf.with(account).update();
     removeInvitationsOf.with(account).update();
     removeBansOf.with(account).update();

@@ -57,6 +57,7 @@ public final class ChatRows {
   private final PreparedQuery member;
   private final PreparedQuery roomsOf;
   private final PreparedQuery blocked;
+  private final PreparedQuery saved;
   private final PreparedQuery preferences;
   private final PreparedQuery message;
   private final PreparedQuery sessions;
@@ -73,6 +74,9 @@ public final class ChatRows {
             "SELECT " + MEMBER_COLUMNS + " FROM room_member WHERE room = ? AND account = ?");
     roomsOf = main.prepare("SELECT room FROM room_member WHERE account = ? ORDER BY room");
     blocked = main.prepare("SELECT blocked FROM block WHERE account = ?");
+    saved =
+        main.prepare(
+            "SELECT message FROM saved WHERE account = ? AND message < ? ORDER BY message DESC LIMIT ?");
     preferences =
         main.prepare("SELECT name, value FROM preference WHERE account = ? ORDER BY name");
     sessions = main.prepare(SESSIONS + " AND ended = 0 ORDER BY last_seen DESC, id");
@@ -137,6 +141,11 @@ public final class ChatRows {
     return blocked.with(accountId).list(row -> row.getLong(1));
   }
 
+  /// The ids below `before` of the messages that the account has saved, descending.
+  public List<Long> saved(long accountId, long before, int limit) {
+    return saved.with(accountId, before, limit).list(row -> row.getLong(1));
+  }
+
   /// The preferences, ordered by name.
   public Map<String, String> preferences(long accountId) {
     Map<String, String> found = new LinkedHashMap<>();
@@ -153,7 +162,7 @@ public final class ChatRows {
     return inviteCode.with(code.high(), code.low()).first(ChatRows::readInviteCode);
   }
 
-  Optional<Message> message(long id) {
+  public Optional<Message> message(long id) {
     return message.with(id).first(ChatRows::readMessage);
   }
 

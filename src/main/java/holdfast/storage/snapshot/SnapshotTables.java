@@ -25,6 +25,7 @@ public final class SnapshotTables {
           "login_session",
           "preference",
           "profile",
+          "saved",
           "timeline",
           "state");
 

@@ -10,7 +10,7 @@ final class SchemaSteps {
   static final List<List<String>> MAIN =
       List.of(
           main1(), main2(), main3(), main4(), main5(), main6(), main7(), main8(), main9(), main10(),
-          main11(), main12());
+          main11(), main12(), main13());
 
   /// The steps of the index, from version 3. Older ones are rebuilt.
   static final List<List<String>> INDEX = List.of(index3(), index4(), index5());
@@ -265,6 +265,15 @@ final class SchemaSteps {
         """,
         // A search scans this index instead of the rows with their faces.
         "CREATE INDEX profile_by_name ON profile(folded)");
+  }
+
+  /// Saved messages.
+  private static List<String> main13() {
+    return List.of(
+        """
+        CREATE TABLE saved(account INTEGER NOT NULL, message INTEGER NOT NULL,
+          PRIMARY KEY (account, message)) STRICT, WITHOUT ROWID
+        """);
   }
 
   /// Finds the timelines of a cluster that was restored or recovered before this version. The first

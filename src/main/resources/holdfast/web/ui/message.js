@@ -129,6 +129,8 @@ function Toolbar({ message, conversation, role, own, me, actions, onPopup }) {
   const more = event => openMenu(event.currentTarget, 'Message', [
     { label: 'Copy text', icon: 'copy', run: () => copy(text) },
     { label: 'Copy link', icon: 'link', run: () => copy(link) },
+    { label: 'Save for me', icon: 'pin', run: () =>
+      attempt(client.request('SAVE', { conversation, seq }, { write: true }).then(() => toast('Saved. Only you see it, under “Saved messages”.'))) },
     moderates && { label: 'Pin to the room', icon: 'pin', run: () =>
       attempt(client.request('PIN', { room: conversation, seq }, { write: true }).then(() =>
         toast('Pinned. Everyone can find it under “Pinned”.'))) },

@@ -1,9 +1,10 @@
-// The panel of a room's pinned messages.
+// The panel of a room's pinned messages, and the dialog of one's own saved ones.
 
 /** @import { Open } from '../core/state.js' */
-import { html, useEffect } from '/lib/preact.js';
-import { canModerate, client, useChat } from './client.js';
+import { html, useEffect, useState } from '/lib/preact.js';
+import { canModerate, client, title, useChat } from './client.js';
 import { conversationAddress } from './address.js';
+import { closeDialog } from './layers.js';
 import { attempt } from './message.js';
 import { Panel } from './panel.js';
 import { formatted } from './text.js';
@@ -32,4 +33,31 @@ export function Pins({ open }) {
               </li>`)}
           </ul>`}
     <//>`;
+}
+
+export function Saved() {
+  const me = useChat(state => state.me);
+  const [saved, setSaved] = useState(null);
+  const load = async () => {
+    const found = [];
+    let page = null;
+    do {
+      page = await client.request('SAVED', page ? { before: page.next } : {});
+      found.push(...page.messages);
+    } while (page.more);
+    setSaved(found);
+  };
+  useEffect(() => { attempt(load()); }, []);
+  const remove = (conversation, seq) => attempt(client.request('SAVE', { conversation, seq, remove: true }, { write: true }).then(load));
+  if (!saved) return html`<p class="hint">Loading…</p>`;
+  if (saved.length === 0) return html`<p class="hint">Nothing is saved. Choose “More” at a message to keep it here, for you only.</p>`;
+  return html`<ul class="cards">
+    ${saved.map(({ conversation, seq, sender, text, time }) => html`
+      <li key=${`${conversation}/${seq}`} class="card">
+        <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${moment(time)}</time></p>
+        <div class="text" dir="auto">${formatted(text, me)}</div>
+        <p class="card-foot"><a href=${conversationAddress(conversation, seq)} onClick=${closeDialog}>Show</a>
+          <button type="button" class="link-button" onClick=${() => remove(conversation, seq)}>Remove</button></p>
+      </li>`)}
+  </ul>`;
 }

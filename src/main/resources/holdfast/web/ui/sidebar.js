@@ -4,9 +4,11 @@ import { own } from '../core/messages.js';
 import { html, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, senderName, title, useChat, useProfile } from './client.js';
 import { conversationAddress } from './address.js';
+import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, Icon, IconButton, Name, Sign } from './parts.js';
 import { Logo } from './logo.js';
+import { Saved } from './pins.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { brief } from './time.js';
@@ -37,6 +39,7 @@ export function Sidebar({ current, isAlone }) {
       <div class="sidebar-head">
         <${Logo} size=${24} />
         ${isAlone ? html`<h1 class="brand">Holdfast</h1>` : html`<p class="brand">Holdfast</p>`}
+        <${IconButton} icon="pin" label="Saved messages" onClick=${() => openDialog('Saved messages', html`<${Saved} />`)} />
         <${IconButton} icon="search" label="Go to or search (Ctrl+K)" onClick=${openSwitcher} />
       </div>
       <nav class="sidebar-list" aria-label="Conversations" onPointerEnter=${() => setPointedAt(hasMouse())}
