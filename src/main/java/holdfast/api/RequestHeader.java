@@ -1,5 +1,6 @@
 package holdfast.api;
 
+import holdfast.api.Rules.TextRules;
 import java.util.Optional;
 
 /// What every request can say besides what it asks for.
@@ -12,8 +13,8 @@ public record RequestHeader(
     Optional<String> requestId,
     Optional<String> since,
     Optional<String> minIndex,
-    AckLevel ack,
-    ReadLevel read) {
+    RequestHeader.AckLevel ack,
+    RequestHeader.ReadLevel read) {
   private static final int REQUEST_ID_CHARACTERS_MAX = 64;
 
   public static final RequestHeader PLAIN =
@@ -37,5 +38,22 @@ public record RequestHeader(
   public static RequestHeader of(String requestId, Optional<String> since) {
     return new RequestHeader(
         Optional.of(requestId), since, PLAIN.minIndex(), PLAIN.ack(), PLAIN.read());
+  }
+
+  /// How many disks a write must be on before it is acknowledged.
+  public enum AckLevel {
+    MAJORITY,
+    /// Every voter that answered a heartbeat within the election timeout.
+    ALL,
+    /// The primary's alone: acknowledged before it is committed, and lost with that disk.
+    PRIMARY
+  }
+
+  /// What a read must see.
+  public enum ReadLevel {
+    /// This server's copy, and every write acknowledged on this connection.
+    LOCAL,
+    /// Every write acknowledged anywhere before the read began.
+    LINEARIZABLE
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.api;
 
+import holdfast.api.ClusterToken.Base36;
 import java.util.Optional;
 
 /// Where a search or a list of pins goes on, as clients see it: opaque text that stands for the id

@@ -1,8 +1,8 @@
 package holdfast.chat;
 
-import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.dedup.RequestTable;
+import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
@@ -214,5 +214,16 @@ public final class ChatMachine {
 
     /// The request_id was used for a request with other content.
     record OtherContent() implements Remembered {}
+  }
+
+  /// The result of applying one command.
+  ///
+  /// @param repeat this request was applied before; `outcome` is the first one, and there are no
+  ///   events
+  /// @param events in the order of their parts
+  public record ApplyResult(Outcome outcome, boolean repeat, List<ChatEvent> events) {
+    public ApplyResult {
+      events = List.copyOf(events);
+    }
   }
 }

@@ -9,7 +9,7 @@ import holdfast.operate.ServerStop;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;

@@ -2,7 +2,7 @@ package holdfast.config;
 
 import holdfast.check.FileOwner;
 import holdfast.check.TextFile;
-import holdfast.replication.PrimaryPreference;
+import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package holdfast.demo;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
-import holdfast.api.ReadLevel;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.RequestHeader.ReadLevel;
 import holdfast.client.ChatClient;
 import holdfast.operate.Poll;
 import holdfast.replication.log.ServerId;

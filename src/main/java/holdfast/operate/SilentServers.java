@@ -7,7 +7,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
-import holdfast.storage.sqlite.DirectoryUser;
+import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

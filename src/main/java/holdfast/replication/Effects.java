@@ -2,6 +2,7 @@ package holdfast.replication;
 
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,10 +18,10 @@ import java.util.Optional;
 /// @param commitIndex the highest final index; never falls
 /// @param foundingWanted this server was elected with an empty log: hand in `Event.Founded`
 public record Effects(
-    List<Envelope> sendBeforeSync,
+    List<Effects.Envelope> sendBeforeSync,
     Optional<HardState> hardState,
     List<LogEntry> entries,
-    List<Envelope> sendAfterSync,
+    List<Effects.Envelope> sendAfterSync,
     long commitIndex,
     List<Answer> answers,
     boolean foundingWanted) {
@@ -35,4 +36,7 @@ public record Effects(
   public boolean mustSync() {
     return hardState.isPresent() || !entries.isEmpty();
   }
+
+  /// A message with its receiver.
+  public record Envelope(ServerId to, PeerMessage message) {}
 }

@@ -1,5 +1,6 @@
 package holdfast.replication;
 
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.log.ServerId;
 import java.util.ArrayDeque;
 import java.util.Collection;

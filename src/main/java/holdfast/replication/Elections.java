@@ -1,17 +1,23 @@
 package holdfast.replication;
 
 import holdfast.check.Check;
+import holdfast.replication.PeerMessage.VoteDenial;
+import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.RoleState.Backup;
 import holdfast.replication.RoleState.Candidate;
 import holdfast.replication.RoleState.PreCandidate;
+import holdfast.replication.RoleState.Votes;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.Quorum;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -580,6 +586,107 @@ final class Elections {
     hardState.checkInvariants(log.last());
     if (state instanceof Primary primary) {
       primary.checkInvariants();
+    }
+  }
+
+  /// The rules by which a server that is cut off may found a timeline (survivor rules 3 and 12), as
+  /// decisions that change nothing.
+  ///
+  /// @param own the timeline of this server's term
+  /// @param latest the latest membership in its log
+  /// @param appliedIndex everything up to here is known to be committed, and that knowledge is on
+  ///   disk
+  /// @param silent whether a server has not been heard for `ReplicaSettings.survivorTicks`
+  private record FoundingRules(
+      ServerId self,
+      Timeline own,
+      Membership latest,
+      long appliedIndex,
+      Predicate<ServerId> silent) {
+    /// The membership to found a timeline with, if this server has everything that its timeline has
+    /// acknowledged or will acknowledge. That holds if there are two voters, since both are needed
+    /// for every commit, and if their membership is committed with no later one in the log.
+    Optional<Membership> foundable() {
+      boolean both =
+          latest.voters().size() == 2
+              && latest.counts(self)
+              && latest.founded()
+              // Otherwise this log, which was copied or received, may end before its own timeline
+              // was
+              // founded (rule 7b).
+              && Timeline.of(latest.term()).equals(own)
+              && latest.index() <= appliedIndex;
+      return both && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))
+          ? Optional.of(alone())
+          : Optional.empty();
+    }
+
+    /// The membership to found a timeline with when an operator demands it, without that guarantee.
+    Optional<Membership> foundableByForce() {
+      boolean known = latest.member(self).flatMap(Member::key).isPresent();
+      return latest.founded() && known ? Optional.of(alone()) : Optional.empty();
+    }
+
+    /// The membership with this server as the only voter and all others as learners.
+    private Membership alone() {
+      List<Member> members =
+          latest.members().stream()
+              .map(member -> member.withVote(member.id().equals(self)))
+              .toList();
+      return new Membership(0, members, latest.retired());
+    }
+  }
+
+  /// This server's term and vote, and what of them was handed out for saving.
+  private static final class HardStateTracker {
+    private HardState current;
+    private HardState saved;
+
+    HardStateTracker(HardState stored) {
+      current = stored;
+      saved = stored;
+    }
+
+    HardState current() {
+      return current;
+    }
+
+    long term() {
+      return current.term();
+    }
+
+    /// Enters `term`, without a vote if it is a later one.
+    void enter(long term) {
+      Check.that(term >= current.term(), "term %d after %d", term, current.term());
+      if (term > current.term()) {
+        current = new HardState(term, Optional.empty());
+      }
+    }
+
+    /// Votes for `candidate` in `term`, which is the current or a later one.
+    void vote(long term, ServerId candidate) {
+      current = new HardState(term, Optional.of(candidate));
+    }
+
+    /// Returns the hard state if it has changed since the last call.
+    Optional<HardState> takeUnsaved() {
+      Optional<HardState> changed = current.equals(saved) ? Optional.empty() : Optional.of(current);
+      saved = current;
+      return changed;
+    }
+
+    /// The term never falls, and a vote does not change within its term.
+    void checkInvariants(LogPosition last) {
+      Check.that(
+          current.term() >= saved.term()
+              && current.term() >= last.term()
+              && (current.term() > saved.term()
+                  || saved.vote().isEmpty()
+                  || current.vote().equals(saved.vote())),
+          "hard state %s after %s, log ends at %s",
+          current,
+          saved,
+          last);
     }
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.replication;
 
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;

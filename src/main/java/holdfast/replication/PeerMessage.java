@@ -129,4 +129,29 @@ public sealed interface PeerMessage {
       default -> entries.getFirst() + ".." + entries.getLast();
     };
   }
+
+  /// Why a vote or pre-vote was refused.
+  enum VoteDenial {
+    /// The candidate's term is older than the voter's.
+    STALE_TERM,
+    /// The voter hears a primary, and this is not a take-over.
+    PRIMARY_ALIVE,
+    /// The voter voted for another candidate in this term.
+    ALREADY_VOTED,
+    /// The candidate's log lacks entries that the voter has (thesis §3.6.1).
+    LOG_BEHIND,
+    /// The voter belongs to a founded cluster and the candidate's log is empty.
+    NOT_FOUNDED
+  }
+
+  /// What a primary tells a backup with each heartbeat, so that the voters do not stand for
+  /// election too early or at the same time.
+  ///
+  /// @param timeoutTicks the shortest election time-out in force; 0: as configured
+  /// @param roundTripTicks the round trip to the farthest voter that answers
+  /// @param rank how many voters stand before the receiver once the primary has died
+  record ElectionTiming(int timeoutTicks, int roundTripTicks, int rank) {
+    /// Nothing was measured.
+    public static final ElectionTiming UNKNOWN = new ElectionTiming(0, 0, 0);
+  }
 }

@@ -1,5 +1,6 @@
 package holdfast.replication;
 
+import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;

@@ -1,6 +1,6 @@
 package holdfast.server;
 
-import holdfast.storage.RejectedReadException;
+import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.sqlite.DiskFailedException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;

@@ -1,13 +1,13 @@
 package holdfast.storage;
 
 import holdfast.chat.model.EntryId;
-import holdfast.storage.log.LogRow;
+import holdfast.storage.log.LogTable.LogRow;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.storage.sqlite.LongRead;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Sqlite.LongRead;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;

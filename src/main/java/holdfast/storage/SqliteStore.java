@@ -1,16 +1,17 @@
 package holdfast.storage;
 
 import holdfast.chat.ChatState;
-import holdfast.chat.WriteCodec;
-import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.Command.WriteCodec;
+import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.check.Check;
 import holdfast.check.LatencyHistogram;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.StoredLog;
+import holdfast.storage.Reads.ReaderPool;
 import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.SqliteChatState;
 import holdfast.storage.index.BackgroundThrottle;
@@ -18,7 +19,7 @@ import holdfast.storage.index.IndexFile;
 import holdfast.storage.index.MemtableFlusher;
 import holdfast.storage.index.MemtableList;
 import holdfast.storage.index.RequestBackfill;
-import holdfast.storage.index.RequestPacker;
+import holdfast.storage.index.RequestBlock.RequestPacker;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogTable;
 import holdfast.storage.log.RedoLog;
@@ -74,7 +75,6 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final Checkpointer checkpointer;
   private final Reads reads;
   private final Snapshots snapshots;
-  private final PreparedQuery commit;
   private final PreparedQuery saveRedo;
   private final Optional<RedoLog> redo;
   private final DiskCondition disk;
@@ -128,7 +128,6 @@ public final class SqliteStore implements Store, AutoCloseable {
     main = files.main();
     memberKey = files.memberKey();
     toClose = files.toClose();
-    commit = main.prepare("COMMIT");
     saveRedo = main.prepare("UPDATE redo SET sequence = ?, written = ?");
     commitDelayNanos = settings.commitDelayNanos();
     sequence = main.number("SELECT sequence FROM redo");
@@ -363,7 +362,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     serverLog.writeRows(state.committedIndex());
     redo.ifPresent(redoLog -> saveRedo.with(upTo, redoLog.written()).update());
     state.flush();
-    commit.update();
+    main.query("COMMIT").update();
     commitFailed = false;
     uncommitted = false;
     sequence = upTo;

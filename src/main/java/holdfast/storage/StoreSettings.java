@@ -1,7 +1,7 @@
 package holdfast.storage;
 
 import holdfast.check.Check;
-import holdfast.storage.log.RedoFile;
+import holdfast.storage.log.RedoLog.RedoFile;
 import java.time.Duration;
 
 /// Limits and times of the store.

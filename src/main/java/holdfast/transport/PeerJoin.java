@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import holdfast.transport.Handshake.HandshakeException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;

@@ -1,10 +1,13 @@
 package holdfast.transport;
 
+import holdfast.transport.Handshake.HandshakeException;
+import holdfast.transport.PeerInbox.PeerInput;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.budget.Origin;
+import holdfast.transport.budget.ConnectionBudget.Origin;
+import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
-import holdfast.transport.tls.PlainStream;
 import holdfast.transport.tls.SocketStream;
+import holdfast.transport.tls.SocketStream.PlainStream;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -15,7 +18,10 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -487,6 +494,58 @@ public final class PeerLinks implements AutoCloseable {
         && now - next >= 0
         && nextWarning.compareAndSet(next, now + WARNING_NANOS)) {
       log.warn("{}", line.get());
+    }
+  }
+
+  /// What two servers know each other by, derived from the cluster's secret. The first call for a
+  /// salt may take up to a few hundred milliseconds.
+  ///
+  /// @param salt this server's, as of now: those who dial it are told, and prove themselves with it
+  /// @param proofs the keys of proofs with a salt: one for each valid secret
+  /// @param authorities the fingerprints of the certificate authorities with a salt
+  public record PeerKeys(
+      Supplier<KeySalt> salt,
+      Function<KeySalt, List<byte[]>> proofs,
+      Function<KeySalt, List<String>> authorities) {
+    @Override
+    public String toString() {
+      return "keys";
+    }
+  }
+
+  /// Keeps lines that come again and again, such as one for every attempt to connect, from filling
+  /// the log: each is logged when it first comes, and then at most once an hour, with a count. For
+  /// any number of threads.
+  static final class RepeatedLines {
+    static final Duration PAUSE = Duration.ofHours(1);
+
+    /// Different lines that are remembered. Beyond, the one that was remembered first is new again.
+    static final int LINES_MAX = 64;
+
+    /// @param since when it was logged, in ns
+    /// @param omitted how often it came since
+    private record Seen(long since, long omitted) {}
+
+    private final Map<String, Seen> lines = new LinkedHashMap<>();
+
+    /// What to log when `line` comes; empty: nothing.
+    synchronized Optional<String> next(String line, long nowNanos) {
+      Seen seen = lines.get(line);
+      if (seen == null) {
+        if (lines.size() >= LINES_MAX) {
+          lines.remove(lines.keySet().iterator().next());
+        }
+        lines.put(line, new Seen(nowNanos, 0));
+        return Optional.of(line);
+      }
+      if (nowNanos - seen.since() < PAUSE.toNanos()) {
+        lines.put(line, new Seen(seen.since(), seen.omitted() + 1));
+        return Optional.empty();
+      }
+      lines.put(line, new Seen(nowNanos, 0));
+      return Optional.of(
+          String.format(
+              Locale.ROOT, "%s (%,d times more since this was logged)", line, seen.omitted() + 1));
     }
   }
 }

@@ -1,7 +1,7 @@
 package holdfast.transport;
 
+import holdfast.transport.Handshake.HandshakeException;
 import holdfast.transport.tls.PeerEncryption;
-import holdfast.transport.tls.TimedInput;
 import holdfast.transport.tls.TlsStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,11 +10,13 @@ import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// A connection between two servers while they prove the secret to each other: blocking, and
 /// encrypted unless it stays on this machine. One deadline holds for all that is read.
@@ -24,7 +26,7 @@ import java.util.Optional;
 /// @param binding what only the two ends know of this connection, in hex; empty without TLS
 record PeerSocket(
     Socket socket,
-    TimedInput timed,
+    PeerSocket.TimedInput timed,
     InputStream in,
     OutputStream out,
     Optional<TlsStream> tls,
@@ -97,5 +99,42 @@ record PeerSocket(
           "it does not encrypt. If it is a Holdfast server, run the same version on all");
     }
     return plain(socket, timed, in);
+  }
+
+  /// What comes on a blocking socket until a deadline, which holds for all reads together: a
+  /// stranger that sends a byte now and then gains no time.
+  static final class TimedInput extends InputStream {
+    private final Socket socket;
+    private final InputStream in;
+    private long deadlineNanos;
+
+    /// The time begins now.
+    TimedInput(Socket socket, Duration within) throws IOException {
+      this.socket = socket;
+      this.in = socket.getInputStream();
+      deadlineNanos = System.nanoTime() + within.toNanos();
+    }
+
+    /// Moves the deadline.
+    void extend(Duration by) {
+      deadlineNanos += by.toNanos();
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    /// @throws SocketTimeoutException at the deadline
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+      if (left <= 0) {
+        throw new SocketTimeoutException("the handshake took too long");
+      }
+      socket.setSoTimeout((int) left);
+      return in.read(bytes, offset, length);
+    }
   }
 }

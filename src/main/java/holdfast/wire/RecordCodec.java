@@ -10,6 +10,7 @@ import holdfast.chat.model.RoomRole;
 import holdfast.check.As;
 import holdfast.check.RecordShape;
 import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec.CommandFields;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;

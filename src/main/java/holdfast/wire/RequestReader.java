@@ -1,16 +1,18 @@
 package holdfast.wire;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
-import holdfast.api.ReadLevel;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.RequestHeader.ReadLevel;
 import holdfast.api.RequestTypes;
 import holdfast.api.ServerAdmin;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import holdfast.wire.ClientCodec.RequestFrame;
+import holdfast.wire.Json.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

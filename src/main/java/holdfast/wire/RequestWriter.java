@@ -1,9 +1,9 @@
 package holdfast.wire;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ClientRequest;
-import holdfast.api.ReadLevel;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.RequestHeader.ReadLevel;
 import holdfast.api.RequestTypes;
 import holdfast.api.ServerAdmin;
 import holdfast.replication.log.Member;

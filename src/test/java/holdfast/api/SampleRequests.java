@@ -1,5 +1,7 @@
 package holdfast.api;
 
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.RequestHeader.ReadLevel;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;

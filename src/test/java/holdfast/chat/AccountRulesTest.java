@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
@@ -13,7 +14,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
-import holdfast.chat.model.RoomMember;
+import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.wire.CommandCodec;
 import java.util.ArrayList;

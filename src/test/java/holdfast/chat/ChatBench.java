@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;

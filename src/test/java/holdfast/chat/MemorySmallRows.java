@@ -1,11 +1,11 @@
 package holdfast.chat;
 
-import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Profile;
-import holdfast.chat.model.RoomBan;
+import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Timelines;
 import holdfast.check.Check;
 import java.util.Comparator;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.ChatMachine.Remembered;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.ChatLimits;

@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
-import holdfast.chat.model.RoomMember;
+import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import java.util.List;
 import java.util.Optional;

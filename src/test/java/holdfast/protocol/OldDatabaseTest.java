@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static holdfast.protocol.TestServers.credentials;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,14 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.check.Check;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage.Commit;
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
 import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
 import holdfast.replication.PeerMessage.ReplicateAck;
 import holdfast.replication.PeerMessage.ReplicateConflict;
-import holdfast.replication.log.EntriesLostException;
 import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.ReplicatedLog.EntriesLostException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

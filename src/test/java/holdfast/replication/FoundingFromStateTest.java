@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.replication.Effects.Envelope;
+import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.StoredLog;

@@ -5,10 +5,12 @@ import static holdfast.replication.TestLog.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
 import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.RequestVote;
 import holdfast.replication.PeerMessage.TakeOver;
+import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.PeerMessage.VoteResponse;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;

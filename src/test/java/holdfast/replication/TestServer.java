@@ -1,6 +1,7 @@
 package holdfast.replication;
 
 import holdfast.check.Check;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;

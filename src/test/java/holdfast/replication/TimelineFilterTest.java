@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
 import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
 import holdfast.replication.PeerMessage.RequestVote;
 import holdfast.replication.PeerMessage.TakeMeIn;
+import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Timeline;

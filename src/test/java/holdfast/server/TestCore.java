@@ -2,7 +2,7 @@ package holdfast.server;
 
 import holdfast.replication.Answer;
 import holdfast.replication.Effects;
-import holdfast.replication.Envelope;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;

@@ -1,7 +1,7 @@
 package holdfast.simulation;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;

@@ -1,9 +1,9 @@
 package holdfast.simulation;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
-import holdfast.replication.Envelope;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;

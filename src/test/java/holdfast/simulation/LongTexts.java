@@ -1,6 +1,6 @@
 package holdfast.simulation;
 
-import holdfast.api.AckLevel;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;

@@ -1,6 +1,6 @@
 package holdfast.simulation;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.replication.log.LogEntry;

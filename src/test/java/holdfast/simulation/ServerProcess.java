@@ -1,10 +1,10 @@
 package holdfast.simulation;
 
-import holdfast.api.ServerStats;
-import holdfast.replication.Envelope;
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
-import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
+import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;

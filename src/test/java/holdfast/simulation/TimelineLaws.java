@@ -2,7 +2,7 @@ package holdfast.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Outcome;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -10,7 +10,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
-import holdfast.storage.snapshot.UnreplayableWrite;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

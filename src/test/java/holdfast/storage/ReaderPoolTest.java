@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.storage.Reads.ReaderPool;
+import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.index.MemtableList;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;

@@ -2,18 +2,18 @@ package holdfast.storage;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import holdfast.chat.ApplyResult;
 import holdfast.chat.ChatMachine;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
+import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.RunningDigest;
-import holdfast.chat.WriteCodec;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.StoreException;
 import java.nio.charset.StandardCharsets;

@@ -99,9 +99,9 @@ final class DocumentsTest {
     assertEquals(List.of(), unknown);
   }
 
-  /// The names of the source files, and of external classes that documents mention.
+  /// The names of the source files, and of the external classes and headers in documents.
   private static Set<String> classes() throws IOException {
-    Set<String> names = new TreeSet<>(Set.of("Thread"));
+    Set<String> names = new TreeSet<>(Set.of("Thread", "Origin"));
     try (Stream<Path> files = Files.walk(Path.of("src"))) {
       files
           .map(file -> file.getFileName().toString())

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.transport.LineChannel.InputMeter;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.tls.PlainStream;
+import holdfast.transport.tls.SocketStream.PlainStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

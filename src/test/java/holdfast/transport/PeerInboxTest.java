@@ -3,8 +3,9 @@ package holdfast.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.transport.tls.PlainStream;
+import holdfast.transport.PeerInbox.PeerInput;
 import holdfast.transport.tls.SocketStream;
+import holdfast.transport.tls.SocketStream.PlainStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package holdfast.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.KeySalt;
 import java.util.stream.Stream;

@@ -15,6 +15,7 @@ import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.api.ServerStatus;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.wire.ClientCodec.RequestFrame;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -18,6 +18,7 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec.UnreadableCommandException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

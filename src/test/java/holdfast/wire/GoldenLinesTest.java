@@ -3,9 +3,9 @@ package holdfast.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.replication.log.ServerId;

@@ -5,13 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.api.AckLevel;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
 import holdfast.check.Cases;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec.UnreadableCommandException;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ public record Message(
     RequestKey request,
     long edited,
     boolean deleted,
-    Kind kind) {
+    Message.Kind kind) {
   /// In the order of their numbers on disk, which must not change.
   public enum Kind {
     PLAIN,
@@ -56,7 +56,7 @@ public record Message(
         request,
         0,
         false,
-        Kind.PLAIN);
+        Message.Kind.PLAIN);
   }
 
   /// This message with a new text, edited at `time`.
@@ -81,4 +81,37 @@ public record Message(
     return new Message(
         id, conversation, seq, sender, time, "", replyTo, replyToSeq, request, 0, true, kind);
   }
+
+  /// A change of one message, recorded for clients that were offline or have a copy of the message.
+  ///
+  /// @param id the id of the command
+  /// @param part numbers the rows of one command from 0
+  /// @param message the message's id
+  /// @param account who did it
+  /// @param detail the emoji of a reaction; the reason of a deletion, in its first row; otherwise
+  ///   empty
+  public record MessageChange(
+      long id,
+      int part,
+      MessageChange.Kind kind,
+      long message,
+      ConversationId conversation,
+      long seq,
+      long account,
+      String detail) {
+    public enum Kind {
+      EDITED,
+      DELETED,
+      /// Hidden from the account only.
+      HIDDEN,
+      REACTED,
+      UNREACTED
+    }
+  }
+
+  /// An account's emoji on a message.
+  ///
+  /// @param id the id of the REACT that added it
+  /// @param message the message's id
+  public record Reaction(long id, long message, String emoji, long account) {}
 }

@@ -18,4 +18,16 @@ public record Room(
   public Room(long id, String name, String topic, boolean isPrivate, boolean closed) {
     this(id, name, topic, isPrivate, closed, List.of());
   }
+
+  /// An account that may not be a member of a room.
+  ///
+  /// @param by the account that banned it
+  /// @param time when, in milliseconds since the epoch
+  public record RoomBan(long room, long account, long by, long time) {}
+
+  /// A member of a room.
+  ///
+  /// @param joined the id of the command by which it joined; the lower, the longer it has been a
+  ///   member
+  public record RoomMember(long room, long account, RoomRole role, long joined) {}
 }

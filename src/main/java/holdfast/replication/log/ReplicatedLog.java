@@ -1,6 +1,10 @@
 package holdfast.replication.log;
 
 import holdfast.check.Check;
+import holdfast.check.LostData;
+import holdfast.replication.log.Membership.JointMembership;
+import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.StoredLog.LogReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -333,5 +337,225 @@ public final class ReplicatedLog {
         window.endIndex() - 1,
         syncedIndex,
         last);
+  }
+
+  /// This server's log lacks entries that it has acknowledged: the disk has lost them, or is an
+  /// older copy. A vote may be lost, too (Raft thesis §3.8).
+  public static final class EntriesLostException extends IllegalStateException implements LostData {
+    private static final long serialVersionUID = 1L;
+
+    /// @param acknowledged the index of the last entry that the primary knows to be here
+    public EntriesLostException(long acknowledged, LogPosition last) {
+      super(
+          "this server has acknowledged the log up to entry %d, but its disk has it up to %d: it was brought back from an older copy, or the disk has lost data; keep the directory, and replace this server (`holdfast replace`)"
+              .formatted(acknowledged, last.index()));
+    }
+
+    @Override
+    public Optional<String> remedy() {
+      return Optional.of(getMessage());
+    }
+  }
+
+  /// A contiguous range of entries in memory that grows at the end and shrinks at both ends.
+  private static final class EntryWindow {
+    /// The number of free slots at the front from which the rest is moved down.
+    private static final int FREE_SLOTS_MAX = 1_024;
+
+    /// A placeholder for removed entries, so that they can be garbage-collected.
+    private static final LogEntry GONE = new LogEntry(0, 0, new byte[0]);
+
+    private final ArrayList<LogEntry> slots = new ArrayList<>();
+    private int head;
+    private long firstIndex;
+
+    /// @param firstIndex the index of the first entry to be appended
+    EntryWindow(long firstIndex) {
+      this.firstIndex = firstIndex;
+    }
+
+    /// The first entry's index; if empty, the index of the next entry.
+    long firstIndex() {
+      return firstIndex;
+    }
+
+    /// One past the last entry's index.
+    long endIndex() {
+      return firstIndex + slots.size() - head;
+    }
+
+    boolean holds(long index) {
+      return index >= firstIndex && index < endIndex();
+    }
+
+    LogEntry at(long index) {
+      Check.that(holds(index), "entry %d is not in memory", index);
+      return slots.get(head + (int) (index - firstIndex));
+    }
+
+    void append(LogEntry entry) {
+      Check.that(entry.index() == endIndex(), "entry %s after index %d", entry, endIndex() - 1);
+      slots.add(entry);
+    }
+
+    LogEntry removeFirst() {
+      LogEntry first = at(firstIndex);
+      slots.set(head, GONE);
+      head++;
+      firstIndex++;
+      if (head > FREE_SLOTS_MAX && head > slots.size() / 2) {
+        slots.subList(0, head).clear();
+        head = 0;
+      }
+      return first;
+    }
+
+    /// Removes the entries from `index` on. The next entry to append is `index`.
+    void removeFrom(long index) {
+      if (index <= firstIndex) {
+        slots.clear();
+        head = 0;
+        firstIndex = index;
+      } else {
+        slots.subList(head + (int) (index - firstIndex), slots.size()).clear();
+      }
+    }
+  }
+
+  /// The memberships in the log that are in force or may still be rolled back. The latest one is in
+  /// force from the moment it is appended (thesis §4.1). Truncating the log restores the one
+  /// before.
+  public static final class MembershipHistory {
+    private final Membership configured;
+    private final MembershipReader reader;
+
+    /// The memberships in the log, ascending by index.
+    private final List<Membership> memberships;
+
+    /// The commit index of this server.
+    private long commitIndex;
+
+    /// The highest index known to be committed anywhere: at least `commitIndex`, and the applied
+    /// index of any server.
+    private long knownCommittedIndex;
+
+    private long appliedIndex;
+    private JointMembership views;
+
+    MembershipHistory(
+        Membership configured,
+        List<Membership> stated,
+        MembershipReader reader,
+        long appliedIndex) {
+      this.configured = configured;
+      this.memberships = new ArrayList<>(stated);
+      this.reader = reader;
+      Check.that(
+          !configured.founded(), "configured members carry log index %d", configured.index());
+      for (int i = 1; i < stated.size(); i++) {
+        Check.that(
+            stated.get(i - 1).index() < stated.get(i).index(),
+            "memberships out of order at log index %d",
+            stated.get(i).index());
+      }
+      this.commitIndex = appliedIndex;
+      this.knownCommittedIndex = appliedIndex;
+      this.appliedIndex = appliedIndex;
+      this.views = viewsNow();
+    }
+
+    /// The membership in force.
+    public Membership latest() {
+      return memberships.isEmpty() ? configured : memberships.getLast();
+    }
+
+    /// The voter lists whose majorities a commit needs now. The object stays the same until they
+    /// change.
+    public JointMembership views() {
+      return views;
+    }
+
+    /// The membership right before the latest one is certainly committed, since a primary states no
+    /// other before that. It may be newer than the last one *known* here to be committed.
+    private JointMembership viewsNow() {
+      Membership latest = latest();
+      if (latest.index() <= knownCommittedIndex) {
+        return JointMembership.of(latest);
+      }
+      Membership before =
+          memberships.size() > 1 ? memberships.get(memberships.size() - 2) : configured;
+      // The founder of a timeline has everything of the previous one, and needs no other
+      // acknowledgement.
+      boolean one = before.voters().equals(latest.voters()) || latest.foundsAfter(before);
+      return one ? JointMembership.of(latest) : new JointMembership(before, latest);
+    }
+
+    /// The latest committed membership; it can no longer be rolled back.
+    public Membership committed() {
+      return latestUpTo(commitIndex);
+    }
+
+    /// The latest applied membership; it is remembered as committed after a restart.
+    public Membership applied() {
+      return latestUpTo(appliedIndex);
+    }
+
+    private Membership latestUpTo(long index) {
+      for (Membership membership : memberships.reversed()) {
+        if (membership.index() <= index) {
+          return membership;
+        }
+      }
+      return configured;
+    }
+
+    void append(LogEntry entry) {
+      reader
+          .membershipOf(entry)
+          .ifPresent(membership -> {
+            Check.that(
+                membership.index() == entry.index() && membership.term() == entry.term(),
+                "entry %s states a membership of %d@%d",
+                entry,
+                membership.index(),
+                membership.term());
+            memberships.add(membership);
+            views = viewsNow();
+          });
+    }
+
+    void truncateFrom(long index) {
+      if (latest().index() < index) {
+        return;
+      }
+      while (!memberships.isEmpty() && memberships.getLast().index() >= index) {
+        memberships.removeLast();
+      }
+      views = viewsNow();
+    }
+
+    /// Sets this server's commit index.
+    void committedUpTo(long index) {
+      commitIndex = index;
+      committedSomewhereUpTo(index);
+    }
+
+    /// Records that some server has applied everything up to `index`. That is committed, even if
+    /// this server has not counted it yet.
+    public void committedSomewhereUpTo(long index) {
+      boolean newlyCommitted = latest().index() > knownCommittedIndex && latest().index() <= index;
+      knownCommittedIndex = Math.max(knownCommittedIndex, index);
+      if (newlyCommitted) {
+        views = viewsNow();
+      }
+    }
+
+    /// Records the applied index and drops memberships that are no longer needed.
+    void appliedUpTo(long index) {
+      appliedIndex = index;
+      while (memberships.size() > 1 && memberships.get(1).index() <= index) {
+        memberships.removeFirst();
+      }
+    }
   }
 }

@@ -1,6 +1,6 @@
 package holdfast.server.cluster;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 
 /// An applied log entry and its result.

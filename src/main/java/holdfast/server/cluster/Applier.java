@@ -1,7 +1,7 @@
 package holdfast.server.cluster;
 
-import holdfast.chat.ApplyResult;
 import holdfast.chat.ChatMachine;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.RunningDigest;
 import holdfast.chat.model.ChatLimits;
@@ -10,7 +10,7 @@ import holdfast.replication.Replica;
 import holdfast.replication.log.LogEntry;
 import holdfast.storage.Store;
 import holdfast.wire.CommandCodec;
-import holdfast.wire.UnreadableCommandException;
+import holdfast.wire.CommandCodec.UnreadableCommandException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

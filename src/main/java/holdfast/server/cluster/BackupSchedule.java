@@ -1,7 +1,7 @@
 package holdfast.server.cluster;
 
-import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.replication.log.ServerId;
 import java.util.ArrayList;
 import java.util.Comparator;

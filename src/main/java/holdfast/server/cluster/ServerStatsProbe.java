@@ -1,6 +1,6 @@
 package holdfast.server.cluster;
 
-import holdfast.api.ServerStats;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.storage.sqlite.DiskFailedException;
 import java.io.IOException;
 import java.nio.file.Files;

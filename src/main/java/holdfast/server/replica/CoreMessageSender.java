@@ -1,6 +1,6 @@
 package holdfast.server.replica;
 
-import holdfast.replication.Envelope;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.ClusterViews;

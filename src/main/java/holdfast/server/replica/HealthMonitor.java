@@ -1,6 +1,6 @@
 package holdfast.server.replica;
 
-import holdfast.api.ServerStats;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.Member;

@@ -1,7 +1,7 @@
 package holdfast.server.replica;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;

@@ -1,6 +1,6 @@
 package holdfast.server.replica;
 
-import holdfast.api.AckLevel;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.replication.log.ServerId;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.WriteSession;

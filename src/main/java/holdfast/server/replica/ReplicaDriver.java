@@ -1,7 +1,7 @@
 package holdfast.server.replica;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ServerConfig;
@@ -9,9 +9,9 @@ import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
-import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
 import holdfast.replication.ReplicaSettings;
+import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.Role;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;

@@ -4,7 +4,7 @@ import holdfast.check.Durations;
 import holdfast.check.LatencyHistogram;
 import holdfast.replication.Answer;
 import holdfast.replication.Effects;
-import holdfast.replication.Envelope;
+import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
 import holdfast.server.cluster.AppliedEntry;

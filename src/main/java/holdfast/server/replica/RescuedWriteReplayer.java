@@ -1,7 +1,7 @@
 package holdfast.server.replica;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
@@ -9,10 +9,10 @@ import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteReply;
 import holdfast.server.session.WriteSession;
-import holdfast.storage.snapshot.RescuedCommand;
 import holdfast.storage.snapshot.RescuedWrites;
+import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
-import holdfast.storage.snapshot.UnreplayableWrite;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Room;
-import holdfast.chat.model.RoomMember;
+import holdfast.chat.model.Room.RoomMember;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;
 import holdfast.server.session.RequestRefused;

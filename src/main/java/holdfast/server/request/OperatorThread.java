@@ -2,7 +2,7 @@ package holdfast.server.request;
 
 import holdfast.api.ErrorCode;
 import holdfast.server.session.RequestRefused;
-import holdfast.storage.RejectedReadException;
+import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import java.io.IOException;

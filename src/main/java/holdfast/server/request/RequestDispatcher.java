@@ -26,7 +26,7 @@ import holdfast.server.session.RequestRefused;
 import holdfast.server.session.Responder;
 import holdfast.server.session.ResultCounts;
 import holdfast.storage.Reads;
-import holdfast.storage.RejectedReadException;
+import holdfast.storage.Reads.RejectedReadException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

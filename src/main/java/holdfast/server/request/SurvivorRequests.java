@@ -7,7 +7,7 @@ import holdfast.server.cluster.ChangeResult;
 import holdfast.server.cluster.ClusterViews;
 import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.RequestRefused;
-import holdfast.storage.snapshot.UnreplayableWrite;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package holdfast.server.request;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.PayloadDigest;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.RoomRoles;
 import holdfast.api.UserAdmin;
 import holdfast.chat.Command;
@@ -22,8 +22,8 @@ import holdfast.server.session.PendingWrite;
 import holdfast.server.session.Presence;
 import holdfast.server.session.RequestRefused;
 import holdfast.storage.Reads;
-import holdfast.storage.chat.ExportPage;
-import holdfast.storage.chat.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.Page;
 import holdfast.wire.CommandCodec;
 import java.util.ArrayList;

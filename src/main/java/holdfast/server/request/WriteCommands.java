@@ -8,7 +8,7 @@ import holdfast.api.RoomRoles;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
-import holdfast.chat.model.Reaction;
+import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.RequestKey;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;

@@ -1,11 +1,11 @@
 package holdfast.server.request;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;

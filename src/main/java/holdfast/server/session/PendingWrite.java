@@ -1,6 +1,6 @@
 package holdfast.server.session;
 
-import holdfast.api.AckLevel;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import java.util.Optional;

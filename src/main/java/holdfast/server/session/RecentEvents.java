@@ -2,7 +2,7 @@ package holdfast.server.session;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
-import holdfast.storage.chat.MissedEvents;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;

@@ -3,7 +3,7 @@ package holdfast.server.session;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.service.Answer;
-import holdfast.storage.RejectedReadException;
+import holdfast.storage.Reads.RejectedReadException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,7 +6,7 @@ import holdfast.transport.LineChannel;
 import holdfast.transport.LineHandler;
 import holdfast.transport.Listener;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.tls.PlainStream;
+import holdfast.transport.tls.SocketStream.PlainStream;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.net.URI;

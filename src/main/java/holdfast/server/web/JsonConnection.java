@@ -10,8 +10,8 @@ import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ClientCodec;
+import holdfast.wire.ClientCodec.RequestFrame;
 import holdfast.wire.FrameException;
-import holdfast.wire.RequestFrame;
 import java.util.Optional;
 
 /// The JSON protocol on one connection. Reads requests on an I/O thread, and never blocks.

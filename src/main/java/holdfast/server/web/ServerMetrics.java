@@ -1,8 +1,8 @@
 package holdfast.server.web;
 
 import holdfast.api.OkPayload;
-import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.check.LatencyHistogram;
 import holdfast.replication.log.ServerId;
 import holdfast.server.replica.ReplicaDriver;

@@ -5,7 +5,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Profile;
-import holdfast.chat.model.RoomBan;
+import holdfast.chat.model.Room.RoomBan;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;

@@ -1,10 +1,9 @@
 package holdfast.storage.chat;
 
-import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Timelines;
 import holdfast.check.Check;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Optional;
@@ -31,20 +30,14 @@ public final class AppliedState {
   /// @param keySalt see `Store.keySalt`
   private record Founding(String clusterId, byte[] tokenKey, String keySalt) {}
 
-  private final PreparedQuery save;
-  private final PreparedQuery addTimeline;
+  private final Sqlite main;
   private Values committed;
   private Values values;
   private Timelines committedTimelines;
   private Timelines timelines;
 
   public AppliedState(Sqlite main) {
-    save =
-        main.prepare(
-            "UPDATE state SET applied_index = ?, applied_id = ?, running_digest = ?, time = ?,"
-                + " cluster_id = ?, token_key = ?, held_id = ?, held_since = ?, held_until = ?,"
-                + " command_version = ?, key_salt = ?");
-    addTimeline = main.prepare("INSERT INTO timeline(timeline, first_id) VALUES (?, ?)");
+    this.main = main;
     committed =
         main.prepare(
                 "SELECT applied_index, applied_id, running_digest, time, cluster_id, token_key,"
@@ -166,7 +159,11 @@ public final class AppliedState {
   /// Writes the changes of this transaction.
   public void flush() {
     if (!values.equals(committed)) {
-      save.with(values.appliedIndex, values.appliedId)
+      main.query(
+              "UPDATE state SET applied_index = ?, applied_id = ?, running_digest = ?, time = ?,"
+                  + " cluster_id = ?, token_key = ?, held_id = ?, held_since = ?, held_until = ?,"
+                  + " command_version = ?, key_salt = ?")
+          .with(values.appliedIndex, values.appliedId)
           .set(3, values.runningDigest)
           .set(4, values.time)
           .set(5, values.founding.clusterId)
@@ -181,7 +178,9 @@ public final class AppliedState {
     if (!timelines.equals(committedTimelines)) {
       List<Long> ids = timelines.firstIds();
       for (long id : ids.subList(committedTimelines.firstIds().size(), ids.size())) {
-        addTimeline.with(EntryId.timelineOf(id), id).update();
+        main.query("INSERT INTO timeline(timeline, first_id) VALUES (?, ?)")
+            .with(EntryId.timelineOf(id), id)
+            .update();
       }
     }
   }

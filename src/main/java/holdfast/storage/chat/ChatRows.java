@@ -8,7 +8,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
-import holdfast.chat.model.RoomMember;
+import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.sqlite.PreparedQuery;

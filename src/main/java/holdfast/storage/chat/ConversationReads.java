@@ -2,6 +2,7 @@ package holdfast.storage.chat;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.Message.Reaction;
 import holdfast.check.Check;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.Memtable;
@@ -24,11 +25,10 @@ import java.util.stream.Stream;
 /// index, the messages from the main file. The time of a read is proportional to its result; for
 /// lists of an account's conversations, to the number of these.
 public final class ConversationReads {
+  private final Sqlite main;
   private final ChatRows rows;
   private final MessageRows messageRows;
   private final IndexRows index;
-  private final PreparedQuery memberships;
-  private final PreparedQuery ended;
   private final PreparedQuery beginMain;
   private final PreparedQuery endMain;
 
@@ -37,24 +37,12 @@ public final class ConversationReads {
 
   public ConversationReads(
       Sqlite main, ChatRows rows, IndexRows index, PreparedQuery beginMain, PreparedQuery endMain) {
+    this.main = main;
     this.beginMain = beginMain;
     this.endMain = endMain;
     this.rows = rows;
     messageRows = new MessageRows(main);
     this.index = index;
-    memberships = main.prepare("SELECT room, joined FROM room_member WHERE account = ?");
-    ended =
-        main.prepare(
-            """
-            SELECT time, id, is_room FROM (
-              SELECT * FROM (SELECT closed AS time, id, 1 AS is_room FROM room
-                WHERE closed > 0 AND (closed, id) > (?1, ?2) AND closed < ?3
-                ORDER BY closed, id LIMIT ?4)
-              UNION ALL SELECT * FROM (SELECT deleted, id, 0 FROM account
-                WHERE deleted > 0 AND (deleted, id) > (?1, ?2) AND deleted < ?3
-                ORDER BY deleted, id LIMIT ?4))
-            ORDER BY time, id LIMIT ?4
-            """);
   }
 
   /// Sets the memtables that the next reads see. They must be older than the reads' snapshots.
@@ -107,7 +95,17 @@ public final class ConversationReads {
 
   /// See `Reads.ended`.
   public List<Ended> ended(Ended after, long before, int limit) {
-    return ended
+    return main.query(
+            """
+            SELECT time, id, is_room FROM (
+              SELECT * FROM (SELECT closed AS time, id, 1 AS is_room FROM room
+                WHERE closed > 0 AND (closed, id) > (?1, ?2) AND closed < ?3
+                ORDER BY closed, id LIMIT ?4)
+              UNION ALL SELECT * FROM (SELECT deleted, id, 0 FROM account
+                WHERE deleted > 0 AND (deleted, id) > (?1, ?2) AND deleted < ?3
+                ORDER BY deleted, id LIMIT ?4))
+            ORDER BY time, id LIMIT ?4
+            """)
         .with(after.time(), after.id(), before, limit)
         .list(row -> endedBy(row.getLong(1), row.getLong(2), row.getBoolean(3)));
   }
@@ -407,7 +405,7 @@ public final class ConversationReads {
   /// All conversations of an account, in no particular order.
   private List<Entry> entries(long account) {
     List<Entry> entries = new ArrayList<>();
-    memberships
+    main.query("SELECT room, joined FROM room_member WHERE account = ?")
         .with(account)
         .visit(row -> entries.add(roomEntry(account, row.getLong(1), row.getLong(2))));
     for (IndexRows.Direct direct : directs(account)) {
@@ -462,5 +460,29 @@ public final class ConversationReads {
         head.map(IndexRows.Head::lastId).orElse(joined),
         head.map(IndexRows.Head::lastSeq).orElse(0L),
         readSeq(account, conversation));
+  }
+
+  /// A conversation in the list of an account's conversations.
+  ///
+  /// @param readSeq at most `lastSeq`
+  /// @param peerReadSeq the same of the other account; empty: a room
+  /// @param mentions unread messages of a room that mention the account, counted up to a limit
+  /// @param last the newest message that the account has not hidden
+  public record ConversationRow(
+      ConversationId conversation,
+      long lastSeq,
+      long readSeq,
+      Optional<Long> peerReadSeq,
+      long mentions,
+      Optional<Message> last) {}
+
+  /// The number of unread messages of an account, and of conversations with unread messages.
+  public record Unread(long messages, long conversations) {}
+
+  /// A message with its reactions, oldest first.
+  public record MessageWithReactions(Message message, List<Reaction> reactions) {
+    public MessageWithReactions {
+      reactions = List.copyOf(reactions);
+    }
   }
 }

@@ -2,7 +2,7 @@ package holdfast.storage.chat;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.HashSet;
 import java.util.List;
@@ -14,38 +14,42 @@ public final class ExportReads {
   /// The number of messages looked at in one call, which limits its time.
   private static final int STEP_ROWS = 8_192;
 
-  private final PreparedQuery stepEnd;
-  private final PreparedQuery messages;
-  private final PreparedQuery roomsOf;
+  private final Sqlite main;
   private final MessageRows messageRows;
 
   public ExportReads(Sqlite main) {
+    this.main = main;
     messageRows = new MessageRows(main);
-    roomsOf = main.prepare("SELECT room FROM room_member WHERE account = ?");
-    stepEnd =
-        main.prepare(
-            "SELECT coalesce(max(id), 0) FROM (SELECT id FROM message WHERE id > ? ORDER BY id LIMIT "
-                + STEP_ROWS
-                + ")");
-    messages =
-        main.prepare(
-            "SELECT "
-                + ChatRows.MESSAGE_NOW
-                + " FROM message AS m WHERE id > ?1 AND id <= ?2 AND (sender = ?3"
-                + " OR (low > 0 AND (low = ?3 OR high = ?3))"
-                + " OR (low = 0 AND EXISTS (SELECT 1 FROM room_member AS r WHERE r.room = m.high"
-                + " AND r.account = ?3 AND r.joined <= m.id))) ORDER BY id LIMIT ?4");
   }
 
   /// See `Reads.exported`.
   public ExportPage exported(long account, long afterId, int limit) {
-    long end = stepEnd.with(afterId).number();
+    long end =
+        main.query(
+                "SELECT coalesce(max(id), 0) FROM (SELECT id FROM message WHERE id > ? ORDER BY id LIMIT "
+                    + STEP_ROWS
+                    + ")")
+            .with(afterId)
+            .number();
     if (end == 0) {
       return new ExportPage(List.of(), afterId, false);
     }
-    List<Message> found = messages.with(afterId, end, account, limit).list(ChatRows::readMessage);
+    List<Message> found =
+        main.query(
+                "SELECT "
+                    + ChatRows.MESSAGE_NOW
+                    + " FROM message AS m WHERE id > ?1 AND id <= ?2 AND (sender = ?3"
+                    + " OR (low > 0 AND (low = ?3 OR high = ?3))"
+                    + " OR (low = 0 AND EXISTS (SELECT 1 FROM room_member AS r WHERE r.room = m.high"
+                    + " AND r.account = ?3 AND r.joined <= m.id))) ORDER BY id LIMIT ?4")
+            .with(afterId, end, account, limit)
+            .list(ChatRows::readMessage);
     long last = found.size() == limit ? found.getLast().id() : end;
-    Set<Long> rooms = new HashSet<>(roomsOf.with(account).list(row -> row.getLong(1)));
+    Set<Long> rooms =
+        new HashSet<>(
+            main.query("SELECT room FROM room_member WHERE account = ?")
+                .with(account)
+                .list(row -> row.getLong(1)));
     List<MessageWithReactions> shown =
         messageRows.withReactions(found).stream()
             .map(message -> isIn(message, rooms) ? message : withOwnReactions(message, account))
@@ -63,5 +67,15 @@ public final class ExportReads {
     return new MessageWithReactions(
         shown.message(),
         shown.reactions().stream().filter(reaction -> reaction.account() == account).toList());
+  }
+
+  /// Some messages of an account, in log order.
+  ///
+  /// @param lastId the position up to which messages were looked at
+  /// @param more whether there are messages after it; they need not be the account's
+  public record ExportPage(List<MessageWithReactions> messages, long lastId, boolean more) {
+    public ExportPage {
+      messages = List.copyOf(messages);
+    }
   }
 }

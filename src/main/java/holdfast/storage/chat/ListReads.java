@@ -3,6 +3,7 @@ package holdfast.storage.chat;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
@@ -31,66 +32,10 @@ public final class ListReads {
   public record ProfileRow(
       String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
 
-  private final PreparedQuery users;
-  private final PreparedQuery profile;
-  private final PreparedQuery rooms;
-  private final PreparedQuery members;
-  private final PreparedQuery bans;
-  private final PreparedQuery isBanned;
-  private final PreparedQuery isInvited;
-  private final PreparedQuery invitations;
-  private final PreparedQuery announcements;
-  private final PreparedQuery inviteCodes;
-  private final PreparedQuery allInviteCodes;
+  private final Sqlite main;
 
   public ListReads(Sqlite main) {
-    users =
-        main.prepare(
-            "SELECT "
-                + ChatRows.ACCOUNT_COLUMNS
-                + " FROM account WHERE username > ?1 AND username >= ?2 AND username < ?3"
-                + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR disabled = 0"
-                + " AND id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0))"
-                + " ORDER BY username LIMIT ?5");
-    profile =
-        main.prepare(
-            "SELECT nullif(p.name, ''), nullif(p.face_id, 0), iif(?2, nullif(p.face, ''), NULL) FROM account a"
-                + " JOIN profile p ON p.account = a.id WHERE a.username = ?3 AND a.disabled = 0"
-                + " AND NOT EXISTS (SELECT 1 FROM block WHERE account = ?1 AND blocked = a.id)");
-    rooms =
-        main.prepare(
-            "SELECT "
-                + ChatRows.ROOM_COLUMNS
-                + ", members, EXISTS (SELECT 1 FROM room_member m WHERE m.room = r.id AND m.account = ?6)"
-                + " AS inside, EXISTS (SELECT 1 FROM invitation i WHERE i.room = r.id AND i.account = ?6)"
-                + " AS invited FROM room r WHERE closed = 0 AND name > ?1 AND name >= ?2 AND name < ?3"
-                + " AND name GLOB ?4 AND (private = 0 OR inside OR invited) ORDER BY name LIMIT ?5");
-    // Looks up the names of the room's members, not the other way round: a room has far fewer
-    // members than there are accounts.
-    members =
-        main.prepare(
-            "SELECT a.id, a.username, m.role, a.password_hash = '' FROM room_member m CROSS JOIN account a ON a.id = m.account"
-                + " WHERE m.room = ? AND a.username > ? ORDER BY a.username LIMIT ?");
-    announcements =
-        main.prepare(
-            "SELECT id, time, text FROM announcement WHERE time > ? AND "
-                + ANNOUNCED_STILL
-                + " ORDER BY id DESC LIMIT ?");
-    inviteCodes = main.prepare(inviteCodes("c.room = ?3 AND"));
-    allInviteCodes = main.prepare(inviteCodes(""));
-    isBanned = main.prepare("SELECT EXISTS (SELECT 1 FROM ban WHERE room = ? AND account = ?)");
-    isInvited =
-        main.prepare("SELECT EXISTS (SELECT 1 FROM invitation WHERE room = ? AND account = ?)");
-    invitations =
-        main.prepare(
-            "SELECT r.name FROM invitation i CROSS JOIN room r ON r.id = i.room"
-                + " WHERE i.account = ? AND r.closed = 0 ORDER BY i.room DESC LIMIT "
-                + INVITATIONS_MAX);
-    bans =
-        main.prepare(
-            "SELECT a.username, m.username, b.time FROM ban b CROSS JOIN account a ON a.id = b.account"
-                + " JOIN account m ON m.id = b.by"
-                + " WHERE b.room = ? AND a.username > ? ORDER BY a.username LIMIT ?");
+    this.main = main;
   }
 
   /// Selects what `InviteRules.valid` lets in.
@@ -108,7 +53,7 @@ public final class ListReads {
 
   /// See `Reads.inviteCodes`.
   public Page<InviteCodeRow> inviteCodes(OptionalLong room, Optional<String> after, int limit) {
-    PreparedQuery query = room.isPresent() ? inviteCodes : allInviteCodes;
+    PreparedQuery query = main.query(inviteCodes(room.isPresent() ? "c.room = ?3 AND" : ""));
     query.set(1, after.map(InviteCode::numberOf).orElse(Long.MIN_VALUE)).set(2, limit + 1);
     if (room.isPresent()) {
       query.set(3, room.getAsLong());
@@ -125,22 +70,37 @@ public final class ListReads {
   }
 
   public boolean isBanned(long room, long account) {
-    return isBanned.with(room, account).number() != 0;
+    return main.query("SELECT EXISTS (SELECT 1 FROM ban WHERE room = ? AND account = ?)")
+            .with(room, account)
+            .number()
+        != 0;
   }
 
   /// The names of the rooms that an account is invited to, the newest rooms first.
   public List<String> invitations(long account) {
-    return invitations.with(account).list(row -> row.getString(1));
+    return main.query(
+            "SELECT r.name FROM invitation i CROSS JOIN room r ON r.id = i.room"
+                + " WHERE i.account = ? AND r.closed = 0 ORDER BY i.room DESC LIMIT "
+                + INVITATIONS_MAX)
+        .with(account)
+        .list(row -> row.getString(1));
   }
 
   public boolean isInvited(long room, long account) {
-    return isInvited.with(room, account).number() != 0;
+    return main.query("SELECT EXISTS (SELECT 1 FROM invitation WHERE room = ? AND account = ?)")
+            .with(room, account)
+            .number()
+        != 0;
   }
 
   /// See `Reads.bans`.
   public Page<BanRow> bans(long room, Optional<String> afterUsername, int limit) {
     List<BanRow> found =
-        bans.set(1, room)
+        main.query(
+                "SELECT a.username, m.username, b.time FROM ban b CROSS JOIN account a ON a.id = b.account"
+                    + " JOIN account m ON m.id = b.by"
+                    + " WHERE b.room = ? AND a.username > ? ORDER BY a.username LIMIT ?")
+            .set(1, room)
             .set(2, afterUsername.orElse(""))
             .set(3, limit + 1)
             .list(row -> new BanRow(row.getString(1), row.getString(2), row.getLong(3)));
@@ -149,7 +109,10 @@ public final class ListReads {
 
   /// See `Reads.announcementsSince`.
   public List<ChatEvent.Announced> announcementsSince(long time, int limit) {
-    return announcements
+    return main.query(
+            "SELECT id, time, text FROM announcement WHERE time > ? AND "
+                + ANNOUNCED_STILL
+                + " ORDER BY id DESC LIMIT ?")
         .with(time, limit)
         .list(row -> new ChatEvent.Announced(row.getLong(1), 0, row.getLong(2), row.getString(3)))
         .reversed();
@@ -160,6 +123,14 @@ public final class ListReads {
     if (fitsNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
+    PreparedQuery users =
+        main.query(
+            "SELECT "
+                + ChatRows.ACCOUNT_COLUMNS
+                + " FROM account WHERE username > ?1 AND username >= ?2 AND username < ?3"
+                + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR disabled = 0"
+                + " AND id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0))"
+                + " ORDER BY username LIMIT ?5");
     setNames(users, pattern, after, limit);
     users.set(6, folded);
     return Page.cut(users.list(ChatRows::readAccount), limit);
@@ -169,7 +140,11 @@ public final class ListReads {
   public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
     return usernames.stream()
         .flatMap(username ->
-            profile
+            main
+                .query(
+                    "SELECT nullif(p.name, ''), nullif(p.face_id, 0), iif(?2, nullif(p.face, ''), NULL) FROM account a"
+                        + " JOIN profile p ON p.account = a.id WHERE a.username = ?3 AND a.disabled = 0"
+                        + " AND NOT EXISTS (SELECT 1 FROM block WHERE account = ?1 AND blocked = a.id)")
                 .with(viewer, withFaces ? 1 : 0)
                 .set(3, username)
                 .first(row ->
@@ -188,6 +163,14 @@ public final class ListReads {
     if (fitsNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
+    PreparedQuery rooms =
+        main.query(
+            "SELECT "
+                + ChatRows.ROOM_COLUMNS
+                + ", members, EXISTS (SELECT 1 FROM room_member m WHERE m.room = r.id AND m.account = ?6)"
+                + " AS inside, EXISTS (SELECT 1 FROM invitation i WHERE i.room = r.id AND i.account = ?6)"
+                + " AS invited FROM room r WHERE closed = 0 AND name > ?1 AND name >= ?2 AND name < ?3"
+                + " AND name GLOB ?4 AND (private = 0 OR inside OR invited) ORDER BY name LIMIT ?5");
     setNames(rooms, pattern, after, limit);
     rooms.set(6, account);
     List<RoomRow> found =
@@ -199,8 +182,12 @@ public final class ListReads {
 
   /// See `Reads.members`.
   public Page<MemberRow> members(long room, Optional<String> afterUsername, int limit) {
+    // Looks up the names of the room's members, not the other way round: a room has far fewer
+    // members than there are accounts.
     List<MemberRow> found =
-        members
+        main.query(
+                "SELECT a.id, a.username, m.role, a.password_hash = '' FROM room_member m CROSS JOIN account a ON a.id = m.account"
+                    + " WHERE m.room = ? AND a.username > ? ORDER BY a.username LIMIT ?")
             .set(1, room)
             .set(2, afterUsername.orElse(""))
             .set(3, limit + 1)
@@ -236,4 +223,27 @@ public final class ListReads {
   private static String globOf(String pattern) {
     return STARS.matcher(pattern).replaceAll("*").replace("[", "[[]").replace("?", "[?]");
   }
+
+  /// An account that is banned from a room, with the names of both accounts.
+  ///
+  /// @param by the name of the account that banned it
+  /// @param time when, in milliseconds since the epoch
+  public record BanRow(String username, String by, long time) {}
+
+  /// An invite code as listed.
+  ///
+  /// @param id see `InviteCode.id`
+  /// @param room the name of its room; empty: none
+  /// @param by the name of the owner who made it; empty: an operator
+  public record InviteCodeRow(
+      String id, Optional<String> room, long uses, long until, Optional<String> by) {}
+
+  /// A member in the list of a room's members.
+  ///
+  /// @param guest see `Account.isGuest`
+  public record MemberRow(long account, String username, RoomRole role, boolean guest) {}
+
+  /// A room in the list of rooms: its number of members, and whether the asking account is a member
+  /// or invited.
+  public record RoomRow(Room room, long members, boolean member, boolean invited) {}
 }

@@ -1,14 +1,13 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
+import holdfast.chat.ChatEvent.EventFilter;
 import holdfast.chat.ChatEvent.RoomChange;
-import holdfast.chat.EventFilter;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
-import holdfast.chat.model.MessageChange;
+import holdfast.chat.model.Message.MessageChange;
 import holdfast.chat.model.Timelines;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -45,49 +44,16 @@ public final class MissedEventsScan {
   /// Characters of all texts of one call, which limits its memory: a text more is read at most.
   private static final int TEXTS_MAX = 64 << 10;
 
-  private final PreparedQuery roomsOf;
-  private final PreparedQuery messages;
-  private final PreparedQuery marks;
-  private final PreparedQuery roomEvents;
-  private final PreparedQuery changes;
-  private final PreparedQuery announcements;
+  private final Sqlite main;
   private final int rowsPerConversation;
   private final ChatRows rows;
   private final MessageRows messageRows;
-  private final PreparedQuery eventsOfCommand;
 
   public MissedEventsScan(Sqlite main, ChatRows rows, int rowsPerConversation) {
+    this.main = main;
     this.rows = rows;
     this.rowsPerConversation = rowsPerConversation;
     messageRows = new MessageRows(main);
-    roomsOf = main.prepare("SELECT room, joined FROM room_member WHERE account = ?");
-    messages =
-        main.prepare(
-            "SELECT id FROM message WHERE id BETWEEN ?1 AND ?2 AND (low = ?3 OR high = ?3"
-                + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5)))) ORDER BY id LIMIT ?4");
-    marks =
-        main.prepare(
-            "SELECT id, low, high, account, seq FROM mark WHERE id BETWEEN ?1 AND ?2"
-                + " AND (low = ?3 OR high = ?3 OR account = ?3) ORDER BY id LIMIT ?4");
-    roomEvents =
-        main.prepare(
-            ROOM_EVENTS
-                + " WHERE (id, part) > (?1, ?6) AND id <= ?2 AND (account = ?5"
-                + " OR room IN (SELECT value FROM json_each(?3))) ORDER BY id, part LIMIT ?4");
-    eventsOfCommand = main.prepare(ROOM_EVENTS + " WHERE id = ?1 ORDER BY part");
-    announcements =
-        main.prepare(
-            "SELECT id, time, text FROM announcement WHERE id BETWEEN ? AND ? AND "
-                + ListReads.ANNOUNCED_STILL
-                + " ORDER BY id LIMIT ?");
-    changes =
-        main.prepare(
-            "SELECT "
-                + MessageRows.CHANGE_COLUMNS
-                + " FROM message_change WHERE id BETWEEN ?1 AND ?2 AND (account = ?3 OR kind <> 2)"
-                + " AND (low = ?3 OR high = ?3"
-                + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5))))"
-                + " ORDER BY id, part LIMIT ?4");
   }
 
   /// See `Reads.missed`. Reads one snapshot of each file; `conversations` has that of the index,
@@ -104,7 +70,7 @@ public final class MissedEventsScan {
       return new MissedEvents.TooOld();
     }
     Map<Long, Long> joined = new TreeMap<>();
-    roomsOf
+    main.query("SELECT room, joined FROM room_member WHERE account = ?")
         .with(account)
         .visit(row -> {
           joined.put(row.getLong(1), row.getLong(2));
@@ -130,7 +96,9 @@ public final class MissedEventsScan {
     SequencedCollection<Long> found =
         (long) news.size() * rowsPerConversation < stretch.to - from
             ? conversations.firstMessages(news, stretch.to, rowsMax)
-            : messages
+            : main.query(
+                    "SELECT id FROM message WHERE id BETWEEN ?1 AND ?2 AND (low = ?3 OR high = ?3"
+                        + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5)))) ORDER BY id LIMIT ?4")
                 .with(from, stretch.to, filter.account(), rowsMax)
                 .set(5, rooms(filter))
                 .list(row -> row.getLong(1));
@@ -157,7 +125,13 @@ public final class MissedEventsScan {
   private void readChanges(EventFilter filter, Stretch stretch, int limit) {
     int rowsMax = limit + PARTS_MAX;
     List<MessageChange> found =
-        changes
+        main.query(
+                "SELECT "
+                    + MessageRows.CHANGE_COLUMNS
+                    + " FROM message_change WHERE id BETWEEN ?1 AND ?2 AND (account = ?3 OR kind <> 2)"
+                    + " AND (low = ?3 OR high = ?3"
+                    + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5))))"
+                    + " ORDER BY id, part LIMIT ?4")
             .with(stretch.fromWhole(), stretch.to, filter.account(), rowsMax)
             .set(5, rooms(filter))
             .list(MessageRows::readChange);
@@ -230,7 +204,9 @@ public final class MissedEventsScan {
   private void readMarks(EventFilter filter, Stretch stretch, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.ReadMoved> found =
-        marks
+        main.query(
+                "SELECT id, low, high, account, seq FROM mark WHERE id BETWEEN ?1 AND ?2"
+                    + " AND (low = ?3 OR high = ?3 OR account = ?3) ORDER BY id LIMIT ?4")
             .with(stretch.fromWhole(), stretch.to, filter.account(), rowsMax)
             .list(row ->
                 new ChatEvent.ReadMoved(
@@ -252,7 +228,10 @@ public final class MissedEventsScan {
   private void readRoomEvents(EventFilter filter, Stretch stretch, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.RoomChanged> found =
-        roomEvents
+        main.query(
+                ROOM_EVENTS
+                    + " WHERE (id, part) > (?1, ?6) AND id <= ?2 AND (account = ?5"
+                    + " OR room IN (SELECT value FROM json_each(?3))) ORDER BY id, part LIMIT ?4")
             .with(stretch.from, stretch.to)
             .set(3, rooms(filter))
             .set(4, rowsMax)
@@ -264,7 +243,10 @@ public final class MissedEventsScan {
       // once.
       long last = found.getLast().id();
       found.removeIf(event -> event.id() == last);
-      found.addAll(eventsOfCommand.with(last).list(MissedEventsScan::readRoomEvent));
+      found.addAll(
+          main.query(ROOM_EVENTS + " WHERE id = ?1 ORDER BY part")
+              .with(last)
+              .list(MissedEventsScan::readRoomEvent));
       stretch.completeTo(last);
     }
     for (ChatEvent.RoomChanged event : found) {
@@ -277,7 +259,10 @@ public final class MissedEventsScan {
   private void readAnnouncements(Stretch stretch, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.Announced> found =
-        announcements
+        main.query(
+                "SELECT id, time, text FROM announcement WHERE id BETWEEN ? AND ? AND "
+                    + ListReads.ANNOUNCED_STILL
+                    + " ORDER BY id LIMIT ?")
             .with(stretch.fromWhole(), stretch.to, rowsMax)
             .list(row ->
                 new ChatEvent.Announced(row.getLong(1), 0, row.getLong(2), row.getString(3)));
@@ -342,5 +327,26 @@ public final class MissedEventsScan {
       }
       return new MissedEvents.Page(missed, to, MissedEvents.WHOLE_COMMAND, to < upToId);
     }
+  }
+
+  /// The events that an account missed while it was offline.
+  public sealed interface MissedEvents {
+    /// The part of a position after all events of its command.
+    int WHOLE_COMMAND = Integer.MAX_VALUE;
+
+    /// Events in log order. One call reads a limited range of the log, so a page may have few
+    /// events or none and still have `more`. Continue from (`lastId`, `lastPart`).
+    ///
+    /// @param lastId with `lastPart`, the position up to which the log was searched
+    record Page(List<ChatEvent> events, long lastId, int lastPart, boolean more)
+        implements MissedEvents {
+      public Page {
+        events = List.copyOf(events);
+      }
+    }
+
+    /// The position is of another timeline or ahead of this server, or too much has happened since:
+    /// the client must reload.
+    record TooOld() implements MissedEvents {}
   }
 }

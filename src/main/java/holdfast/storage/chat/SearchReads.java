@@ -4,7 +4,8 @@ import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.storage.index.SearchTerms;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.index.SearchIndexer.SearchTerms;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
@@ -42,21 +43,18 @@ public final class SearchReads {
   /// found once they are indexed.
   private static final int EDITED_MAX = 1_000;
 
+  private final Sqlite main;
+  private final Sqlite index;
   private final ChatRows rows;
   private final MessageRows messageRows;
-  private final PreparedQuery searchedId;
-  private final PreparedQuery applied;
   private final PreparedQuery scanOne;
   private final PreparedQuery scanAll;
-  private final PreparedQuery newestUpTo;
-  private final PreparedQuery find;
-  private final PreparedQuery edited;
 
   public SearchReads(Sqlite main, Sqlite index, ChatRows rows) {
+    this.main = main;
+    this.index = index;
     this.rows = rows;
     messageRows = new MessageRows(main);
-    searchedId = index.prepare("SELECT searched_id FROM merge_point");
-    applied = main.prepare("SELECT applied_id FROM state");
     String scan =
         "SELECT "
             + ChatRows.MESSAGE_NOW
@@ -67,17 +65,6 @@ public final class SearchReads {
             scan
                 + " AND (low = ?3 OR high = ?3"
                 + " OR (low = 0 AND high IN (SELECT value FROM json_each(?4)))) ORDER BY id DESC");
-    newestUpTo = main.prepare("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?");
-    find =
-        index.prepare(
-            "SELECT rowid FROM message_words WHERE message_words MATCH ? AND rowid BETWEEN ? AND ?"
-                + " ORDER BY rowid DESC LIMIT "
-                + BATCH);
-    edited =
-        main.prepare(
-            "SELECT message FROM message_change WHERE id > ?1 AND kind = 0 AND message <= ?1"
-                + " ORDER BY id DESC LIMIT "
-                + EDITED_MAX);
   }
 
   /// See `Reads.search`. Needs a transaction of the index, and one of the main file that began
@@ -90,13 +77,20 @@ public final class SearchReads {
       int limit) {
     List<Long> rooms = conversation.isPresent() ? List.of() : rows.roomsOf(account);
     Search search = new Search(account, query, conversation, rooms, limit);
-    long top = Math.min(before - 1, applied.number());
-    long searched = searchedId.number();
+    long top = Math.min(before - 1, main.query("SELECT applied_id FROM state").number());
+    long searched = index.query("SELECT searched_id FROM merge_point").number();
     Optional<String> expression = SearchTerms.expressionOf(query, account, rooms, conversation);
     if (expression.isEmpty()) {
       search.scan(0, top);
     } else if (search.scan(Math.min(searched, top), top)) {
-      NavigableSet<Long> changed = new TreeSet<>(edited.with(searched).list(row -> row.getLong(1)));
+      NavigableSet<Long> changed =
+          new TreeSet<>(
+              main.query(
+                      "SELECT message FROM message_change WHERE id > ?1 AND kind = 0 AND message <= ?1"
+                          + " ORDER BY id DESC LIMIT "
+                          + EDITED_MAX)
+                  .with(searched)
+                  .list(row -> row.getLong(1)));
       search.find(expression.get(), Math.min(searched, top), changed);
     }
     return search.page();
@@ -141,7 +135,12 @@ public final class SearchReads {
     /// continue with older ones.
     boolean scan(long low, long top) {
       // Skips the gaps between the ids of two timelines.
-      long newest = Math.max(low, newestUpTo.with(top).number());
+      long newest =
+          Math.max(
+              low,
+              main.query("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?")
+                  .with(top)
+                  .number());
       long end = Math.max(low, newest - SCAN_IDS_MAX);
       reached = top + 1;
       if (top > end) {
@@ -173,7 +172,15 @@ public final class SearchReads {
         long low = Math.max(0, high - stretch);
         NavigableSet<Long> ids = new TreeSet<>(changed.subSet(low, false, high, true));
         List<Long> batch =
-            find.set(1, expression).set(2, low + 1).set(3, high).list(row -> row.getLong(1));
+            index
+                .query(
+                    "SELECT rowid FROM message_words WHERE message_words MATCH ? AND rowid BETWEEN ? AND ?"
+                        + " ORDER BY rowid DESC LIMIT "
+                        + BATCH)
+                .set(1, expression)
+                .set(2, low + 1)
+                .set(3, high)
+                .list(row -> row.getLong(1));
         if (batch.size() == BATCH) {
           low = batch.getLast() - 1;
           ids = new TreeSet<>(ids.tailSet(low, false));
@@ -228,6 +235,15 @@ public final class SearchReads {
       return new SearchPage(
           messageRows.withReactions(found),
           reached == 0 ? OptionalLong.empty() : OptionalLong.of(reached));
+    }
+  }
+
+  /// The result of a search, newest messages first.
+  ///
+  /// @param next where to continue: everything from this id on was searched; empty at the end
+  public record SearchPage(List<MessageWithReactions> messages, OptionalLong next) {
+    public SearchPage {
+      messages = List.copyOf(messages);
     }
   }
 }

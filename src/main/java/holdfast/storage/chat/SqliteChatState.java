@@ -1,35 +1,38 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
-import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.chat.model.MessageChange;
+import holdfast.chat.model.Message.MessageChange;
+import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Reaction;
+import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Room;
-import holdfast.chat.model.RoomMember;
+import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.check.Check;
 import holdfast.storage.index.DedupTableLoader;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.Memtable;
+import holdfast.storage.index.Memtable.MemtableRow;
 import holdfast.storage.index.MemtableList;
-import holdfast.storage.index.MemtableRow;
+import holdfast.storage.index.RequestBlock.RequestPacker;
 import holdfast.storage.index.RequestIdColumn;
-import holdfast.storage.index.RequestPacker;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The chat tables as the replica thread sees them, including its open transaction. Last seqs and
@@ -626,5 +629,92 @@ public final class SqliteChatState extends AccountRelations {
 
   static void mustChange(PreparedQuery query, String what, long id) {
     Check.that(query.update() == 1, "no %s %d", what, id);
+  }
+
+  /// An LRU cache of rows by key for the replica thread, because rules look up the same accounts
+  /// for every message. The code that changes a row must call `put` or `forget`, and `clear` after
+  /// a rollback.
+  private static final class RowCache<K, V> {
+    private final Map<K, Optional<V>> rows;
+    private final Function<K, Optional<V>> load;
+
+    /// @param max the maximum number of rows, including those known to be absent
+    RowCache(int max, Function<K, Optional<V>> load) {
+      this.load = load;
+      this.rows =
+          new LinkedHashMap<>(16, 0.75f, true) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<K, Optional<V>> eldest) {
+              return size() > max;
+            }
+          };
+    }
+
+    Optional<V> row(K key) {
+      Optional<V> row = rows.get(key);
+      if (row == null) {
+        row = load.apply(key);
+        rows.put(key, row);
+      }
+      return row;
+    }
+
+    void put(K key, V row) {
+      rows.put(key, Optional.of(row));
+    }
+
+    void forget(K key) {
+      rows.remove(key);
+    }
+
+    void clear() {
+      rows.clear();
+    }
+  }
+
+  /// The table `request`: the outcomes of requests other than stored messages, whose own rows have
+  /// them. Owned by the replica thread.
+  private static final class RequestOutcomes {
+    private final PreparedQuery add;
+    private final PreparedQuery outcome;
+
+    RequestOutcomes(Sqlite main) {
+      add =
+          main.prepare(
+              "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low,"
+                  + " code, message) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
+      outcome = main.prepare("SELECT code, message FROM request WHERE id = ?");
+    }
+
+    void add(RememberedRequest request, Outcome result) {
+      add.with(
+          request.id(),
+          request.time(),
+          request.principal(),
+          request.key().high(),
+          request.key().low(),
+          request.payload().high(),
+          request.payload().low());
+      switch (result) {
+        case Outcome.Done(long _) -> add.set(8, "").set(9, "");
+        case Outcome.Refused(long _, Refusal code, String message) ->
+            add.set(8, code.name()).set(9, message);
+        case Outcome.Sent sent -> Check.that(false, "%s is remembered by its message", sent);
+      }
+      add.update();
+    }
+
+    Optional<Outcome> outcome(long id) {
+      return outcome
+          .with(id)
+          .first(row -> {
+            String code = row.getString(1);
+            return code.isEmpty()
+                ? new Outcome.Done(id)
+                : new Outcome.Refused(id, Refusal.valueOf(code), row.getString(2));
+          });
+    }
   }
 }

@@ -8,6 +8,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,53 +48,11 @@ public final class IndexFile implements AutoCloseable {
 
   private final Path file;
   private final Sqlite sqlite;
-  private final PreparedQuery mergePoint;
-  private final PreparedQuery moveMergePoint;
-  private final PreparedQuery messageId;
-  private final PreparedQuery addMessages;
-  private final PreparedQuery dropMessages;
-  private final PreparedQuery moveHead;
-  private final PreparedQuery addConversation;
-  private final PreparedQuery moveRead;
-  private final PreparedQuery searchedId;
-  private final PreparedQuery moveSearchedId;
-  private final PreparedQuery putWords;
-  private final PreparedQuery removeWords;
   private final PreparedQuery mergeWords;
-  private final PreparedQuery changesEver;
-  private final PreparedQuery putRequests;
-  private final PreparedQuery dropRequests;
-  private final PreparedQuery requestSpans;
 
   private IndexFile(Path file, Sqlite sqlite) {
     this.file = file;
     this.sqlite = sqlite;
-    mergePoint = sqlite.prepare("SELECT id FROM merge_point");
-    moveMergePoint = sqlite.prepare("UPDATE merge_point SET id = ?");
-    messageId =
-        sqlite.prepare(
-            "SELECT first_seq, ids FROM message_index WHERE low = ? AND high = ? AND first_seq <= ?"
-                + " ORDER BY first_seq DESC LIMIT 1");
-    addMessages =
-        sqlite.prepare("INSERT INTO message_index(low, high, first_seq, ids) VALUES (?, ?, ?, ?)");
-    dropMessages =
-        sqlite.prepare(
-            "DELETE FROM message_index WHERE low = ?1 AND high = ?2 AND first_seq <"
-                + " (SELECT max(first_seq) FROM message_index"
-                + " WHERE low = ?1 AND high = ?2 AND first_seq <= ?3)");
-    moveHead =
-        sqlite.prepare(
-            "INSERT OR REPLACE INTO head(low, high, last_seq, last_id) VALUES (?, ?, ?, ?)");
-    addConversation =
-        sqlite.prepare("INSERT INTO account_conversation(account, low, high) VALUES (?, ?, ?)");
-    moveRead =
-        sqlite.prepare(
-            "INSERT INTO read_position(account, low, high, seq) VALUES (?, ?, ?, ?)"
-                + " ON CONFLICT DO UPDATE SET seq = max(seq, excluded.seq)");
-    searchedId = sqlite.prepare("SELECT searched_id FROM merge_point");
-    moveSearchedId = sqlite.prepare("UPDATE merge_point SET searched_id = ?");
-    putWords = sqlite.prepare("INSERT OR REPLACE INTO message_words(rowid, words) VALUES (?, ?)");
-    removeWords = sqlite.prepare("DELETE FROM message_words WHERE rowid = ?");
     // FTS5 would merge whenever words are added, as much as it considers right. Here it merges a
     // little at a time.
     configureWords(sqlite, "automerge", 0);
@@ -103,17 +62,6 @@ public final class IndexFile implements AutoCloseable {
         sqlite.prepare(
             "INSERT INTO message_words(message_words, rank) VALUES ('merge', %d)"
                 .formatted(WORDS_PAGES));
-    changesEver = sqlite.prepare("SELECT total_changes()");
-    putRequests =
-        sqlite.prepare(
-            "INSERT OR REPLACE INTO request_block(last_id, after_id, checksum, requests)"
-                + " VALUES (?, ?, ?, ?)");
-    dropRequests =
-        sqlite.prepare(
-            "DELETE FROM request_block WHERE last_id <= (SELECT last_id FROM request_block"
-                + " ORDER BY last_id DESC LIMIT 1 OFFSET ?)");
-    requestSpans =
-        sqlite.prepare("SELECT after_id, last_id FROM request_block ORDER BY last_id DESC LIMIT ?");
   }
 
   private static void configureWords(Sqlite sqlite, String option, int value) {
@@ -194,13 +142,16 @@ public final class IndexFile implements AutoCloseable {
 
   /// Everything up to this id is merged.
   long mergePoint() {
-    return mergePoint.number();
+    return sqlite.query("SELECT id FROM merge_point").number();
   }
 
   /// The id of this message according to the index.
   Optional<Long> idOf(ConversationId conversation, long seq) {
     List<Long> found = new ArrayList<>();
-    messageId
+    sqlite
+        .query(
+            "SELECT first_seq, ids FROM message_index WHERE low = ? AND high = ? AND first_seq <= ?"
+                + " ORDER BY first_seq DESC LIMIT 1")
         .with(conversation.low(), conversation.high(), seq)
         .visit(row -> {
           PackedIds.unpack(row.getBytes(2), row.getLong(1), seq, seq, found);
@@ -211,33 +162,44 @@ public final class IndexFile implements AutoCloseable {
 
   /// Everything up to this id is in the full-text index.
   long searchedId() {
-    return searchedId.number();
+    return sqlite.query("SELECT searched_id FROM merge_point").number();
   }
 
   /// Sets the words of a message; an empty text removes them.
   void putWords(long message, String words) {
     if (words.isEmpty()) {
-      removeWords.with(message).update();
+      sqlite.query("DELETE FROM message_words WHERE rowid = ?").with(message).update();
     } else {
-      putWords.set(1, message).set(2, words).update();
+      sqlite
+          .query("INSERT OR REPLACE INTO message_words(rowid, words) VALUES (?, ?)")
+          .set(1, message)
+          .set(2, words)
+          .update();
     }
   }
 
   /// Forgets where the messages of a conversation are that were purged, up to `seq`. Some before it
   /// stay: ids are packed.
   void dropMessages(ConversationId conversation, long seq) {
-    dropMessages.with(conversation.low(), conversation.high(), seq).update();
+    sqlite
+        .query(
+            "DELETE FROM message_index WHERE low = ?1 AND high = ?2 AND first_seq <"
+                + " (SELECT max(first_seq) FROM message_index"
+                + " WHERE low = ?1 AND high = ?2 AND first_seq <= ?3)")
+        .with(conversation.low(), conversation.high(), seq)
+        .update();
   }
 
   /// Moves the point up to which all messages are searchable. Called at the end of the transaction
   /// that adds their words, because FTS5 then writes the collected words as a new segment.
   void moveSearchedId(long upToId) {
-    moveSearchedId.with(upToId).update();
+    sqlite.query("UPDATE merge_point SET searched_id = ?").with(upToId).update();
   }
 
   /// Merges some of the segments created by adding words, so that a search reads fewer. Returns
   /// false if there was nothing to merge.
   boolean mergeWords() {
+    PreparedQuery changesEver = sqlite.query("SELECT total_changes()");
     long before = changesEver.number();
     mergeWords.update();
     return changesEver.number() - before >= WORDS_MERGED_MIN;
@@ -246,17 +208,26 @@ public final class IndexFile implements AutoCloseable {
   /// Stores a block of requests, and deletes all but the newest `blocksKept`.
   void putRequests(RequestBlock block, int blocksKept) {
     inTransaction(() -> {
-      putRequests
+      sqlite
+          .query(
+              "INSERT OR REPLACE INTO request_block(last_id, after_id, checksum, requests)"
+                  + " VALUES (?, ?, ?, ?)")
           .with(block.lastId(), block.afterId(), block.checksum())
           .set(4, block.bytes())
           .update();
-      dropRequests.with(blocksKept).update();
+      sqlite
+          .query(
+              "DELETE FROM request_block WHERE last_id <= (SELECT last_id FROM request_block"
+                  + " ORDER BY last_id DESC LIMIT 1 OFFSET ?)")
+          .with(blocksKept)
+          .update();
     });
   }
 
   /// The ranges of the newest blocks, at most `count`, newest first.
   List<RequestBlock.Span> requestSpans(int count) {
-    return requestSpans
+    return sqlite
+        .query("SELECT after_id, last_id FROM request_block ORDER BY last_id DESC LIMIT ?")
         .with(count)
         .list(row -> new RequestBlock.Span(row.getLong(1), row.getLong(2)));
   }
@@ -285,13 +256,19 @@ public final class IndexFile implements AutoCloseable {
       for (Map.Entry<Long, Set<ConversationId>> entry : memtable.sortedStarted().entrySet()) {
         List<ConversationId> sorted = entry.getValue().stream().sorted().toList();
         for (ConversationId conversation : sorted) {
-          addConversation.with(entry.getKey(), conversation.low(), conversation.high()).update();
+          sqlite
+              .query("INSERT INTO account_conversation(account, low, high) VALUES (?, ?, ?)")
+              .with(entry.getKey(), conversation.low(), conversation.high())
+              .update();
           breathe.run();
         }
       }
       for (Map.Entry<Memtable.ReadKey, Long> entry : memtable.sortedReads().entrySet()) {
         Memtable.ReadKey key = entry.getKey();
-        moveRead
+        sqlite
+            .query(
+                "INSERT INTO read_position(account, low, high, seq) VALUES (?, ?, ?, ?)"
+                    + " ON CONFLICT DO UPDATE SET seq = max(seq, excluded.seq)")
             .with(
                 key.account(),
                 key.conversation().low(),
@@ -300,19 +277,23 @@ public final class IndexFile implements AutoCloseable {
             .update();
         breathe.run();
       }
-      moveMergePoint.with(upToId).update();
+      sqlite.query("UPDATE merge_point SET id = ?").with(upToId).update();
     });
   }
 
   private void addRun(ConversationId conversation, Memtable.Run run) {
     for (int from = 0; from < run.count(); from += PackedIds.IDS_MAX) {
       int count = Math.min(PackedIds.IDS_MAX, run.count() - from);
-      addMessages
+      sqlite
+          .query("INSERT INTO message_index(low, high, first_seq, ids) VALUES (?, ?, ?, ?)")
           .with(conversation.low(), conversation.high(), run.firstSeq() + from)
           .set(4, PackedIds.pack(run.ids(), from, count))
           .update();
     }
-    moveHead.with(conversation.low(), conversation.high(), run.lastSeq(), run.lastId()).update();
+    sqlite
+        .query("INSERT OR REPLACE INTO head(low, high, last_seq, last_id) VALUES (?, ?, ?, ?)")
+        .with(conversation.low(), conversation.high(), run.lastSeq(), run.lastId())
+        .update();
   }
 
   /// Copies the write-ahead log into the file if it is long, and returns whether it was. This is
@@ -342,5 +323,34 @@ public final class IndexFile implements AutoCloseable {
   @Override
   public void close() {
     sqlite.close();
+  }
+
+  /// The ids of consecutive messages of one conversation, as stored in a row of the index: eight
+  /// bytes each, big-endian. The seq of the first one is in another column. The rows of a
+  /// conversation have no gaps and never change.
+  static final class PackedIds {
+    /// The maximum number of ids in one row, which a look-up of a single id must read.
+    static final int IDS_MAX = 128;
+
+    private PackedIds() {}
+
+    /// Packs `count` ids, starting with `ids[from]`.
+    static byte[] pack(long[] ids, int from, int count) {
+      ByteBuffer packed = ByteBuffer.allocate(count * Long.BYTES);
+      for (int i = from; i < from + count; i++) {
+        packed.putLong(ids[i]);
+      }
+      return packed.array();
+    }
+
+    /// Adds to `found` the ids of the messages `from` to `to` (seqs) that are in the row starting
+    /// with `firstSeq`.
+    static void unpack(byte[] packed, long firstSeq, long from, long to, List<Long> found) {
+      ByteBuffer ids = ByteBuffer.wrap(packed);
+      long lastSeq = firstSeq + packed.length / Long.BYTES - 1;
+      for (long seq = Math.max(from, firstSeq); seq <= Math.min(to, lastSeq); seq++) {
+        found.add(ids.getLong((int) (seq - firstSeq) * Long.BYTES));
+      }
+    }
   }
 }

@@ -1,6 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.index.Memtable.MemtableRow;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;

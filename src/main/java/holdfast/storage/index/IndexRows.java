@@ -1,7 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.index.IndexFile.PackedIds;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,12 +9,7 @@ import java.util.Optional;
 
 /// Look-ups in the index through one connection. They see merged rows only.
 public final class IndexRows {
-  private final PreparedQuery head;
-  private final PreparedQuery readSeq;
-  private final PreparedQuery ids;
-  private final PreparedQuery directs;
-  private final PreparedQuery directsOf;
-  private final PreparedQuery mergePoint;
+  private final Sqlite index;
 
   /// The newest message of a conversation.
   public record Head(long lastSeq, long lastId) {}
@@ -23,41 +18,25 @@ public final class IndexRows {
   public record Direct(ConversationId conversation, Head head, long readSeq) {}
 
   public IndexRows(Sqlite index) {
-    head = index.prepare("SELECT last_seq, last_id FROM head WHERE low = ? AND high = ?");
-    readSeq =
-        index.prepare("SELECT seq FROM read_position WHERE account = ? AND low = ? AND high = ?");
-    ids =
-        index.prepare(
-            "SELECT first_seq, ids FROM message_index WHERE low = ?1 AND high = ?2"
-                + " AND first_seq <= ?4 AND first_seq >= coalesce((SELECT max(first_seq)"
-                + " FROM message_index WHERE low = ?1 AND high = ?2 AND first_seq <= ?3), 0)"
-                + " ORDER BY first_seq");
-    directs =
-        index.prepare(
-            "SELECT c.low, c.high, h.last_seq, h.last_id, coalesce(r.seq, 0)"
-                + " FROM account_conversation c"
-                + " JOIN head h ON h.low = c.low AND h.high = c.high"
-                + " LEFT JOIN read_position r"
-                + " ON r.account = c.account AND r.low = c.low AND r.high = c.high"
-                + " WHERE c.account = ?");
-    directsOf =
-        index.prepare("SELECT low, high FROM account_conversation WHERE account = ? LIMIT ?");
-    mergePoint = index.prepare("SELECT id FROM merge_point");
+    this.index = index;
   }
 
   /// Starts the snapshot of the open transaction by reading something.
   public void fixSnapshot() {
-    mergePoint.first(row -> row.getLong(1));
+    index.query("SELECT id FROM merge_point").first(row -> row.getLong(1));
   }
 
   public Optional<Head> head(ConversationId conversation) {
-    return head.with(conversation.low(), conversation.high())
+    return index
+        .query("SELECT last_seq, last_id FROM head WHERE low = ? AND high = ?")
+        .with(conversation.low(), conversation.high())
         .first(row -> new Head(row.getLong(1), row.getLong(2)));
   }
 
   /// The merged read position; 0 if there is none.
   public long readSeq(long account, ConversationId conversation) {
-    return readSeq
+    return index
+        .query("SELECT seq FROM read_position WHERE account = ? AND low = ? AND high = ?")
         .with(account, conversation.low(), conversation.high())
         .first(row -> row.getLong(1))
         .orElse(0L);
@@ -66,7 +45,13 @@ public final class IndexRows {
   /// The merged ids of the messages `from` to `to` (seqs, inclusive), ascending.
   public List<Long> ids(ConversationId conversation, long from, long to) {
     List<Long> found = new ArrayList<>();
-    ids.with(conversation.low(), conversation.high(), from, to)
+    index
+        .query(
+            "SELECT first_seq, ids FROM message_index WHERE low = ?1 AND high = ?2"
+                + " AND first_seq <= ?4 AND first_seq >= coalesce((SELECT max(first_seq)"
+                + " FROM message_index WHERE low = ?1 AND high = ?2 AND first_seq <= ?3), 0)"
+                + " ORDER BY first_seq")
+        .with(conversation.low(), conversation.high(), from, to)
         .visit(row -> {
           PackedIds.unpack(row.getBytes(2), row.getLong(1), from, to, found);
           return true;
@@ -75,7 +60,14 @@ public final class IndexRows {
   }
 
   public List<Direct> directs(long account) {
-    return directs
+    return index
+        .query(
+            "SELECT c.low, c.high, h.last_seq, h.last_id, coalesce(r.seq, 0)"
+                + " FROM account_conversation c"
+                + " JOIN head h ON h.low = c.low AND h.high = c.high"
+                + " LEFT JOIN read_position r"
+                + " ON r.account = c.account AND r.low = c.low AND r.high = c.high"
+                + " WHERE c.account = ?")
         .with(account)
         .list(row ->
             new Direct(
@@ -86,7 +78,8 @@ public final class IndexRows {
 
   /// Up to `limit` direct conversations of the account.
   public List<ConversationId> directsOf(long account, int limit) {
-    return directsOf
+    return index
+        .query("SELECT low, high FROM account_conversation WHERE account = ? LIMIT ?")
         .with(account, limit)
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
   }

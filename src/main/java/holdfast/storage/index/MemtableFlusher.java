@@ -2,6 +2,7 @@ package holdfast.storage.index;
 
 import holdfast.check.LogThrottle;
 import holdfast.check.ProcessEnd;
+import holdfast.storage.index.RequestBlock.RequestPacker;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Threads;

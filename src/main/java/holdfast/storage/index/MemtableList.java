@@ -1,5 +1,7 @@
 package holdfast.storage.index;
 
+import holdfast.storage.index.Memtable.MemtableRow;
+import holdfast.storage.index.RequestBlock.RequestPacker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package holdfast.storage.index;
 
-import holdfast.storage.index.RequestPacker.Kept;
+import holdfast.storage.index.DedupTableLoader.RequestRows;
+import holdfast.storage.index.RequestBlock.RequestPacker.Kept;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.Optional;
@@ -12,9 +13,8 @@ import java.util.Optional;
 /// The rows are committed, but a power failure may undo them; the next start then deletes the block
 /// (see `IndexFile.open`). Owned by the thread that writes the index.
 public final class RequestBackfill {
+  private final Sqlite main;
   private final RequestRows rows;
-  private final PreparedQuery begin;
-  private final PreparedQuery end;
   private final IndexFile index;
   private final int blockRequests;
   private final BackgroundThrottle throttle;
@@ -28,10 +28,9 @@ public final class RequestBackfill {
   /// @param blockRequests the number of requests in a block
   public RequestBackfill(
       Sqlite main, IndexFile index, int blockRequests, BackgroundThrottle throttle) {
+    this.main = main;
     this.throttle = throttle;
     rows = new RequestRows(main);
-    begin = main.prepare("BEGIN");
-    end = main.prepare("COMMIT");
     this.index = index;
     this.blockRequests = blockRequests;
   }
@@ -53,7 +52,8 @@ public final class RequestBackfill {
     Kept wanted = kept.orElseThrow();
     // Messages may be purged meanwhile.
     Optional<RequestBlock> missing =
-        PreparedQuery.inTransaction(begin, end, () -> newestMissing(wanted));
+        PreparedQuery.inTransaction(
+            main.query("BEGIN"), main.query("COMMIT"), () -> newestMissing(wanted));
     if (missing.isPresent()) {
       index.putRequests(missing.get(), wanted.blocks());
       index.checkpointIfLong();

@@ -1,10 +1,13 @@
 package holdfast.storage.index;
 
+import holdfast.chat.SearchQuery;
+import holdfast.chat.SearchWords;
 import holdfast.chat.model.ConversationId;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +39,10 @@ public final class SearchIndexer {
   /// After a start, indexing begins after this time if there is more than one step to do.
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private final Sqlite main;
   private final IndexFile index;
   private final BackgroundThrottle throttle;
-  private final PreparedQuery begin;
-  private final PreparedQuery end;
   private final PreparedQuery applied;
-  private final PreparedQuery messages;
-  private final PreparedQuery changes;
-  private final PreparedQuery changed;
-  private final PreparedQuery isStored;
   private long restUntil;
 
   /// Whether there may be segments to merge.
@@ -63,22 +61,10 @@ public final class SearchIndexer {
       boolean more) {}
 
   public SearchIndexer(Sqlite main, IndexFile index, BackgroundThrottle throttle) {
+    this.main = main;
     this.index = index;
     this.throttle = throttle;
-    begin = main.prepare("BEGIN");
-    end = main.prepare("COMMIT");
     applied = main.prepare("SELECT applied_id FROM state");
-    messages =
-        main.prepare(
-            "SELECT id, low, high, text FROM message WHERE id > ? ORDER BY id LIMIT " + READ_ROWS);
-    // Edited or deleted messages.
-    changes =
-        main.prepare(
-            "SELECT id, message, low, high, seq FROM message_change WHERE id > ? AND id <= ? AND kind < 2"
-                + " ORDER BY id LIMIT "
-                + STEP_ROWS);
-    isStored = main.prepare("SELECT EXISTS (SELECT 1 FROM message WHERE id = ?)");
-    changed = main.prepare("SELECT id, low, high, text FROM message WHERE id = ? AND deleted = 0");
     restUntil = System.nanoTime() + (isBehind() ? START_NANOS : 0);
   }
 
@@ -147,13 +133,25 @@ public final class SearchIndexer {
   /// Reads the next messages after `from`, and earlier ones that were changed after it.
   private Found read(long from) {
     return PreparedQuery.inTransaction(
-        begin,
-        end,
+        main.query("BEGIN"),
+        main.query("COMMIT"),
         () -> {
-          List<Row> rows = messages.with(from).list(SearchIndexer::row);
+          List<Row> rows =
+              main.query(
+                      "SELECT id, low, high, text FROM message WHERE id > ? ORDER BY id LIMIT "
+                          + READ_ROWS)
+                  .with(from)
+                  .list(SearchIndexer::row);
           boolean more = rows.size() == READ_ROWS;
           long last = more ? rows.getLast().id() : applied.number();
-          List<Change> changesFound = changes.with(from, last).list(SearchIndexer::change);
+          // Edited or deleted messages.
+          List<Change> changesFound =
+              main.query(
+                      "SELECT id, message, low, high, seq FROM message_change WHERE id > ? AND id <= ? AND kind < 2"
+                          + " ORDER BY id LIMIT "
+                          + STEP_ROWS)
+                  .with(from, last)
+                  .list(SearchIndexer::change);
           if (changesFound.size() < STEP_ROWS) {
             return found(from, last, rows, changesFound, more);
           }
@@ -167,9 +165,16 @@ public final class SearchIndexer {
     Map<ConversationId, Long> purged = new HashMap<>();
     for (Change change : changes) {
       if (change.id() <= upTo && change.message() <= from) {
-        Optional<Row> row = changed.with(change.message()).first(SearchIndexer::row);
+        Optional<Row> row =
+            main.query("SELECT id, low, high, text FROM message WHERE id = ? AND deleted = 0")
+                .with(change.message())
+                .first(SearchIndexer::row);
         found.put(change.message(), row);
-        if (row.isEmpty() && isStored.with(change.message()).number() == 0) {
+        if (row.isEmpty()
+            && main.query("SELECT EXISTS (SELECT 1 FROM message WHERE id = ?)")
+                    .with(change.message())
+                    .number()
+                == 0) {
           purged.merge(change.conversation(), change.seq(), Math::max);
         }
       }
@@ -197,5 +202,87 @@ public final class SearchIndexer {
         row.getLong(2),
         new ConversationId(row.getLong(3), row.getLong(4)),
         row.getLong(5));
+  }
+
+  /// The terms in the full-text index, and the query expressions for it. A message is indexed with
+  /// its words, with the first characters of longer words (so that prefix searches need not read
+  /// the lists of all matching words), and with its room or its two accounts (so that a search only
+  /// reads messages that its account may see). Words have only letters and digits, so user input
+  /// cannot contain query syntax.
+  public static final class SearchTerms {
+    /// The length of the indexed prefixes. Matches of a longer prefix are checked in the text; a
+    /// shorter one is not looked up in the index.
+    static final int BEGINNING_CHARACTERS = 3;
+
+    /// The maximum number of rooms named in a query. For an account in more rooms, messages of all
+    /// rooms are searched.
+    public static final int ROOMS_MAX = 64;
+
+    private static final String BEGINNING = "-";
+    private static final String ACCOUNT = "_a";
+    private static final String ROOM = "_r";
+
+    private SearchTerms() {}
+
+    /// The indexed text of a message. Repeated words are repeated here, too, which FTS5 ignores.
+    static String documentOf(ConversationId conversation, String text) {
+      StringBuilder document = new StringBuilder(text.length() * 2);
+      for (String found : SearchWords.of(text)) {
+        String word = SearchWords.indexed(found);
+        document.append(word).append(' ');
+        String beginning = SearchWords.beginning(word, BEGINNING_CHARACTERS);
+        if (length(beginning) == BEGINNING_CHARACTERS) {
+          document.append(BEGINNING).append(beginning).append(' ');
+        }
+      }
+      if (conversation.isRoom()) {
+        document.append(ROOM).append(conversation.roomId());
+      } else {
+        document.append(ACCOUNT).append(conversation.low());
+        document.append(' ').append(ACCOUNT).append(conversation.high());
+      }
+      return document.toString();
+    }
+
+    /// An expression that matches every message that fits the query and that the account may see,
+    /// and possibly others. Empty if the index cannot narrow the search.
+    public static Optional<String> expressionOf(
+        SearchQuery query, long account, List<Long> rooms, Optional<ConversationId> conversation) {
+      List<String> all = new ArrayList<>();
+      for (SearchQuery.Term term : query.terms()) {
+        int last = term.words().size() - 1;
+        for (int i = 0; i <= last; i++) {
+          String word = SearchWords.indexed(term.words().get(i));
+          if (i < last || !term.prefix()) {
+            all.add(quoted(word));
+          } else if (length(word) >= BEGINNING_CHARACTERS) {
+            all.add(quoted(BEGINNING + SearchWords.beginning(word, BEGINNING_CHARACTERS)));
+          }
+        }
+      }
+      if (conversation.isPresent()) {
+        ConversationId only = conversation.get();
+        if (only.isRoom()) {
+          all.add(quoted(ROOM + only.roomId()));
+        } else {
+          all.add(quoted(ACCOUNT + only.low()));
+          all.add(quoted(ACCOUNT + only.high()));
+        }
+      } else if (rooms.size() <= ROOMS_MAX) {
+        List<String> places = new ArrayList<>();
+        places.add(quoted(ACCOUNT + account));
+        rooms.forEach(room -> places.add(quoted(ROOM + room)));
+        all.add("(" + String.join(" OR ", places) + ")");
+      }
+      return all.isEmpty() ? Optional.empty() : Optional.of(String.join(" AND ", all));
+    }
+
+    private static String quoted(String term) {
+      return "\"" + term + "\"";
+    }
+
+    private static int length(String word) {
+      return word.codePointCount(0, word.length());
+    }
   }
 }

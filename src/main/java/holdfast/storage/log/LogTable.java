@@ -5,18 +5,21 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 
 /// The replicated log, the hard state and the memberships in the database. Used by the replica
 /// thread inside its transactions; reads see the changes of the open transaction.
@@ -37,24 +40,8 @@ public final class LogTable {
   private final Sqlite main;
   private final Path file;
   private final MembershipReader memberships;
-  private final PreparedQuery saveHardState;
-  private final PreparedQuery insertRow;
-  private final PreparedQuery replaceRow;
   private final PreparedQuery rowsFrom;
   private final PreparedQuery bytesFrom;
-  private final PreparedQuery deleteRowsFrom;
-  private final PreparedQuery insertRun;
-  private final PreparedQuery deleteRunsFrom;
-  private final PreparedQuery insertMembership;
-  private final PreparedQuery deleteMembershipsFrom;
-  private final PreparedQuery deleteMembershipsBefore;
-  private final PreparedQuery compactable;
-  private final PreparedQuery deleteRowsUpTo;
-  private final PreparedQuery deleteRunsBefore;
-  private final PreparedQuery moveStart;
-  private final PreparedQuery hardState;
-  private final PreparedQuery runs;
-  private final PreparedQuery membershipsInForce;
 
   /// The values that change with every append. The committed ones are kept for `rolledBack`.
   private record Extent(LogPosition compacted, LogPosition last, long bytes) {}
@@ -68,9 +55,6 @@ public final class LogTable {
     this.main = main;
     this.memberships = memberships;
     file = main.file();
-    saveHardState = main.prepare("UPDATE hard_state SET term = ?, vote = ?");
-    insertRow = main.prepare("INSERT INTO log(" + COLUMNS + ") VALUES (?, ?, ?, ?, ?)");
-    replaceRow = main.prepare("INSERT OR REPLACE INTO log(" + COLUMNS + ") VALUES (?, ?, ?, ?, ?)");
     rowsFrom =
         main.prepare(
             "SELECT "
@@ -79,36 +63,6 @@ public final class LogTable {
                 + " (SELECT max(first_index) FROM log WHERE first_index <= ?) ORDER BY first_index");
     bytesFrom =
         main.prepare("SELECT coalesce(sum(length(entries)), 0) FROM log WHERE first_index >= ?");
-    deleteRowsFrom = main.prepare("DELETE FROM log WHERE first_index >= ?");
-    insertRun = main.prepare("INSERT INTO term_run(first_index, term) VALUES (?, ?)");
-    deleteRunsFrom = main.prepare("DELETE FROM term_run WHERE first_index >= ?");
-    insertMembership =
-        main.prepare("INSERT INTO membership(log_index, term, command) VALUES (?, ?, ?)");
-    deleteMembershipsFrom = main.prepare("DELETE FROM membership WHERE log_index >= ?");
-    deleteMembershipsBefore =
-        main.prepare(
-            "DELETE FROM membership WHERE log_index <"
-                + " (SELECT max(log_index) FROM membership WHERE log_index <= ?)");
-    compactable =
-        main.prepare(
-            "SELECT first_index + count - 1, term, length(entries) FROM log"
-                + " WHERE first_index + count - 1 <= ? ORDER BY first_index LIMIT "
-                + COMPACTED_ROWS_MAX);
-    deleteRowsUpTo = main.prepare("DELETE FROM log WHERE first_index <= ?");
-    deleteRunsBefore =
-        main.prepare(
-            "DELETE FROM term_run WHERE first_index < (SELECT first_index FROM term_run"
-                + " WHERE first_index <= ? ORDER BY first_index DESC LIMIT 1 OFFSET "
-                + RUNS_KEPT
-                + ")");
-    moveStart = main.prepare("UPDATE log_start SET term = ?, log_index = ?");
-    hardState = main.prepare("SELECT term, vote FROM hard_state");
-    runs = main.prepare("SELECT term, first_index FROM term_run ORDER BY first_index");
-    membershipsInForce =
-        main.prepare(
-            "SELECT log_index, term, command FROM membership WHERE log_index >="
-                + " coalesce((SELECT max(log_index) FROM membership WHERE log_index <= ?), 0)"
-                + " ORDER BY log_index");
     extent = load(main, appliedIndex);
     committed = extent;
   }
@@ -164,7 +118,9 @@ public final class LogTable {
   }
 
   void saveHardState(HardState state) {
-    saveHardState.with(state.term(), state.vote().map(ServerId::value).orElse(0)).update();
+    main.query("UPDATE hard_state SET term = ?, vote = ?")
+        .with(state.term(), state.vote().map(ServerId::value).orElse(0))
+        .update();
   }
 
   /// Appends `entries`. If the log reaches their first index, it is truncated there first.
@@ -204,9 +160,11 @@ public final class LogTable {
     for (int i = 0; i < entries.size(); i++) {
       Check.that(entries.get(i).index() == row.firstIndex() + i, "%s out of order", entries.get(i));
     }
-    write(insertRow, row);
+    write(main.query("INSERT INTO log(" + COLUMNS + ") VALUES (?, ?, ?, ?, ?)"), row);
     if (row.term() != last.term()) {
-      insertRun.with(row.firstIndex(), row.term()).update();
+      main.query("INSERT INTO term_run(first_index, term) VALUES (?, ?)")
+          .with(row.firstIndex(), row.term())
+          .update();
     }
     extent = new Extent(extent.compacted(), row.last(), extent.bytes() + row.entries().length);
   }
@@ -214,8 +172,15 @@ public final class LogTable {
   private void keepMembership(LogEntry entry, long appliedIndex) {
     if (memberships.membershipOf(entry).isPresent()) {
       // Only memberships that may be rolled back, and the one in force before them, are needed.
-      deleteMembershipsBefore.with(appliedIndex).update();
-      insertMembership.with(entry.index(), entry.term()).set(3, entry.command()).update();
+      main.query(
+              "DELETE FROM membership WHERE log_index <"
+                  + " (SELECT max(log_index) FROM membership WHERE log_index <= ?)")
+          .with(appliedIndex)
+          .update();
+      main.query("INSERT INTO membership(log_index, term, command) VALUES (?, ?, ?)")
+          .with(entry.index(), entry.term())
+          .set(3, entry.command())
+          .update();
     }
   }
 
@@ -225,13 +190,14 @@ public final class LogTable {
         first > extent.compacted().index(), "%d is compacted up to %s", first, extent.compacted());
     LogRow cut = rowAt(first);
     long bytes = extent.bytes() - bytesFrom.with(cut.firstIndex()).number();
-    deleteRowsFrom.with(cut.firstIndex()).update();
+    main.query("DELETE FROM log WHERE first_index >= ?").with(cut.firstIndex()).update();
     LogPosition last;
     if (cut.firstIndex() < first) {
       List<LogEntry> kept = new ArrayList<>();
       cut.unpack(cut.firstIndex(), entry -> entry.index() < first && kept.add(entry));
       LogRow prefix = LogRow.pack(kept);
-      write(replaceRow, prefix);
+      write(
+          main.query("INSERT OR REPLACE INTO log(" + COLUMNS + ") VALUES (?, ?, ?, ?, ?)"), prefix);
       bytes += prefix.entries().length;
       last = prefix.last();
     } else if (first - 1 == extent.compacted().index()) {
@@ -239,8 +205,8 @@ public final class LogTable {
     } else {
       last = rowAt(first - 1).last();
     }
-    deleteRunsFrom.with(first).update();
-    deleteMembershipsFrom.with(first).update();
+    main.query("DELETE FROM term_run WHERE first_index >= ?").with(first).update();
+    main.query("DELETE FROM membership WHERE log_index >= ?").with(first).update();
     extent = new Extent(extent.compacted(), last, bytes);
   }
 
@@ -285,7 +251,10 @@ public final class LogTable {
     Check.that(upToIndex <= appliedIndex, "compact to %d, applied %d", upToIndex, appliedIndex);
     LogPosition[] last = {extent.compacted()};
     long[] bytes = {0};
-    compactable
+    main.query(
+            "SELECT first_index + count - 1, term, length(entries) FROM log"
+                + " WHERE first_index + count - 1 <= ? ORDER BY first_index LIMIT "
+                + COMPACTED_ROWS_MAX)
         .with(upToIndex)
         .visit(row -> {
           long more = bytes[0] + row.getLong(3);
@@ -305,19 +274,27 @@ public final class LogTable {
     if (isLong) {
       main.run("PRAGMA secure_delete=FAST");
     }
-    deleteRowsUpTo.with(last[0].index()).update();
+    main.query("DELETE FROM log WHERE first_index <= ?").with(last[0].index()).update();
     if (isLong) {
       main.run("PRAGMA secure_delete=ON");
     }
-    deleteRunsBefore.with(last[0].index() + 1).update();
-    moveStart.with(last[0].term(), last[0].index()).update();
+    main.query(
+            "DELETE FROM term_run WHERE first_index < (SELECT first_index FROM term_run"
+                + " WHERE first_index <= ? ORDER BY first_index DESC LIMIT 1 OFFSET "
+                + RUNS_KEPT
+                + ")")
+        .with(last[0].index() + 1)
+        .update();
+    main.query("UPDATE log_start SET term = ?, log_index = ?")
+        .with(last[0].term(), last[0].index())
+        .update();
     extent = new Extent(last[0], extent.last(), extent.bytes() - bytes[0]);
     return Optional.of(last[0]);
   }
 
   StoredLog storedLog(Membership configured, long appliedIndex) {
     HardState stored =
-        hardState
+        main.query("SELECT term, vote FROM hard_state")
             .first(row ->
                 new HardState(
                     row.getLong(1),
@@ -344,7 +321,9 @@ public final class LogTable {
       return found;
     }
     found.add(new LogPosition(extent.compacted().term(), start));
-    for (LogPosition run : runs.list(row -> new LogPosition(row.getLong(1), row.getLong(2)))) {
+    for (LogPosition run :
+        main.query("SELECT term, first_index FROM term_run ORDER BY first_index")
+            .list(row -> new LogPosition(row.getLong(1), row.getLong(2)))) {
       if (run.index() <= start) {
         found.clear();
       }
@@ -354,7 +333,10 @@ public final class LogTable {
   }
 
   private List<Membership> membershipsFrom(long appliedIndex) {
-    return membershipsInForce
+    return main.query(
+            "SELECT log_index, term, command FROM membership WHERE log_index >="
+                + " coalesce((SELECT max(log_index) FROM membership WHERE log_index <= ?), 0)"
+                + " ORDER BY log_index")
         .with(appliedIndex)
         .list(row -> {
           LogEntry entry = new LogEntry(row.getLong(1), row.getLong(2), row.getBytes(3));
@@ -389,5 +371,82 @@ public final class LogTable {
           "log entries %d to %d are damaged".formatted(found.firstIndex(), found.lastIndex()));
     }
     return found;
+  }
+
+  /// A row of the log: entries of one term that were appended together. One row per batch is
+  /// cheaper than one per entry. `entries` has the length (4 bytes) and bytes of each command.
+  ///
+  /// @param checksum CRC-32C over the rest of the row, which is checked before a row is used
+  public record LogRow(long firstIndex, int count, long term, long checksum, byte[] entries) {
+    public static final int LENGTH_BYTES = 4;
+
+    /// Packs consecutive entries of one term.
+    public static LogRow pack(List<LogEntry> entries) {
+      int bytes = 0;
+      for (LogEntry entry : entries) {
+        bytes += LENGTH_BYTES + entry.command().length;
+      }
+      ByteBuffer packed = ByteBuffer.allocate(bytes);
+      for (LogEntry entry : entries) {
+        packed.putInt(entry.command().length).put(entry.command());
+      }
+      long firstIndex = entries.getFirst().index();
+      long term = entries.getFirst().term();
+      byte[] array = packed.array();
+      return new LogRow(
+          firstIndex,
+          entries.size(),
+          term,
+          checksumOf(firstIndex, entries.size(), term, array),
+          array);
+    }
+
+    /// Reads a row whose columns are those of this record. The checksum is not verified yet.
+    public static LogRow read(ResultSet row) throws SQLException {
+      return new LogRow(
+          row.getLong(1), row.getInt(2), row.getLong(3), row.getLong(4), row.getBytes(5));
+    }
+
+    public long lastIndex() {
+      return firstIndex + count - 1;
+    }
+
+    LogPosition last() {
+      return new LogPosition(term, lastIndex());
+    }
+
+    /// Whether the checksum is right.
+    public boolean intact() {
+      return checksum == checksumOf(firstIndex, count, term, entries);
+    }
+
+    /// Passes the entries from `fromIndex` on to `taker` until it returns false. Returns whether it
+    /// never did.
+    public boolean unpack(long fromIndex, Predicate<LogEntry> taker) {
+      ByteBuffer packed = ByteBuffer.wrap(entries);
+      for (long index = firstIndex; index <= lastIndex(); index++) {
+        int length = packed.getInt();
+        if (index < fromIndex) {
+          packed.position(packed.position() + length);
+          continue;
+        }
+        byte[] command = new byte[length];
+        packed.get(command);
+        if (!taker.test(new LogEntry(index, term, command))) {
+          return false;
+        }
+      }
+      Check.that(!packed.hasRemaining(), "log row %d has bytes left over", firstIndex);
+      return true;
+    }
+
+    private static long checksumOf(long firstIndex, int count, long term, byte[] entries) {
+      CRC32C crc = new CRC32C();
+      ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES);
+      head.putLong(firstIndex).putInt(count).putLong(term).flip();
+      crc.update(head);
+      crc.update(entries);
+      return crc.getValue();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package holdfast.storage.log;
 
-import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.storage.log.RedoLog.RedoFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;

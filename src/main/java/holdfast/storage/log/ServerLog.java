@@ -6,6 +6,7 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.StoredLog;
+import holdfast.storage.log.LogTable.LogRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

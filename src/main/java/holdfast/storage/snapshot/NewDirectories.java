@@ -2,6 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.check.FileOwner;
 import holdfast.check.OwnerOnly;
+import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;

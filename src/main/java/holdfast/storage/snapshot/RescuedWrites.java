@@ -39,4 +39,24 @@ public interface RescuedWrites {
   /// Deletes the writes that could not be submitted, up to and including `position`, once an
   /// operator has seen them.
   void forget(long position);
+
+  /// A client's write of a lost timeline that must be submitted again.
+  ///
+  /// @param position its order among the writes that this server keeps
+  /// @param oldId its id in the lost timeline, which is also that of what it created
+  /// @param firstPosition the position of the first write that was rescued together with it; lost
+  ///   ids that it refers to belong to that one or later ones
+  /// @param since the id of the last command that the lost timeline has in common with the current
+  ///   one: the write is refused if an earlier attempt may have been applied after it and forgotten
+  record RescuedCommand(
+      long position, long oldId, long firstPosition, Command.Write command, long since) {}
+
+  /// A client's write of a lost timeline that could not be submitted again, kept for people to
+  /// inspect.
+  ///
+  /// @param position its order among the writes that this server keeps
+  /// @param oldId its id in the lost timeline
+  /// @param command the write with its original time
+  /// @param reason a sentence
+  record UnreplayableWrite(long position, long oldId, Command.Write command, String reason) {}
 }

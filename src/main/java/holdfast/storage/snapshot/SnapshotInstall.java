@@ -1,7 +1,8 @@
 package holdfast.storage.snapshot;
 
-import holdfast.chat.WriteCodec;
+import holdfast.chat.Command.WriteCodec;
 import holdfast.replication.log.LogPosition;
+import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;

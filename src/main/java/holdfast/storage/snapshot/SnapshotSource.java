@@ -1,17 +1,30 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.model.EntryId;
+import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.storage.log.LogTable.LogRow;
+import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskCondition;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -63,10 +76,6 @@ final class SnapshotSource implements SnapshotStore.Source {
   private final Map<String, PreparedQuery> appended = new LinkedHashMap<>();
   private final Map<String, PreparedQuery> small = new LinkedHashMap<>();
   private final CopiedLog log;
-  private final PreparedQuery state;
-  private final PreparedQuery changed;
-  private final PreparedQuery message;
-  private final PreparedQuery reactions;
 
   /// The size of one table's rows in the part that is read.
   private long partBytes;
@@ -128,13 +137,6 @@ final class SnapshotSource implements SnapshotStore.Source {
         table -> small.put(table, sqlite.prepare("SELECT * FROM " + table)));
     LOG.forEach((table, sql) -> small.put(table, sqlite.prepare(sql)));
     log = new CopiedLog(sqlite);
-    state = sqlite.prepare("SELECT applied_index, applied_id, running_digest FROM state");
-    changed =
-        sqlite.prepare(
-            "SELECT id, message FROM message_change WHERE id > ? AND id <= ? AND message <= ?"
-                + " ORDER BY id");
-    message = sqlite.prepare("SELECT * FROM message WHERE id = ?");
-    reactions = sqlite.prepare("SELECT * FROM reaction WHERE message = ?");
   }
 
   private static String rowsOf(String table) {
@@ -174,7 +176,8 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   private Optional<SnapshotPart> read(String reached, SnapshotCursor cursor) {
     Now now =
-        state
+        sqlite
+            .query("SELECT applied_index, applied_id, running_digest FROM state")
             .first(row ->
                 new Now(row.getLong(1), row.getLong(2), HexFormat.of().formatHex(row.getBytes(3))))
             .orElseThrow();
@@ -250,7 +253,10 @@ final class SnapshotSource implements SnapshotStore.Source {
     Set<Long> repeated = new HashSet<>();
     long[] last = {NO_KEY};
     boolean[] cut = {false};
-    changed
+    sqlite
+        .query(
+            "SELECT id, message FROM message_change WHERE id > ? AND id <= ? AND message <= ?"
+                + " ORDER BY id")
         .with(after, upTo, sent)
         .visit(row -> {
           long id = row.getLong(1);
@@ -269,8 +275,12 @@ final class SnapshotSource implements SnapshotStore.Source {
   private void repeat(RowBatch rows, long change, long id) {
     rows.delete("message", change, id);
     rows.delete("reaction", change, id);
-    addAll(rows, "message", change, message.with(id));
-    addAll(rows, "reaction", change, reactions.with(id));
+    addAll(rows, "message", change, sqlite.query("SELECT * FROM message WHERE id = ?").with(id));
+    addAll(
+        rows,
+        "reaction",
+        change,
+        sqlite.query("SELECT * FROM reaction WHERE message = ?").with(id));
   }
 
   private static void addAll(RowBatch rows, String table, long id, PreparedQuery query) {
@@ -329,5 +339,191 @@ final class SnapshotSource implements SnapshotStore.Source {
     onClosed.accept(this);
     dropTail();
     sqlite.close();
+  }
+
+  /// Reads the log for a copy that includes it. Entries are packed into rows anew, because each
+  /// server has them in other rows.
+  private static final class CopiedLog {
+    private final Path file;
+    private final PreparedQuery rowsFrom;
+    private final PreparedQuery start;
+
+    CopiedLog(Sqlite sqlite) {
+      file = sqlite.file();
+      rowsFrom =
+          sqlite.prepare(
+              "SELECT first_index, count, term, checksum, entries FROM log WHERE first_index >="
+                  + " (SELECT max(first_index) FROM log WHERE first_index <= ?) ORDER BY first_index");
+      start = sqlite.prepare("SELECT term, log_index FROM log_start");
+    }
+
+    /// The position before the first entry in a copy that has entries after `copied`, up to `last`.
+    /// If this server has deleted the next ones meanwhile, the copy's log begins anew.
+    LogPosition start(LogPosition copied, long last) {
+      LogPosition own =
+          start.first(row -> new LogPosition(row.getLong(1), row.getLong(2))).orElseThrow();
+      return own.index() > last || copied.index() < 0 ? own : copied;
+    }
+
+    /// Adds the entries after `index` until there are enough. Returns the last one's id, or `upTo`
+    /// if all entries up to there are added.
+    long append(RowBatch rows, long index, long upTo, long enoughBytes) {
+      long last = EntryId.indexOf(upTo);
+      List<LogEntry> entries = new ArrayList<>();
+      long[] bytes = {0};
+      boolean[] cut = {false};
+      rowsFrom
+          .with(index + 1)
+          .visit(result -> {
+            LogRow row = LogRow.read(result);
+            if (!row.intact()) {
+              throw new DiskFailedException(
+                  file,
+                  "log entries %d to %d are damaged".formatted(row.firstIndex(), row.lastIndex()));
+            }
+            return row.unpack(
+                index + 1,
+                entry -> {
+                  cut[0] = entry.index() <= last && bytes[0] > enoughBytes;
+                  if (entry.index() > last || cut[0]) {
+                    return false;
+                  }
+                  if (!entries.isEmpty() && entries.getLast().term() != entry.term()) {
+                    add(rows, entries);
+                  }
+                  bytes[0] += entry.command().length;
+                  return entries.add(entry);
+                });
+          });
+      long reached = entries.isEmpty() ? 0 : idOf(entries.getLast());
+      add(rows, entries);
+      return cut[0] ? reached : upTo;
+    }
+
+    private static void add(RowBatch rows, List<LogEntry> entries) {
+      if (!entries.isEmpty()) {
+        LogRow row = LogRow.pack(entries);
+        rows.add(
+            "log",
+            idOf(entries.getLast()),
+            row.firstIndex(),
+            row.count(),
+            row.term(),
+            row.checksum(),
+            row.entries());
+        entries.clear();
+      }
+    }
+
+    private static long idOf(LogEntry entry) {
+      return EntryId.of(entry.term(), entry.index());
+    }
+  }
+
+  /// The packed rows of the last part of a copy, which must be of one moment. They are read in one
+  /// short transaction and kept until they are sent: in memory, or, what does not fit there, in a
+  /// file that has no name and so ends with this process. Thread-safe.
+  static final class SnapshotTail implements AutoCloseable {
+    /// The maximum size of the chunks in memory.
+    static final long MEMORY_BYTES_MAX = 8L << 20;
+
+    private final Path directory;
+    private final SpareRoom room;
+    private final List<byte[]> inMemory = new ArrayList<>();
+    private long memoryBytes;
+    private Optional<FileChannel> file = Optional.empty();
+
+    /// Where the chunks in the file end.
+    private final List<Long> ends = new ArrayList<>();
+
+    SnapshotTail(Path directory, SpareRoom room) {
+      this.directory = directory;
+      this.room = room;
+    }
+
+    /// Adds packed rows.
+    ///
+    /// @throws DiskFullException if the log may need the room for them
+    synchronized void add(byte[] chunk) {
+      if (file.isEmpty() && memoryBytes + chunk.length <= MEMORY_BYTES_MAX) {
+        inMemory.add(chunk);
+        memoryBytes += chunk.length;
+        return;
+      }
+      room.require("the last part of a copy of the database", chunk.length);
+      long end = ends.isEmpty() ? 0 : ends.getLast();
+      ByteBuffer bytes = ByteBuffer.wrap(chunk);
+      try {
+        if (file.isEmpty()) {
+          file = Optional.of(open());
+        }
+        while (bytes.hasRemaining()) {
+          file.get().write(bytes, end + bytes.position());
+        }
+      } catch (IOException e) {
+        throw failure(e);
+      }
+      ends.add(end + chunk.length);
+    }
+
+    private FileChannel open() throws IOException {
+      // The name is removed as soon as the file is open.
+      return FileChannel.open(
+          Files.createTempFile(directory, SnapshotFiles.TAIL, ""),
+          StandardOpenOption.READ,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    private RuntimeException failure(IOException e) {
+      String message = "a copy of the database cannot be kept in %s: %s".formatted(directory, e);
+      return DiskCondition.isFull(directory, e)
+          ? new DiskFullException(message, e)
+          : new DiskFailedException(message, e);
+    }
+
+    /// The number of chunks; 0 after `close`.
+    synchronized int size() {
+      return inMemory.size() + ends.size();
+    }
+
+    synchronized byte[] chunk(int number) {
+      if (number < inMemory.size()) {
+        return inMemory.get(number);
+      }
+      int at = number - inMemory.size();
+      long start = at == 0 ? 0 : ends.get(at - 1);
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(ends.get(at) - start));
+      try {
+        while (bytes.hasRemaining()) {
+          if (file.orElseThrow().read(bytes, start + bytes.position()) < 0) {
+            throw new IOException("the file is too short");
+          }
+        }
+      } catch (IOException e) {
+        throw failure(e);
+      }
+      return bytes.array();
+    }
+
+    /// Whether it takes room on the disk.
+    synchronized boolean isOnDisk() {
+      return file.isPresent();
+    }
+
+    @Override
+    public synchronized void close() {
+      inMemory.clear();
+      ends.clear();
+      try {
+        if (file.isPresent()) {
+          file.get().close();
+        }
+      } catch (IOException e) {
+        throw failure(e);
+      } finally {
+        file = Optional.empty();
+      }
+    }
   }
 }

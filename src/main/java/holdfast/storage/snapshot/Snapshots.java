@@ -4,6 +4,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.index.IndexFile;
 import holdfast.storage.index.IndexRebuild;
+import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Schema;

@@ -2,12 +2,14 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
+import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.IdTranslation;
-import holdfast.chat.WriteCodec;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.check.Check;
 import holdfast.storage.chat.AppliedState;
+import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
@@ -31,35 +33,23 @@ public final class SqliteRescuedWrites implements RescuedWrites {
   private static final int GIVEN_UP = 2;
   private static final int CACHE_KIB = 1024;
 
+  private final Sqlite main;
   private final WriteCodec writes;
   private final AppliedState state;
   private final PreparedQuery next;
   private final PreparedQuery maker;
-  private final PreparedQuery finish;
-  private final PreparedQuery addUnreplayable;
-  private final PreparedQuery unreplayable;
-  private final PreparedQuery forget;
   private long committedWaiting;
   private long waiting;
   private long committedUnreplayable;
   private long unreplayableCount;
 
   public SqliteRescuedWrites(Sqlite main, AppliedState state, WriteCodec writes) {
+    this.main = main;
     this.writes = writes;
     this.state = state;
     String columns = "SELECT position, old_id, first, command, since FROM rescued WHERE ";
     next = main.prepare(columns + "done = 0 ORDER BY position LIMIT 1");
     maker = main.prepare(columns + "old_id = ? AND position >= ? ORDER BY position LIMIT 1");
-    finish = main.prepare("UPDATE rescued SET done = ? WHERE position = ? AND done = 0");
-    addUnreplayable =
-        main.prepare(
-            "INSERT INTO unreplayable(position, old_id, command, reason)"
-                + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?");
-    unreplayable =
-        main.prepare(
-            "SELECT position, old_id, command, reason FROM unreplayable WHERE position > ?"
-                + " ORDER BY position LIMIT ?");
-    forget = main.prepare("DELETE FROM unreplayable WHERE position <= ?");
     waiting = main.number("SELECT count(*) FROM rescued WHERE done = 0");
     committedWaiting = waiting;
     unreplayableCount = main.number("SELECT count(*) FROM unreplayable");
@@ -158,18 +148,31 @@ public final class SqliteRescuedWrites implements RescuedWrites {
   @Override
   public void unreplayable(long position, String reason) {
     finish(position, GIVEN_UP);
-    addUnreplayable.set(1, reason).set(2, position).update();
+    main.query(
+            "INSERT INTO unreplayable(position, old_id, command, reason)"
+                + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?")
+        .set(1, reason)
+        .set(2, position)
+        .update();
     unreplayableCount++;
   }
 
   private void finish(long position, int how) {
-    Check.that(finish.with(how, position).update() == 1, "nothing waits at %d", position);
+    Check.that(
+        main.query("UPDATE rescued SET done = ? WHERE position = ? AND done = 0")
+                .with(how, position)
+                .update()
+            == 1,
+        "nothing waits at %d",
+        position);
     waiting--;
   }
 
   @Override
   public List<UnreplayableWrite> unreplayable(long after, int max) {
-    return unreplayable
+    return main.query(
+            "SELECT position, old_id, command, reason FROM unreplayable WHERE position > ?"
+                + " ORDER BY position LIMIT ?")
         .with(after, max)
         .list(row ->
             new UnreplayableWrite(
@@ -181,7 +184,8 @@ public final class SqliteRescuedWrites implements RescuedWrites {
 
   @Override
   public void forget(long position) {
-    unreplayableCount -= forget.with(position).update();
+    unreplayableCount -=
+        main.query("DELETE FROM unreplayable WHERE position <= ?").with(position).update();
   }
 
   @Override

@@ -1,7 +1,7 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
-import holdfast.chat.WriteCodec;
+import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -11,7 +11,8 @@ import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.storage.index.RequestIdColumn;
-import holdfast.storage.log.LogRow;
+import holdfast.storage.log.LogTable.LogRow;
+import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;

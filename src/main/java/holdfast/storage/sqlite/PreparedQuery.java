@@ -1,5 +1,6 @@
 package holdfast.storage.sqlite;
 
+import holdfast.check.Check;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,6 +23,10 @@ public final class PreparedQuery {
   /// needed once a full disk has space.
   private boolean failed;
 
+  /// A visitor has its rows. It must not use this statement, which it shares with all code that has
+  /// the same text.
+  private boolean isVisited;
+
   PreparedQuery(Path file, Connection connection, String sql) throws SQLException {
     this.file = file;
     this.connection = connection;
@@ -30,6 +35,7 @@ public final class PreparedQuery {
   }
 
   private PreparedStatement statement() throws SQLException {
+    Check.that(!isVisited, "a statement is used while its rows are visited");
     if (failed) {
       statement.close();
       statement = connection.prepareStatement(sql);
@@ -113,6 +119,7 @@ public final class PreparedQuery {
   /// Passes each row to `visitor` until there are no more or it returns false.
   public void visit(RowReader<Boolean> visitor) {
     try (ResultSet row = statement().executeQuery()) {
+      isVisited = true;
       while (row.next()) {
         if (!visitor.read(row)) {
           return;
@@ -120,6 +127,8 @@ public final class PreparedQuery {
       }
     } catch (SQLException e) {
       throw failure(e);
+    } finally {
+      isVisited = false;
     }
   }
 

@@ -136,7 +136,7 @@ final class SchemaSteps {
   /// Last-survivor mode.
   private static List<String> main4() {
     return List.of(
-        // See holdfast.chat.dedup.DedupFreeze; held_id 0: no member is outside.
+        // See holdfast.chat.dedup.RequestTable.DedupFreeze; held_id 0: no member is outside.
         "ALTER TABLE state ADD COLUMN held_id INTEGER NOT NULL DEFAULT 0",
         "ALTER TABLE state ADD COLUMN held_since INTEGER NOT NULL DEFAULT 0",
         "ALTER TABLE state ADD COLUMN held_until INTEGER NOT NULL DEFAULT 0",

@@ -7,6 +7,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class Sqlite implements AutoCloseable {
 
   private final Path file;
   private final Connection connection;
+  private final Map<String, PreparedQuery> statements = new HashMap<>();
 
   private Sqlite(Path file, Connection connection) {
     this.file = file;
@@ -138,7 +141,14 @@ public final class Sqlite implements AutoCloseable {
     return file;
   }
 
-  /// Prepares a statement for repeated use. It is closed with the connection.
+  /// The statement with this text, which is prepared at its first use and kept. So there must be
+  /// few texts: values are parameters.
+  public PreparedQuery query(String sql) {
+    PreparedQuery known = statements.get(sql);
+    return known != null ? known : statements.computeIfAbsent(sql, this::prepare);
+  }
+
+  /// Prepares a statement that the caller keeps. It is closed with the connection.
   public PreparedQuery prepare(String sql) {
     try {
       return new PreparedQuery(file, connection, sql);
@@ -296,4 +306,64 @@ public final class Sqlite implements AutoCloseable {
 
   /// The pages in the write-ahead log, and how many of them are copied into the file.
   public record WalState(long pages, long copied) {}
+
+  /// A statement was ended by `Sqlite.interruptIf`.
+  static final class InterruptedQueryException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    InterruptedQueryException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /// Lets a read that cannot be split into short transactions give way to writes. While a read
+  /// transaction is open, SQLite cannot write the write-ahead log from its start again, so that the
+  /// log grows with every write. Used by one thread.
+  public static final class LongRead implements AutoCloseable {
+    /// A read ends when the write-ahead log has grown by this much since it began.
+    public static final long LOG_GROWTH_BYTES_MAX = 128L << 20;
+
+    private static final int CACHE_KIB = 64;
+
+    private final Sqlite reader;
+    private final long growthPagesMax;
+    private final Sqlite observer;
+    private long pagesBefore;
+
+    /// @param reader a connection in WAL mode, which the reads use
+    public LongRead(Sqlite reader, long growthBytesMax) {
+      this.reader = reader;
+      this.growthPagesMax = growthBytesMax / Schema.PAGE_BYTES;
+      this.observer = Sqlite.openToRead(reader.file(), CACHE_KIB);
+    }
+
+    /// Runs `read`. Returns false if it was ended because of writes; its transaction is then
+    /// undone.
+    public boolean run(Runnable read) {
+      pagesBefore = logPages();
+      reader.interruptIf(this::mustEnd);
+      try {
+        read.run();
+        return true;
+      } catch (InterruptedQueryException e) {
+        reader.rollBack();
+        return false;
+      } finally {
+        reader.neverInterrupt();
+      }
+    }
+
+    private boolean mustEnd() {
+      return logPages() - pagesBefore > growthPagesMax;
+    }
+
+    private long logPages() {
+      return observer.checkpoint(CheckpointMode.NOOP).pages();
+    }
+
+    @Override
+    public void close() {
+      observer.close();
+    }
+  }
 }

@@ -61,4 +61,45 @@ public interface SocketStream extends ByteChannel {
   default void close() throws IOException {
     channel().close();
   }
+
+  /// A socket without encryption.
+  record PlainStream(SocketChannel channel) implements SocketStream {
+    @Override
+    public int read(ByteBuffer target) throws IOException {
+      return channel.read(target);
+    }
+
+    @Override
+    public int write(ByteBuffer source) throws IOException {
+      return channel.write(source);
+    }
+
+    @Override
+    public boolean isWritable() {
+      return true;
+    }
+
+    @Override
+    public boolean isBusy() {
+      return false;
+    }
+
+    @Override
+    public boolean isEncrypted() {
+      return false;
+    }
+
+    @Override
+    public boolean flush() {
+      return true;
+    }
+
+    @Override
+    public void endOutput() throws IOException {
+      channel.shutdownOutput();
+    }
+
+    @Override
+    public void onProgress(Runnable go) {}
+  }
 }

@@ -3,9 +3,9 @@ package holdfast.wire.peer;
 import static holdfast.check.As.Form.FLAT;
 import static holdfast.check.As.Form.UNLESS_ZERO;
 
-import holdfast.api.AckLevel;
-import holdfast.api.ServerStats;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
 import holdfast.check.As;
 import holdfast.replication.PeerMessage;

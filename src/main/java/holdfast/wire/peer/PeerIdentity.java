@@ -7,6 +7,7 @@ import static holdfast.check.As.Form.UNLESS_ZERO;
 import holdfast.check.As;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame.Versions;
+import java.util.Locale;
 import java.util.Optional;
 
 /// Who a server is beyond its number.
@@ -27,7 +28,7 @@ public record PeerIdentity(
     @As(name = "command_version") Optional<Versions> commands,
     @As(UNLESS_ZERO) int frameVersion,
     Optional<Address> address,
-    @As(FLAT) DirectoryContent content) {
+    @As(FLAT) PeerIdentity.DirectoryContent content) {
   /// Where a server listens for clients and for its peers.
   public record Address(String host, int clientPort, int peerPort) {}
 
@@ -89,5 +90,26 @@ public record PeerIdentity(
   /// The versions of commands that the server can read, from the one that its cluster uses.
   public Versions commandVersions() {
     return commands.orElse(new Versions(1, 1));
+  }
+
+  /// How much a server's data directory has, so that two servers of different clusters can say
+  /// which side has the messages.
+  ///
+  /// @param logEntries the index of the last log entry
+  /// @param putAside older data beside an empty directory, or an unfinished restore; as named there
+  public record DirectoryContent(
+      @As(UNLESS_ZERO) long logEntries, @As(UNLESS_ZERO) long accounts, Optional<String> putAside) {
+    public static final DirectoryContent NOTHING = new DirectoryContent(0, 0, Optional.empty());
+
+    /// The amounts, for example `51,204 log entries and 12 accounts`.
+    public String amounts() {
+      return String.format(
+          Locale.ROOT,
+          "%,d log %s and %,d %s",
+          logEntries,
+          logEntries == 1 ? "entry" : "entries",
+          accounts,
+          accounts == 1 ? "account" : "accounts");
+    }
   }
 }

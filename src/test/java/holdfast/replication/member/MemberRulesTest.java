@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
+import holdfast.replication.member.MemberRules.ChangeDenial;
+import holdfast.replication.member.MemberRules.ChangeStep;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

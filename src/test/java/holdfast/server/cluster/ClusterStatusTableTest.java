@@ -5,11 +5,11 @@ import static holdfast.server.TestCore.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.replication.ElectionTiming;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.OkPayload;
 import holdfast.check.LogLines;
-import holdfast.replication.ElectionTiming;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
 import holdfast.server.TestCore;

@@ -3,8 +3,8 @@ package holdfast.server.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.MemoryChatState;
 import holdfast.chat.model.ChatLimits;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.Event;
-import holdfast.replication.PrimaryPreference;
 import holdfast.replication.ReplicaSettings;
+import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;

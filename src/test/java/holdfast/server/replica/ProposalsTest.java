@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.api.AckLevel;
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.chat.MissedEvents;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

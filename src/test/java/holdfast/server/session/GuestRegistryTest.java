@@ -3,8 +3,8 @@ package holdfast.server.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.ApplyResult;
 import holdfast.chat.ChatBench;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
@@ -13,7 +13,7 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.server.cluster.AppliedEntry;
 import holdfast.wire.CommandCodec;
-import holdfast.wire.UnreadableCommandException;
+import holdfast.wire.CommandCodec.UnreadableCommandException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

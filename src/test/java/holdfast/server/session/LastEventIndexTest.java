@@ -7,7 +7,7 @@ import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.ConversationId;
 import holdfast.server.session.EventIndex.Party;
-import holdfast.storage.chat.MissedEvents;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;

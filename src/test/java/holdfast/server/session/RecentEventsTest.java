@@ -9,7 +9,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.RoomEvents;
 import holdfast.chat.model.ConversationId;
 import holdfast.server.session.EventIndex.Party;
-import holdfast.storage.chat.MissedEvents;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

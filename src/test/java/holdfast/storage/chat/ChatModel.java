@@ -1,8 +1,8 @@
 package holdfast.storage.chat;
 
-import holdfast.chat.ApplyResult;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatMachine;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
 import holdfast.chat.SearchQuery;
@@ -12,6 +12,11 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.StoreBench;
+import holdfast.storage.chat.ConversationReads.ConversationRow;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.Unread;
+import holdfast.storage.chat.ListReads.MemberRow;
+import holdfast.storage.chat.ListReads.RoomRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

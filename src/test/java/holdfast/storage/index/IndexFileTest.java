@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.storage.RandomChat;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.chat.ConversationRow;
+import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.io.IOException;

@@ -14,6 +14,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.index.Memtable.MemtableRow;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import java.nio.file.Path;

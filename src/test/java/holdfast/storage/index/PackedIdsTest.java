@@ -3,6 +3,8 @@ package holdfast.storage.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.index.IndexFile.PackedIds;
+import holdfast.storage.index.Memtable.MemtableRow;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.check.Cases;
-import holdfast.storage.index.RequestPacker.Kept;
+import holdfast.storage.index.RequestBlock.RequestPacker;
+import holdfast.storage.index.RequestBlock.RequestPacker.Kept;
 import holdfast.storage.sqlite.RequestTables;
 import java.io.IOException;
 import java.nio.file.Path;

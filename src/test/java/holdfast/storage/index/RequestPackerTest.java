@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Digest;
+import holdfast.storage.index.RequestBlock.RequestPacker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

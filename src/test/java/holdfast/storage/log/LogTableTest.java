@@ -12,6 +12,7 @@ import holdfast.replication.log.StoredLog;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
+import holdfast.storage.log.LogTable.LogRow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

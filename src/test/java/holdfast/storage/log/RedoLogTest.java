@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.log.RedoLog.RedoFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;

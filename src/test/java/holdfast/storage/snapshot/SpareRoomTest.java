@@ -11,6 +11,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
+import holdfast.storage.snapshot.SnapshotSource.SnapshotTail;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.StoreException;

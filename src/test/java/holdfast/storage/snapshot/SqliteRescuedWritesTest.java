@@ -14,6 +14,8 @@ import holdfast.replication.log.Timeline;
 import holdfast.storage.Reads;
 import holdfast.storage.StoreBench;
 import holdfast.storage.TimelineServer;
+import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

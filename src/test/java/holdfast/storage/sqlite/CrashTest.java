@@ -19,7 +19,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.chat.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;

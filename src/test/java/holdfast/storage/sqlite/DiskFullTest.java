@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;

@@ -7,7 +7,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.storage.index.IndexFile;
 import holdfast.storage.index.MemtableList;
 import holdfast.storage.index.RequestBlock;
-import holdfast.storage.index.RequestPacker;
+import holdfast.storage.index.RequestBlock.RequestPacker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

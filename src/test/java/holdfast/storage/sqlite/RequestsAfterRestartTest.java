@@ -3,7 +3,7 @@ package holdfast.storage.sqlite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.ApplyResult;
+import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.RequestKey;
 import holdfast.check.Cases;

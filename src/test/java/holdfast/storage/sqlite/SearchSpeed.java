@@ -11,7 +11,7 @@ import holdfast.replication.log.LogEntry;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
-import holdfast.storage.chat.SearchPage;
+import holdfast.storage.chat.SearchReads.SearchPage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

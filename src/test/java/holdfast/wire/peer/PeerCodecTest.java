@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import holdfast.api.AckLevel;
-import holdfast.api.ServerStats;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
 import holdfast.check.Check;
-import holdfast.replication.ElectionTiming;
 import holdfast.replication.PeerMessage;
-import holdfast.replication.VoteDenial;
+import holdfast.replication.PeerMessage.ElectionTiming;
+import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
