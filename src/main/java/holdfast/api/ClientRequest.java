@@ -4,6 +4,7 @@ import static holdfast.check.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.InviteCode;
 import holdfast.check.As;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +26,15 @@ public sealed interface ClientRequest {
 
   /// Accounts that one PROFILES names.
   int PROFILES_MAX = 200;
+
+  /// Files of one message.
+  int FILES_MAX = 10;
+
+  /// Files that one LINKS names.
+  int LINKS_MAX = 50;
+
+  /// Bytes of a file in one frame. As base64 they fit into a line.
+  int PIECE_BYTES_MAX = 128 << 10;
 
   /// Bounds of `Hello.silenceMaxMs`. A slow line is silent for seconds.
   long SILENCE_MS_MIN = 10_000;
@@ -259,17 +269,64 @@ public sealed interface ClientRequest {
       String to,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) boolean notice)
+      @As(UNLESS_ZERO) boolean notice,
+      @As(UNLESS_ZERO) List<SentFile> files)
       implements MessageWrite {
     public Send {
       to = Rules.conversation("to", to);
       Rules.message(text);
       replyTo.ifPresent(seq -> Rules.seq("reply_to", seq));
+      if (!files.isEmpty()) {
+        files = Rules.files(files);
+      }
+    }
+
+    /// A message without files.
+    public Send(
+        RequestHeader header, String to, String text, Optional<Long> replyTo, boolean notice) {
+      this(header, to, text, replyTo, notice, List.of());
     }
 
     /// A message that programs may answer.
     public Send(RequestHeader header, String to, String text, Optional<Long> replyTo) {
-      this(header, to, text, replyTo, false);
+      this(header, to, text, replyTo, false, List.of());
+    }
+  }
+
+  /// An uploaded file in a SEND. `preview`: the id of a small version of a picture.
+  record SentFile(
+      String file,
+      String name,
+      Optional<String> preview,
+      @As(UNLESS_ZERO) int width,
+      @As(UNLESS_ZERO) int height) {
+    public SentFile {
+      Rules.fileId("file", file);
+      Rules.fileName(name);
+      preview.ifPresent(id -> Rules.fileId("preview", id));
+    }
+  }
+
+  /// A piece of a file, from the offset `at`, as base64. Without `data` it asks how far the upload
+  /// is. Not a write: others see nothing before a SEND names the file.
+  record Upload(
+      RequestHeader header, String file, long size, @As(UNLESS_ZERO) long at, Optional<String> data)
+      implements ClientRequest {
+    public Upload {
+      Rules.fileId("file", file);
+      Rules.piece(size, at, data);
+    }
+
+    /// The decoded `data`.
+    public byte[] piece() {
+      return Base64.getDecoder().decode(data.orElse(""));
+    }
+  }
+
+  /// Asks for the paths at which the caller gets files.
+  record Links(RequestHeader header, List<String> files) implements ClientRequest {
+    public Links {
+      files = Rules.linked(files);
     }
   }
 

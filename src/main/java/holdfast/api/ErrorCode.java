@@ -16,6 +16,8 @@ public enum ErrorCode {
   NO_SUCH_USER(false),
   NO_SUCH_ROOM(false),
   NO_SUCH_MESSAGE(false),
+  /// This server does not have a file that a SEND names.
+  FILE_MISSING(false),
   ROOM_EXISTS(false),
   NOT_A_MEMBER(false),
   BLOCKED(false),

@@ -4,6 +4,8 @@ import static holdfast.check.As.Form.FLAT;
 import static holdfast.check.As.Form.NULLABLE;
 import static holdfast.check.As.Form.UNLESS_ZERO;
 
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.StoredFile;
 import holdfast.check.As;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
@@ -314,7 +316,8 @@ public sealed interface OkPayload {
       Optional<String> requestId,
       @As(UNLESS_ZERO) boolean senderDeleted,
       @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean notice) {
+      @As(UNLESS_ZERO) boolean notice,
+      @As(UNLESS_ZERO) List<FileInfo> files) {
     /// A message of somebody who is no guest.
     public HistoryMessage(
         long seq,
@@ -339,7 +342,8 @@ public sealed interface OkPayload {
           requestId,
           senderDeleted,
           false,
-          false);
+          false,
+          List.of());
     }
 
     /// A message as it was sent.
@@ -373,6 +377,46 @@ public sealed interface OkPayload {
       boolean more,
       @As(UNLESS_ZERO) boolean unfinished)
       implements OkPayload {}
+
+  /// A file of a message. `file` and `preview` are ids, for LINKS.
+  record FileInfo(
+      String file,
+      String name,
+      String type,
+      long size,
+      Optional<String> preview,
+      @As(UNLESS_ZERO) int width,
+      @As(UNLESS_ZERO) int height) {
+    /// The files of a message as clients see them.
+    public static List<FileInfo> of(List<Attachment> files) {
+      return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
+    }
+
+    private static FileInfo of(Attachment file) {
+      return new FileInfo(
+          file.content().id(),
+          file.name(),
+          file.type(),
+          file.content().size(),
+          file.preview().map(StoredFile::id),
+          file.width(),
+          file.height());
+    }
+  }
+
+  /// The answer to UPLOAD.
+  ///
+  /// @param held bytes that this server has: the next piece begins there
+  /// @param copies voters that have the whole file on disk; SEND takes it once there are `needed`
+  record Uploaded(long held, int pieceMax, int copies, int needed) implements OkPayload {}
+
+  record Links(List<Link> links) implements OkPayload {}
+
+  /// `path` is valid on the web port of every server.
+  record Link(String file, String path) {}
+
+  /// A piece of a file for a backup, as base64; empty if the server has no intact copy.
+  record BackupPiece(String data) implements OkPayload {}
 
   /// A message where it was found.
   record FoundMessage(String conversation, @As(FLAT) HistoryMessage message) {}

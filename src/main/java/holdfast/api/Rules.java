@@ -3,9 +3,13 @@ package holdfast.api;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.StoredFile;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The rules for the fields of requests, whatever protocol they come by. Each method returns the
 /// field as the request has it, names in lower case, or throws InvalidRequestException, which names
@@ -46,6 +50,12 @@ final class Rules {
 
   private static final int PATTERN_STARS_MAX = 4;
 
+  private static final int FILE_NAME_CHARACTERS_MAX = 128;
+
+  /// Separators of paths, and what reverses text, with which `exe.png` passes for a picture.
+  private static final Pattern NOT_IN_FILE_NAMES =
+      Pattern.compile("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]");
+
   private Rules() {}
 
   private static InvalidRequestException invalid(String message) {
@@ -54,6 +64,58 @@ final class Rules {
 
   static InvalidRequestException missing(String field) {
     return invalid("`" + field + "` is missing");
+  }
+
+  // ---- files
+
+  static void fileId(String field, String id) {
+    if (!StoredFile.isId(id)) {
+      throw invalid("`" + field + "` must be 32 hexadecimal digits in lower case");
+    }
+  }
+
+  static void fileName(String name) {
+    TextRules.checkLine("name", name, 1, FILE_NAME_CHARACTERS_MAX);
+    if (NOT_IN_FILE_NAMES.matcher(name).find()) {
+      throw invalid("`name` must not have slashes, or characters that change the text direction");
+    }
+  }
+
+  static List<ClientRequest.SentFile> files(List<ClientRequest.SentFile> files) {
+    List<String> ids =
+        files.stream()
+            .flatMap(file -> Stream.concat(Stream.of(file.file()), file.preview().stream()))
+            .toList();
+    if (files.size() > ClientRequest.FILES_MAX || Set.copyOf(ids).size() < ids.size()) {
+      throw invalid("`files` must be at most " + ClientRequest.FILES_MAX + ", each named once");
+    }
+    return List.copyOf(files);
+  }
+
+  static List<String> linked(List<String> files) {
+    if (files.isEmpty() || files.size() > ClientRequest.LINKS_MAX) {
+      throw invalid("`files` must have 1 to " + ClientRequest.LINKS_MAX + " ids");
+    }
+    files.forEach(id -> fileId("files", id));
+    return List.copyOf(files);
+  }
+
+  static void piece(long size, long at, Optional<String> data) {
+    if (size < 1 || size > StoredFile.BYTES_MAX) {
+      throw invalid("`size` must be 1 byte to " + (StoredFile.BYTES_MAX >> 20) + " MiB");
+    }
+    int length;
+    try {
+      length = Base64.getDecoder().decode(data.orElse("")).length;
+    } catch (IllegalArgumentException e) {
+      throw invalid("`data` must be base64");
+    }
+    if (length > ClientRequest.PIECE_BYTES_MAX || at < 0 || at > size - length) {
+      throw invalid(
+          "`data` must have at most "
+              + ClientRequest.PIECE_BYTES_MAX
+              + " bytes, and end within `size`");
+    }
   }
 
   // ---- names

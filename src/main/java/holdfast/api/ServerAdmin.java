@@ -1,5 +1,9 @@
 package holdfast.api;
 
+import static holdfast.check.As.Form.UNLESS_ZERO;
+
+import holdfast.chat.model.StoredFile;
+import holdfast.check.As;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import java.util.Optional;
@@ -9,6 +13,11 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// Has the cluster change its members; any server may be asked, and again.
   sealed interface MemberRequest extends ServerAdmin {
     MemberChange change();
+
+    /// Whether the operator accepts that the last copy of a file leaves the cluster.
+    default boolean loseFiles() {
+      return false;
+    }
   }
 
   record TransferPrimary(RequestHeader header, ServerId serverId) implements ServerAdmin {}
@@ -18,16 +27,44 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// @param after how far the copy has got (`to` of the last part); absent: it begins
   record BackupDatabase(RequestHeader header, Optional<String> after) implements ServerAdmin {}
 
+  /// Asks for the piece of a file that begins at the offset `at`.
+  ///
+  /// @param key see `StoredFile.key`; the copy of the database has it
+  record BackupFile(RequestHeader header, String key, @As(UNLESS_ZERO) long at)
+      implements ServerAdmin {
+    public BackupFile {
+      if (StoredFile.ofKey(key).filter(file -> at < file.size()).isEmpty()) {
+        throw new InvalidRequestException("`key` must name a file, and `at` be within it");
+      }
+    }
+
+    public StoredFile file() {
+      return StoredFile.ofKey(key).orElseThrow();
+    }
+  }
+
   /// The new member has no vote, and no key before it has shown one.
   record AddServer(RequestHeader header, MemberChange.Add change) implements MemberRequest {}
 
-  record RemoveServer(RequestHeader header, MemberChange.Remove change) implements MemberRequest {}
+  /// `loseFiles`: even if the server may have the last copy of a file.
+  record RemoveServer(
+      RequestHeader header, MemberChange.Remove change, @As(UNLESS_ZERO) boolean loseFiles)
+      implements MemberRequest {
+    public RemoveServer(RequestHeader header, MemberChange.Remove change) {
+      this(header, change, false);
+    }
+  }
 
   record MoveServer(RequestHeader header, MemberChange.Move change) implements MemberRequest {}
 
-  /// The successor as in `AddServer`.
-  record ReplaceServer(RequestHeader header, MemberChange.Replace change)
-      implements MemberRequest {}
+  /// The successor as in `AddServer`, `loseFiles` as in `RemoveServer`.
+  record ReplaceServer(
+      RequestHeader header, MemberChange.Replace change, @As(UNLESS_ZERO) boolean loseFiles)
+      implements MemberRequest {
+    public ReplaceServer(RequestHeader header, MemberChange.Replace change) {
+      this(header, change, false);
+    }
+  }
 
   /// Has the server asked found a cluster, although not all servers of its file answer.
   record FoundCluster(RequestHeader header) implements ServerAdmin {}

@@ -26,6 +26,7 @@ public sealed interface ServerEvent {
       @As(UNLESS_ZERO) boolean guest,
       @As(UNLESS_ZERO) boolean notice,
       @As(UNLESS_ZERO) boolean all,
+      @As(UNLESS_ZERO) List<OkPayload.FileInfo> files,
       String cursor)
       implements ServerEvent {
     /// A message of somebody who is no guest.
@@ -53,6 +54,7 @@ public sealed interface ServerEvent {
           false,
           false,
           false,
+          List.of(),
           cursor);
     }
 

@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import java.util.List;
@@ -29,7 +30,8 @@ public sealed interface ChatEvent {
       String requestId,
       long edited,
       boolean deleted,
-      Message.Kind kind)
+      Message.Kind kind,
+      List<Attachment> files)
       implements ChatEvent {
     public MessageSent(
         long id,
@@ -53,7 +55,8 @@ public sealed interface ChatEvent {
           requestId,
           0,
           false,
-          Message.Kind.PLAIN);
+          Message.Kind.PLAIN,
+          List.of());
     }
 
     /// The event that `message` was sent, with the message's current state.
@@ -70,7 +73,8 @@ public sealed interface ChatEvent {
           message.request().requestId(),
           message.edited(),
           message.deleted(),
-          message.kind());
+          message.kind(),
+          message.files());
     }
 
     /// This event for a message whose text was changed at `time`.
@@ -87,13 +91,26 @@ public sealed interface ChatEvent {
           requestId,
           time,
           false,
-          kind);
+          kind,
+          files);
     }
 
     /// This event for a deleted message.
     public MessageSent asTombstone() {
       return new MessageSent(
-          id, part, conversation, seq, sender, time, "", replyTo, requestId, 0, true, kind);
+          id,
+          part,
+          conversation,
+          seq,
+          sender,
+          time,
+          "",
+          replyTo,
+          requestId,
+          0,
+          true,
+          kind,
+          List.of());
     }
   }
 

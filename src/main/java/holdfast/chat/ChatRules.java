@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
@@ -142,6 +143,9 @@ final class ChatRules {
         return MessageRules.noSuchMessage(change);
       }
     }
+    if (!send.files().isEmpty() && isAnySent(send.files())) {
+      return change.refused(Refusal.BAD_REQUEST, Attachment.SENT_ALREADY);
+    }
     long seq = state.lastSeq(conversation) + 1;
     Message message =
         new Message(
@@ -156,7 +160,8 @@ final class ChatRules {
             send.request().stored(),
             0,
             false,
-            send.notice() ? Message.Kind.NOTICE : messages.kindOf(change, send, sender));
+            send.notice() ? Message.Kind.NOTICE : messages.kindOf(change, send, sender),
+            send.files());
     state.addMessage(message);
     messages.addMentions(message);
     change.emit(_ -> ChatEvent.MessageSent.of(message));
@@ -199,6 +204,10 @@ final class ChatRules {
         .map(Message::conversation)
         .filter(in -> !in.isRoom() || state.member(in.roomId(), account).isPresent())
         .isPresent();
+  }
+
+  private boolean isAnySent(List<Attachment> files) {
+    return Attachment.stored(files).stream().anyMatch(file -> state.isFileSent(file.id()));
   }
 
   private Outcome markRead(ChatChange change, long reader, Command.MarkRead mark) {

@@ -220,6 +220,9 @@ public interface ChatState {
 
   void addMessage(Message message);
 
+  /// Whether a message has or had the file with this id.
+  boolean isFileSent(String id);
+
   /// Stands for all members of a room in a mention.
   long ALL_MEMBERS = 0;
 
@@ -231,7 +234,7 @@ public interface ChatState {
 
   void editMessage(long message, String text, long edited);
 
-  /// Replaces the message with a tombstone, without text and reactions.
+  /// Replaces the message with a tombstone, without text, files and reactions.
   void deleteMessage(long message);
 
   /// Deletes the row of a message that nobody can read any more, and its reactions.

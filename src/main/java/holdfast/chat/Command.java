@@ -2,6 +2,7 @@ package holdfast.chat;
 
 import static holdfast.check.As.Form.UNLESS_ZERO;
 
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Registration;
@@ -238,7 +239,8 @@ public sealed interface Command {
   record Unblock(long time, RequestKey request, long blocked) implements Write {}
 
   /// `replyTo` is the id of the answered message in the same conversation. `notice`: see
-  /// [holdfast.chat.model.Message].
+  /// [holdfast.chat.model.Message]. A majority of the voters had the `files` on disk before the
+  /// command was proposed.
   @Since(1)
   record Send(
       long time,
@@ -246,8 +248,20 @@ public sealed interface Command {
       ConversationId conversation,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) @Since(4) boolean notice)
+      @As(UNLESS_ZERO) @Since(4) boolean notice,
+      @As(UNLESS_ZERO) @Since(6) List<Attachment> files)
       implements Write {
+    /// A message without files.
+    public Send(
+        long time,
+        RequestKey request,
+        ConversationId conversation,
+        String text,
+        Optional<Long> replyTo,
+        boolean notice) {
+      this(time, request, conversation, text, replyTo, notice, List.of());
+    }
+
     /// A message that is no notice.
     public Send(
         long time,
@@ -255,7 +269,7 @@ public sealed interface Command {
         ConversationId conversation,
         String text,
         Optional<Long> replyTo) {
-      this(time, request, conversation, text, replyTo, false);
+      this(time, request, conversation, text, replyTo, false, List.of());
     }
   }
 

@@ -158,7 +158,13 @@ public final class IdTranslation {
     }
     return Optional.of(
         new Command.Send(
-            send.time(), key, conversation.get(), send.text(), replyTo, send.notice()));
+            send.time(),
+            key,
+            conversation.get(),
+            send.text(),
+            replyTo,
+            send.notice(),
+            send.files()));
   }
 
   private Optional<Command.Write> kick(Command.Kick kick, RequestKey key) {

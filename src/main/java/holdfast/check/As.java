@@ -29,7 +29,7 @@ public @interface As {
     PLAIN,
     /// An empty Optional, or an empty text, is `null`.
     NULLABLE,
-    /// `false` and 0 are left out.
+    /// `false`, 0 and an empty list are left out.
     UNLESS_ZERO,
     /// The fields of this record are among those of the outer one. If it is Optional, the first of
     /// them tells whether it is there.

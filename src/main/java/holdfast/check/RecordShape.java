@@ -126,6 +126,9 @@ public final class RecordShape {
     if (form == As.Form.NULLABLE) {
       return Optional.of("");
     }
+    if (form == As.Form.UNLESS_ZERO && type == List.class) {
+      return Optional.of(List.of());
+    }
     if (form == As.Form.UNLESS_ZERO) {
       return Optional.of(value(type, type == boolean.class ? "false" : "0"));
     }

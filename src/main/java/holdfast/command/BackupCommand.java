@@ -1,5 +1,9 @@
 package holdfast.command;
 
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAdmin;
+import holdfast.chat.model.StoredFile;
 import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalWriter;
@@ -8,12 +12,17 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.BackupFiles;
+import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.StateFile;
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
@@ -34,6 +43,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class BackupCommand extends ConfiguredCommand {
   private static final Duration STATUS_MAX = Duration.ofSeconds(1);
+  private static final Duration PIECE_MAX = Duration.ofMinutes(2);
 
   @Parameters(paramLabel = "FILE", description = "File to create; it must not exist.")
   private Path file = Path.of("holdfast.backup");
@@ -44,6 +54,13 @@ final class BackupCommand extends ConfiguredCommand {
       converter = ServerIdConverter.class,
       description = "The server to copy from (default: the backup server with the lowest lag).")
   private Optional<ServerId> server = Optional.empty();
+
+  @Option(
+      names = "--files",
+      paramLabel = "FOLDER",
+      description =
+          "Where to put the files of messages (default: FILE.files). Only those that it lacks are downloaded.")
+  private Optional<Path> filesFolder = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
@@ -73,7 +90,48 @@ final class BackupCommand extends ConfiguredCommand {
                   stateFile.position().index(),
                   HumanUnits.utc(stateFile.time()),
                   stateFile.clusterId()));
+      return downloadFiles(link, out);
+    }
+  }
+
+  private int downloadFiles(DirectClient link, PrintWriter out) throws IOException {
+    List<StoredFile> named = BackupFiles.namedBy(file);
+    if (named.isEmpty()) {
       return 0;
+    }
+    FileDirectory target = filesFolder.map(FileDirectory::new).orElse(BackupFiles.beside(file));
+    int missing = 0;
+    for (StoredFile stored : named) {
+      missing += target.has(stored) || download(link, stored, target) ? 0 : 1;
+    }
+    out.println(
+        "%s: %d of %d files".formatted(target.folder(), named.size() - missing, named.size()));
+    if (missing > 0) {
+      out.println(
+          "incomplete: this server lacks the others, or they were deleted meanwhile; see `status`");
+    }
+    return missing == 0 ? 0 : ExitStatus.FAILED;
+  }
+
+  /// Returns false if the server has no intact copy.
+  private static boolean download(DirectClient link, StoredFile stored, FileDirectory target)
+      throws IOException {
+    FileDirectory.Draft draft = target.draft();
+    try {
+      while (draft.length() < stored.size()) {
+        ServerAdmin.BackupFile request =
+            new ServerAdmin.BackupFile(RequestHeader.PLAIN, stored.key(), draft.length());
+        byte[] piece =
+            Base64.getDecoder()
+                .decode(link.ask(request, OkPayload.BackupPiece.class, PIECE_MAX).data());
+        if (piece.length == 0) {
+          return false;
+        }
+        draft.append(piece);
+      }
+      return draft.complete(stored);
+    } finally {
+      draft.discard();
     }
   }
 

@@ -6,6 +6,7 @@ import holdfast.api.ServerAdmin;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The `remove` command: removes a server from the cluster permanently.
@@ -27,10 +28,17 @@ final class RemoveCommand extends ConfiguredCommand {
       description = "The server's number, which cannot be used again.")
   private ServerId subject = new ServerId(1);
 
+  @Option(
+      names = "--lose-files",
+      description = "Go ahead even if the server may have the last copy of a file.")
+  private boolean loseFiles;
+
   @Override
   public Integer call() throws Exception {
     MemberChange.Remove change = new MemberChange.Remove(subject);
-    ask(new ServerAdmin.RemoveServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
+    ask(
+        new ServerAdmin.RemoveServer(RequestHeader.PLAIN, change, loseFiles),
+        OkPayload.Empty.class);
     say(
         "server %s was removed. If it is running, it shuts down by itself. Its number cannot be used again"
             .formatted(subject));

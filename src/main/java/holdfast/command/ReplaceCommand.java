@@ -48,12 +48,19 @@ final class ReplaceCommand extends ConfiguredCommand {
       description = "Address of the new server.")
   private String address = "";
 
+  @Option(
+      names = "--lose-files",
+      description = "Go ahead even if the server may have the last copy of a file.")
+  private boolean loseFiles;
+
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
     Member next = JoinClient.at(config, successor, address);
     MemberChange.Replace change = new MemberChange.Replace(subject, next);
-    ask(new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
+    ask(
+        new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
+        OkPayload.Empty.class);
     say("server %s has left the cluster for good.".formatted(subject));
     new NewServerReport(config, spec).print(next, Optional.of(subject));
     return 0;

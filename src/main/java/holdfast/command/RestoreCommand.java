@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.NewCluster;
@@ -9,17 +10,21 @@ import holdfast.operate.ServerStop;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Timeline;
+import holdfast.storage.BackupFiles;
+import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.OfflineDirectory;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.StoreException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -59,6 +64,13 @@ final class RestoreCommand extends ConfiguredCommand {
             + "only if there is no better directory."
       })
   private boolean withoutRedoLog;
+
+  @Option(
+      names = "--files",
+      paramLabel = "FOLDER",
+      description =
+          "The files of messages, if they are neither in FILE.files nor in files beside FILE.")
+  private Optional<Path> filesFolder = Optional.empty();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -177,8 +189,9 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   /// Prints where the old data is, and how to start the new cluster.
-  private void report(ServerConfig config, NewCluster.Made made) {
+  private void report(ServerConfig config, NewCluster.Made made) throws IOException {
     made.putAside().forEach(aside -> say("renamed: " + aside));
+    restoreFiles(config, made);
     Set<Path> left = new LinkedHashSet<>(made.putAside());
     sources.stream().filter(Files::isDirectory).forEach(left::add);
     for (Path directory : left) {
@@ -200,6 +213,36 @@ final class RestoreCommand extends ConfiguredCommand {
                 made.clusterId(),
                 named(made.seeded()),
                 Systemd.toStart(config, made.seeded().stream().map(Member::id).toList())));
+  }
+
+  /// Takes the files of messages over from the backup and from all old directories.
+  private void restoreFiles(ServerConfig config, NewCluster.Made made) throws IOException {
+    List<FileDirectory> from =
+        new ArrayList<>(filesFolder.map(FileDirectory::new).stream().toList());
+    for (Path source : sources) {
+      if (Files.isDirectory(source)) {
+        from.add(FileDirectory.in(source));
+      } else {
+        from.add(BackupFiles.beside(source));
+        from.add(FileDirectory.in(source.toAbsolutePath().getParent()));
+      }
+    }
+    made.putAside().forEach(old -> from.add(FileDirectory.in(old)));
+    Path first = config.directory(made.seeded().getFirst().id());
+    List<StoredFile> named = BackupFiles.namedBy(first.resolve("holdfast.db"));
+    int missing = 0;
+    for (Member member : made.seeded()) {
+      FileDirectory target = FileDirectory.in(config.directory(member.id()));
+      missing = BackupFiles.collect(named, from, target).size();
+      from.addFirst(target);
+    }
+    if (missing > 0) {
+      say(
+          "not in the backup: %d of %d files. Their messages stay; to add the files, restore again with --files FOLDER"
+              .formatted(missing, named.size()));
+    } else if (!named.isEmpty()) {
+      say("restored: %d files".formatted(named.size()));
+    }
   }
 
   private static String named(List<Member> members) {

@@ -24,6 +24,7 @@ enum ConfigKey {
   IRC_PORT("irc.port", Kind.PORT_OR_OFF, "off", 1, ConfigParsers.PORT_MAX),
   ELECTION_TIMEOUT("election.timeout", Kind.RANGE, "600ms-1200ms", 30, 600_000),
   LOG_KEEP("log.keep", Kind.SIZE, "256MiB", 1L << 20, 1L << 40),
+  FILES_LIMIT("files.limit", Kind.SIZE, "10GiB", 0, 1L << 40),
   TOKEN_LIFETIME("token.lifetime", Kind.DURATION, "180d", 60_000, 3_650L * 86_400_000),
   PRIMARY_PREFERENCE("primary.preference", Kind.ORDER, "off", 1, ServerId.MAX),
   SURVIVOR_TAKEOVER("survivor.takeover", Kind.DURATION_OR_OFF, "off", 100, 3_600_000),

@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 /// @param electionTimeoutMax the longest election time-out
 /// @param requestTimeout every request is answered within this time
 /// @param logKeepBytes bytes of commands kept in the log after every member has them
+/// @param filesLimitBytes the space for the files of messages; 0: no uploads
 /// @param tokenLifetime the lifetime of a login token since the password was given
 /// @param primaryPreference the operator's preferred primary
 /// @param survivorTakeover how long the last two servers must not hear each other before one of
@@ -66,6 +67,7 @@ public record ServerConfig(
     Duration electionTimeoutMax,
     Duration requestTimeout,
     long logKeepBytes,
+    long filesLimitBytes,
     Duration tokenLifetime,
     PrimaryPreference primaryPreference,
     Optional<Duration> survivorTakeover,
@@ -229,6 +231,7 @@ public record ServerConfig(
           election[1],
           duration(ConfigKey.REQUEST_TIMEOUT),
           size(ConfigKey.LOG_KEEP),
+          size(ConfigKey.FILES_LIMIT),
           duration(ConfigKey.TOKEN_LIFETIME),
           preference(),
           takeover(election[1]),

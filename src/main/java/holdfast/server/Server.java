@@ -24,6 +24,7 @@ import holdfast.server.cluster.ScheduledBackups;
 import holdfast.server.cluster.ServerStatsProbe;
 import holdfast.server.cluster.WorkerThread;
 import holdfast.server.cluster.Workers;
+import holdfast.server.files.FileService;
 import holdfast.server.replica.CoreMessageEncoder;
 import holdfast.server.replica.PeerLinkHandler;
 import holdfast.server.replica.ReadConsistency;
@@ -45,11 +46,13 @@ import holdfast.server.session.Presence;
 import holdfast.server.session.PresenceNotifier;
 import holdfast.server.session.RateLimits;
 import holdfast.server.session.SessionRegistry;
+import holdfast.server.web.FileDownloads;
 import holdfast.server.web.HostCheck;
 import holdfast.server.web.HttpPort;
 import holdfast.server.web.JsonConnection;
 import holdfast.server.web.JsonFormat;
 import holdfast.server.web.ServerMetrics;
+import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
@@ -130,6 +133,7 @@ public final class Server implements AutoCloseable {
   private final HostCheck hosts = new HostCheck(this::ownHosts);
   private final ScheduledBackups backups;
   private final MessagePurge messagePurge;
+  private final FileService files;
   private final Optional<AcmeOrders> acmeOrders;
   private Optional<Workers.Worker> purge = Optional.empty();
   private Optional<Workers.Worker> acme = Optional.empty();
@@ -198,6 +202,7 @@ public final class Server implements AutoCloseable {
     this.replicaExecutor = new ReplicaExecutor(replica, sessionRegistry, flushQueue, reads);
     this.consistency = new ReadConsistency(replicaExecutor, reads);
     this.messagePurge = messagePurge(limits);
+    this.files = files(surroundings);
     this.acmeOrders = acmeOrders(keys, reads);
     this.admin = admin(keys, nameCache, presence);
     this.dispatcher = dispatcher(reads, nameCache, presence, keys);
@@ -206,7 +211,8 @@ public final class Server implements AutoCloseable {
         new PeerLinks(
             keys.linkSettings(self, encryption.certificates()),
             identity,
-            new PeerLinkHandler(self, identity, replicaExecutor::postFromPeer, replica),
+            new PeerLinkHandler(
+                self, identity, replicaExecutor::postFromPeer, replica, files::onFrame),
             replicaExecutor.inbox(),
             addresses);
     this.watchdog = watchdog();
@@ -232,6 +238,32 @@ public final class Server implements AutoCloseable {
 
   private MessagePurge messagePurge(ChatLimits limits) {
     return new MessagePurge(store.reads(), views, limits.requestAgeMs(), replicaExecutor::propose);
+  }
+
+  private FileService files(Surroundings surroundings) {
+    return new FileService(
+        new FileService.Settings(
+            self,
+            config.directory(self),
+            config.filesLimitBytes(),
+            Duration.ofMillis(surroundings.limits().requestAgeMs()),
+            surroundings.wallClock()),
+        store.reads(),
+        consistency,
+        views,
+        new FileService.Links() {
+          @Override
+          public boolean isLinked(ServerId peer) {
+            return links.frameVersion(peer.value()) >= PeerIdentity.FILES_VERSION;
+          }
+
+          @Override
+          public void send(ServerId peer, PeerFrame.FileFrame frame) {
+            if (isLinked(peer) && links.send(peer.value(), PeerCodec.encode(self, frame))) {
+              links.flush();
+            }
+          }
+        });
   }
 
   private long diskFree() {
@@ -292,7 +324,8 @@ public final class Server implements AutoCloseable {
         hasher,
         diskBudget,
         logins(reads, keys),
-        admin);
+        admin,
+        files);
   }
 
   private LoginHandler logins(Reads reads, ServerKeys keys) {
@@ -320,7 +353,8 @@ public final class Server implements AutoCloseable {
         views,
         hasher,
         nameCache,
-        presence);
+        presence,
+        files);
   }
 
   /// The links as the replica thread uses them. They are created after it.
@@ -459,7 +493,8 @@ public final class Server implements AutoCloseable {
     links.start(own.host(), own.peerPort());
     replicaExecutor.start();
     watchdog.start();
-    backups.start(views, store.snapshots());
+    backups.start(views, store.snapshots(), FileDirectory.in(config.directory(self)));
+    files.start();
     ClientPorts ports = new ClientPorts(config, connections, encryption.certificates());
     clientPorts = Optional.of(ports);
     ports.open(own.host(), own.clientPort(), false, json());
@@ -471,7 +506,9 @@ public final class Server implements AutoCloseable {
         own.clientPort(),
         own.host(),
         own.peerPort());
-    webPort = WebPort.open(config, own, views, hosts, ports, dispatcher, this::onClosedPort);
+    FileDownloads downloads = new FileDownloads(dispatcher.fileLinks(), files);
+    webPort =
+        WebPort.open(config, own, views, hosts, ports, dispatcher, downloads, this::onClosedPort);
     ircPort = IrcPort.open(config, own, VERSION, this::open, this::onClosedPort);
     ServerAddresses.adopt(own, views.current().membership(), this::change);
     purge = Optional.of(WorkerThread.start("purge", messagePurge));
@@ -527,6 +564,7 @@ public final class Server implements AutoCloseable {
             encryption.warnings(),
             acmeOrders.flatMap(orders -> orders.warning()).stream().toList(),
             backups.warnings(views.current()),
+            files.warnings(),
             closedPorts)
         .flatMap(List::stream)
         .toList();
@@ -590,6 +628,7 @@ public final class Server implements AutoCloseable {
     watchdog.close();
     purge.ifPresent(Workers.Worker::end);
     acme.ifPresent(Workers.Worker::end);
+    files.close();
     try {
       if (!replicaExecutor.stop(REPLICA_END_MAX)) {
         // Only the replica thread may use the store. The next start recovers its writes from the

@@ -7,6 +7,7 @@ import holdfast.replication.log.Member;
 import holdfast.server.cluster.ClusterView;
 import holdfast.server.cluster.ClusterViews;
 import holdfast.server.cluster.ServerHealth;
+import holdfast.server.web.FileDownloads;
 import holdfast.server.web.HostCheck;
 import holdfast.server.web.WebConnection;
 import holdfast.server.web.WebInput;
@@ -54,6 +55,7 @@ final class WebPort implements AutoCloseable {
       HostCheck hosts,
       ClientPorts ports,
       ChatService chat,
+      FileDownloads downloads,
       HttpAddress address)
       throws IOException {
     this.own = own;
@@ -62,6 +64,7 @@ final class WebPort implements AutoCloseable {
     this.site =
         new WebSite(
             chat,
+            Optional.of(downloads),
             ClientCodec.LINE_BYTES_MAX,
             hosts,
             new WebOrigins(() -> addresses(views), config.web().names().toList(), this::url),
@@ -115,6 +118,7 @@ final class WebPort implements AutoCloseable {
       HostCheck hosts,
       ClientPorts ports,
       ChatService chat,
+      FileDownloads downloads,
       Consumer<String> onFault) {
     if (config.web().address().isEmpty()) {
       return Optional.empty();
@@ -127,7 +131,7 @@ final class WebPort implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      WebPort opened = new WebPort(config, own, views, hosts, ports, chat, address);
+      WebPort opened = new WebPort(config, own, views, hosts, ports, chat, downloads, address);
       log.info("web page at {}", opened.localUrl());
       return Optional.of(opened);
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ConversationReads;
 import holdfast.storage.chat.ExportReads;
 import holdfast.storage.chat.ExportReads.ExportPage;
+import holdfast.storage.chat.FileRows;
 import holdfast.storage.chat.ListReads;
 import holdfast.storage.chat.MissedEventsScan;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
@@ -44,6 +45,7 @@ final class ReadConnection implements AutoCloseable {
   private final MissedEventsScan missed;
   private final SearchReads search;
   private final ExportReads export;
+  private final FileRows files;
 
   ReadConnection(DataDirectory directory, MemtableList memtableList, int rowsPerConversation) {
     this.memtableList = memtableList;
@@ -60,6 +62,7 @@ final class ReadConnection implements AutoCloseable {
     missed = new MissedEventsScan(main, rows, rowsPerConversation);
     search = new SearchReads(main, index, rows);
     export = new ExportReads(main);
+    files = new FileRows(main);
   }
 
   /// Rows of the main file by key. Each look-up is one statement, so it needs no snapshot.
@@ -138,6 +141,10 @@ final class ReadConnection implements AutoCloseable {
   ExportPage exported(long account, long afterId, int limit) {
     return PreparedQuery.inTransaction(
         beginMain, endMain, () -> export.exported(account, afterId, limit));
+  }
+
+  FileRows files() {
+    return files;
   }
 
   ListReads lists() {

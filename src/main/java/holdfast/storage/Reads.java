@@ -18,6 +18,7 @@ import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.MessageWithReactions;
 import holdfast.storage.chat.ConversationReads.Unread;
 import holdfast.storage.chat.ExportReads.ExportPage;
+import holdfast.storage.chat.FileRows;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
@@ -369,6 +370,11 @@ public final class Reads {
     Check.that(upToId <= appliedId, "missed up to %d, applied %d", upToId, appliedId);
     Timelines seen = timelines;
     return read(reader -> reader.missed(account, afterId, afterPart, upToId, limit, seen));
+  }
+
+  /// Runs a query about the files of messages.
+  public <T> T files(Function<FileRows, T> query) {
+    return read(reader -> query.apply(reader.files()));
   }
 
   private static void checkLimit(int limit) {

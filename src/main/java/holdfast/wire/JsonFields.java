@@ -83,6 +83,24 @@ public final class JsonFields {
     return items;
   }
 
+  /// The first `max` items of the array that the parser stands on, without anything nested in their
+  /// fields. So a client's line takes little memory.
+  static List<Object> flatList(JsonParser parser, int max) throws FrameException {
+    Nested flat =
+        (_, at) -> at.isExpectedStartObjectToken() ? of(at, Nested.SKIPPED) : Nested.skip(at);
+    List<Object> items = new ArrayList<>();
+    for (JsonToken token = parser.nextToken();
+        token != JsonToken.END_ARRAY;
+        token = parser.nextToken()) {
+      if (items.size() < max) {
+        items.add(value("", token, parser, flat));
+      } else {
+        Nested.skip(parser);
+      }
+    }
+    return items;
+  }
+
   /// The bytes of the object that the parser stands on, as they came in `json`.
   public static byte[] slice(byte[] json, JsonParser parser) {
     int start = (int) parser.currentTokenLocation().getByteOffset();

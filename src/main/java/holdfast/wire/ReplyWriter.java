@@ -79,6 +79,14 @@ final class ReplyWriter {
     if (e.all()) {
       json.field("all", true);
     }
+    if (!e.files().isEmpty()) {
+      json.name("files").openList();
+      for (OkPayload.FileInfo file : e.files()) {
+        RecordCodec.write(json.open(), file, "");
+        json.close();
+      }
+      json.closeList();
+    }
     return json.field("cursor", e.cursor()).close().close().toLine();
   }
 

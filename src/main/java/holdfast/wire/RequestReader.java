@@ -150,6 +150,9 @@ final class RequestReader {
     if (name.equals("usernames") && parser.isExpectedStartArrayToken()) {
       return JsonArrays.texts(parser, ClientRequest.PROFILES_MAX + 1);
     }
+    if (name.equals("files") && parser.isExpectedStartArrayToken()) {
+      return JsonFields.flatList(parser, ClientRequest.LINKS_MAX + 1);
+    }
     return name.equals("seqs") && parser.isExpectedStartArrayToken()
         ? JsonArrays.numbersOrOther(parser, ClientRequest.DELETED_MAX + 1)
         : JsonFields.Nested.skip(parser);
@@ -195,11 +198,14 @@ final class RequestReader {
           header, new MemberChange.Add(newcomer("server_id", payload)));
     }
     if (type == ServerAdmin.RemoveServer.class) {
-      return new ServerAdmin.RemoveServer(header, new MemberChange.Remove(subject));
+      return new ServerAdmin.RemoveServer(
+          header, new MemberChange.Remove(subject), payload.flag("lose_files"));
     }
     if (type == ServerAdmin.ReplaceServer.class) {
       return new ServerAdmin.ReplaceServer(
-          header, new MemberChange.Replace(subject, newcomer("successor", payload)));
+          header,
+          new MemberChange.Replace(subject, newcomer("successor", payload)),
+          payload.flag("lose_files"));
     }
     return new ServerAdmin.MoveServer(
         header,

@@ -39,6 +39,9 @@ public final class RequestWriter {
       delete(json, delete);
     } else if (request instanceof ServerAdmin.MemberRequest change) {
       change(json, "server_id", change.change());
+      if (change.loseFiles()) {
+        json.field("lose_files", true);
+      }
     } else {
       RecordCodec.write(json, request, "header");
     }

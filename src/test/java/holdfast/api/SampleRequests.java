@@ -25,6 +25,8 @@ public final class SampleRequests {
   private static final Member NEWCOMER =
       new Member(new ServerId(6), "10.0.0.6", 8091, 8081, false, Optional.empty());
 
+  private static final String FILE = "0123456789abcdef0123456789abcdef";
+
   private SampleRequests() {}
 
   private static Optional<String> none() {
@@ -133,6 +135,17 @@ public final class SampleRequests {
   private static List<ClientRequest> moderation(RequestHeader header) {
     return List.of(
         new ClientRequest.Send(header, "#r", "disk full", none(0), true),
+        new ClientRequest.Send(
+            header,
+            "#r",
+            "look",
+            none(0),
+            false,
+            List.of(
+                new ClientRequest.SentFile(FILE, "a ä.png", Optional.of("f".repeat(32)), 4, 3))),
+        new ClientRequest.Upload(header, FILE, 9, 0, Optional.empty()),
+        new ClientRequest.Upload(header, FILE, 9, 6, Optional.of("YWJj")),
+        new ClientRequest.Links(header, List.of(FILE)),
         new ClientRequest.Delete(header, "#r", List.of(3L), false, Optional.of("spam")),
         new ClientRequest.Kick(header, "#r", "bob", Optional.of("spam")),
         new ClientRequest.LeaveRoom(header, "#r", Optional.of("bye")),
@@ -167,6 +180,10 @@ public final class SampleRequests {
         new ServerAdmin.MoveServer(
             header, new MemberChange.Move(new ServerId(3), "::1", 8091, 8081)),
         new ServerAdmin.ReplaceServer(header, new MemberChange.Replace(new ServerId(3), NEWCOMER)),
+        new ServerAdmin.RemoveServer(header, new MemberChange.Remove(new ServerId(3)), true),
+        new ServerAdmin.ReplaceServer(
+            header, new MemberChange.Replace(new ServerId(3), NEWCOMER), true),
+        new ServerAdmin.BackupFile(header, FILE + "-2-9-" + FILE + FILE, 4),
         new UserAdmin.ResetPassword(header, "bob", "kibomu-tasole"),
         new UserAdmin.DisableAccount(header, "bob"),
         new UserAdmin.EnableAccount(header, "bob"),

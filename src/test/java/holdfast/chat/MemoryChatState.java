@@ -2,6 +2,7 @@ package holdfast.chat;
 
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.MessageChange;
@@ -46,6 +47,7 @@ public final class MemoryChatState extends MemorySmallRows {
   private final Map<Long, Long> closedAt = new TreeMap<>();
   private final Map<Long, Map<Long, RoomMember>> members = new TreeMap<>();
   private final List<Message> messages = new ArrayList<>();
+  private final Map<String, Long> sentFiles = new HashMap<>();
   private final Map<Long, Message> messageById = new HashMap<>();
   private final Map<ConversationId, Long> lastSeqs = new HashMap<>();
   private final Map<Reader, Long> readSeqs = new HashMap<>();
@@ -460,6 +462,7 @@ public final class MemoryChatState extends MemorySmallRows {
     advanceTo(message.id());
     append(messages, message);
     insert(messageById, message.id(), message);
+    Attachment.stored(message.files()).forEach(file -> insert(sentFiles, file.id(), message.id()));
     put(lastSeqs, message.conversation(), message.seq());
     put(readSeqs, new Reader(message.sender(), message.conversation()), message.seq());
     remember(RememberedRequest.of(message.id(), message.time(), message.request()));
@@ -490,6 +493,11 @@ public final class MemoryChatState extends MemorySmallRows {
     Message old = existing(messageById, message);
     Check.that(!old.deleted() && edited == time, "%s is edited at %d", old, edited);
     replace(old.withText(text, edited));
+  }
+
+  @Override
+  public boolean isFileSent(String id) {
+    return sentFiles.containsKey(id);
   }
 
   @Override

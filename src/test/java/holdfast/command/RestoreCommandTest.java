@@ -1,8 +1,10 @@
 package holdfast.command;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.protocol.FileClient;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import java.io.ByteArrayInputStream;
@@ -44,6 +46,29 @@ final class RestoreCommandTest {
     } finally {
       System.setIn(before);
     }
+  }
+
+  @Test
+  void filesAreInTheBackupAndRestoreSaysIfTheyAreMissing() throws Exception {
+    Path machine = Files.createDirectories(folder.resolve("old"));
+    String backup = folder.resolve("monday.backup").toString();
+    byte[] photo = FileClient.picture(200_000);
+    String id;
+    try (TestServers servers = TestServers.start(machine, 1);
+        RawClient client = servers.client(1)) {
+      TestServers.Person alice = servers.person("alice");
+      client.ok("LOGIN", TestServers.credentials(alice.name()));
+      id = FileClient.send(client, "@" + alice.name(), photo);
+      assertEquals(0, run(machine, "backup", backup), printed::toString);
+    }
+    Path fresh = Files.createDirectories(folder.resolve("new"));
+    Files.copy(machine.resolve("servers.properties"), fresh.resolve("servers.properties"));
+    Path moved = Files.move(Path.of(backup + ".files"), folder.resolve("moved"));
+    assertEquals(0, run(fresh, "restore", backup), printed::toString);
+    assertTrue(printed.toString().contains("not in the backup: 1 of 1 files"), printed::toString);
+    assertEquals(0, run(fresh, "restore", backup, "--yes", "--files=" + moved), printed::toString);
+    Path copy = FileClient.copyIn(fresh.resolve("data/server-1"), id).orElseThrow();
+    assertArrayEquals(photo, Files.readAllBytes(copy));
   }
 
   @Test

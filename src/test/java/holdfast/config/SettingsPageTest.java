@@ -20,7 +20,7 @@ final class SettingsPageTest {
 
   /// Each is a question to every operator. Before there is one more, look for a value that is good
   /// for all.
-  private static final int SETTINGS_MAX = 19;
+  private static final int SETTINGS_MAX = 20;
 
   @Test
   void settingsAreThoseOfThePage() throws IOException {

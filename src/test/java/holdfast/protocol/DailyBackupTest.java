@@ -1,6 +1,7 @@
 package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.operate.RestoreTrial;
 import holdfast.storage.snapshot.StateFile;
@@ -47,5 +48,28 @@ final class DailyBackupTest {
     StateFile backup = StateFile.verified(made.getFirst());
     assertEquals(List.of(), RestoreTrial.run(backup, backups).faults());
     assertEquals(made, files(backups));
+  }
+
+  @Test
+  void theBackupGetsTheFilesOfMessagesAndLosesThoseThatNoBackupNames() throws Exception {
+    String id;
+    try (TestServers servers = TestServers.start(folder, 1)) {
+      TestServers.Person alice = servers.person("alice");
+      try (RawClient client = servers.as(alice, 1)) {
+        id = FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
+      }
+    }
+    Path backups = folder.resolve("backups");
+    Path shard = Files.createDirectories(backups.resolve("files/00"));
+    Path outdated =
+        Files.writeString(shard.resolve("0".repeat(32) + "-2-1-" + "0".repeat(64)), "x");
+    List<Integer> ports = FreePorts.take(2);
+    try (TestServers servers = TestServers.startAt(folder, ports, "backup.dir=backups");
+        RawClient client = servers.client(1)) {
+      while (Files.exists(outdated)) {
+        client.ok("STATUS", "{}");
+      }
+    }
+    assertTrue(FileClient.copyIn(backups, id).isPresent());
   }
 }

@@ -133,6 +133,14 @@ public final class ErrorTable {
       SEND | carol | {'to':'#secret','text':'x'} | NO_SUCH_ROOM
       SEND | carol | {'to':'#secret','text':'x','reply_to':2} | NO_SUCH_ROOM
       SEND | alice | {'to':'@grim','text':'x'} | BLOCKED
+      SEND | alice | {'to':'@bob','text':'x','files':[{'file':'0123456789abcdef0123456789abcdef','name':'a'}]} | FILE_MISSING
+      SEND | alice | {'to':'@bob','text':'x','files':[{'file':'0123456789abcdef0123456789abcdef','name':'../a'}]} | BAD_REQUEST
+      SEND | alice | {'to':'@bob','text':'x','files':[{'file':'0123456789abcdef0123456789abcdef','name':'a','preview':'0123456789abcdef0123456789abcdef'}]} | BAD_REQUEST
+
+      UPLOAD | alice | {'file':'../../holdfast.db','size':1} | BAD_REQUEST
+      UPLOAD | alice | {'file':'0123456789abcdef0123456789abcdef','size':10485761} | BAD_REQUEST
+      UPLOAD | alice | {'file':'0123456789abcdef0123456789abcdef','size':2,'data':'YWJj'} | BAD_REQUEST
+      LINKS | alice | {'files':[]} | BAD_REQUEST
 
       EDIT | alice | {'conversation':'@bob','seq':0,'text':'x'} | BAD_REQUEST
       EDIT | alice | {'conversation':'@bob','seq':1,'text':'x'} | BAD_REQUEST | 'request_id':'used'
@@ -455,6 +463,9 @@ public final class ErrorTable {
       BACKUP_DATABASE | operator | {'after':-1} | BAD_REQUEST
       BACKUP_DATABASE | operator | {'after':'x'} | BAD_REQUEST
       BACKUP_DATABASE | operator | {} | BUSY
+
+      BACKUP_FILE | alice | {'key':'0123456789abcdef0123456789abcdef-2-9-0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef'} | FORBIDDEN
+      BACKUP_FILE | operator | {'key':'../holdfast.db'} | BAD_REQUEST
 
       CHECK | alice | {} | FORBIDDEN
       CHECK | operator | {'log_index':'1'} | BAD_REQUEST

@@ -102,7 +102,8 @@ final class ServerProcess implements Peers, LocalClients, Host {
             this);
     this.loop = replica.newLoop(this::takeInput);
     this.links =
-        new PeerLinkHandler(server.id(), () -> World.identity(server), this::arrive, replica);
+        new PeerLinkHandler(
+            server.id(), () -> World.identity(server), this::arrive, replica, (_, _) -> {});
   }
 
   /// Begins to run.

@@ -61,7 +61,19 @@ class ClientCodecTest {
 
   private static final OkPayload.HistoryMessage EDITED =
       new OkPayload.HistoryMessage(
-          3, "bob", "hi", 5, Optional.of(9L), false, none(0), Map.of(), none(), false, false, true);
+          3,
+          "bob",
+          "hi",
+          5,
+          Optional.of(9L),
+          false,
+          none(0),
+          Map.of(),
+          none(),
+          false,
+          false,
+          true,
+          List.of());
 
   private static final OkPayload.HistoryMessage DELETED =
       new OkPayload.HistoryMessage(
@@ -219,6 +231,9 @@ class ClientCodecTest {
             List.of(),
             Optional.of("i1.0")),
         new OkPayload.BackupPart(new SnapshotPart("", "a 1", 3, false, 65_537, new byte[] {7})),
+        new OkPayload.BackupPiece("Bw=="),
+        new OkPayload.Uploaded(9, 131_072, 1, 2),
+        new OkPayload.Links(List.of(new OkPayload.Link("a".repeat(32), "/f/x"))),
         new OkPayload.Checked(12, 0, none(), List.of(), List.of("torn")),
         new OkPayload.Unreplayables(0, 0, List.of(), false),
         new OkPayload.Unreplayables(
@@ -282,15 +297,32 @@ class ClientCodecTest {
             List.of(
                 new OkPayload.HistoryMessage(
                     1, "anna", "hi", 5, none(0), false, none(0), Map.of(), none(), false, true,
-                    false)),
+                    false, List.of())),
             false));
   }
 
   static Stream<ServerEvent> guestsEvents() {
     return Stream.of(
         new ServerEvent.Message(
+            "#r",
+            4,
+            "bob",
+            "look",
+            5,
+            none(0),
+            none(),
+            none(0),
+            false,
+            false,
+            false,
+            false,
+            List.of(
+                new OkPayload.FileInfo(
+                    "a".repeat(32), "ä.png", "image/png", 9, Optional.of("b".repeat(32)), 4, 3)),
+            "c1.h.0"),
+        new ServerEvent.Message(
             "#r", 4, "anna", "hi", 5, none(0), none(), none(0), false, true, false, false,
-            "c1.4.0"),
+            List.of(), "c1.4.0"),
         new ServerEvent.Room(
             "#r",
             "left",
@@ -325,6 +357,7 @@ class ClientCodecTest {
             false,
             true,
             true,
+            List.of(),
             "c1.4.0"),
         new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, "c1.4.0"),
         new ServerEvent.MessageEdited("#r", 4, "hi!", 9, "c1.5.0"),
@@ -424,6 +457,7 @@ class ClientCodecTest {
             "EXPORT_ACCOUNT",
             "TRANSFER_PRIMARY",
             "BACKUP_DATABASE",
+            "BACKUP_FILE",
             "CHECK",
             "FOUND_CLUSTER",
             "SURVIVE",

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.StoredFile;
 import holdfast.check.Check;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
@@ -52,6 +54,22 @@ class CommandCodecTest {
     List<Command.Write> all = new ArrayList<>(writesUpToVersion3());
     all.addAll(writesOfVersion4());
     all.add(new Command.SetProfile(TIME, BY_ALICE, Optional.of("Zoë"), "zoe", Optional.of("")));
+    all.add(
+        new Command.Send(
+            TIME,
+            PLAIN,
+            ConversationId.room(9),
+            "look",
+            Optional.empty(),
+            false,
+            List.of(
+                new Attachment(
+                    new StoredFile("a".repeat(32), 5, 900, "b".repeat(64)),
+                    "ä.png",
+                    "image/png",
+                    Optional.of(new StoredFile("c".repeat(32), 5, 90, "d".repeat(64))),
+                    4,
+                    3))));
     return all;
   }
 

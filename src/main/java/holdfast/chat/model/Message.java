@@ -1,5 +1,6 @@
 package holdfast.chat.model;
 
+import java.util.List;
 import java.util.Optional;
 
 /// A stored message in its current state, after edits and deletion.
@@ -10,7 +11,7 @@ import java.util.Optional;
 /// @param replyToSeq that message's seq
 /// @param request identifies a repeat of the SEND
 /// @param edited time of the last EDIT; 0: never edited
-/// @param deleted whether only a tombstone without text is left
+/// @param deleted whether only a tombstone without text and files is left
 public record Message(
     long id,
     ConversationId conversation,
@@ -23,7 +24,8 @@ public record Message(
     RequestKey request,
     long edited,
     boolean deleted,
-    Message.Kind kind) {
+    Message.Kind kind,
+    List<Attachment> files) {
   /// In the order of their numbers on disk, which must not change.
   public enum Kind {
     PLAIN,
@@ -56,7 +58,8 @@ public record Message(
         request,
         0,
         false,
-        Message.Kind.PLAIN);
+        Message.Kind.PLAIN,
+        List.of());
   }
 
   /// This message with a new text, edited at `time`.
@@ -73,13 +76,26 @@ public record Message(
         request,
         time,
         false,
-        kind);
+        kind,
+        files);
   }
 
   /// The tombstone of this message.
   public Message asTombstone() {
     return new Message(
-        id, conversation, seq, sender, time, "", replyTo, replyToSeq, request, 0, true, kind);
+        id,
+        conversation,
+        seq,
+        sender,
+        time,
+        "",
+        replyTo,
+        replyToSeq,
+        request,
+        0,
+        true,
+        kind,
+        List.of());
   }
 
   /// A change of one message, recorded for clients that were offline or have a copy of the message.

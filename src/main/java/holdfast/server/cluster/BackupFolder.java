@@ -2,6 +2,8 @@ package holdfast.server.cluster;
 
 import holdfast.check.OwnerOnly;
 import holdfast.config.BackupConfig;
+import holdfast.storage.BackupFiles;
+import holdfast.storage.FileDirectory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -72,6 +74,18 @@ final class BackupFolder {
     for (Found old : newestFirst().stream().skip(keep).toList()) {
       Files.deleteIfExists(old.file());
     }
+  }
+
+  /// Adds the uploaded files that `backup` names to `files/`, which all backups of the folder
+  /// share, and deletes those that no backup names any more. Returns how many `uploads` lacks.
+  int addUploads(Path backup, FileDirectory uploads) throws IOException {
+    FileDirectory kept = FileDirectory.in(folder);
+    int missing = BackupFiles.collect(BackupFiles.namedBy(backup), List.of(uploads), kept).size();
+    try (Stream<Path> files = Files.list(folder)) {
+      // Also those of other clusters, and those that were made by hand.
+      BackupFiles.prune(kept, files.filter(file -> file.toString().endsWith(SUFFIX)).toList());
+    }
+    return missing;
   }
 
   private List<Found> newestFirst() throws IOException {

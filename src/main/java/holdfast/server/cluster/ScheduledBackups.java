@@ -5,6 +5,7 @@ import holdfast.check.FileOwner;
 import holdfast.config.BackupConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.snapshot.StateFile;
@@ -66,8 +67,10 @@ public final class ScheduledBackups {
   }
 
   /// Begins to watch the clock.
-  public void start(ClusterViews views, SnapshotStore snapshots) {
-    worker = folder.map(found -> WorkerThread.start("backup", new Watch(found, views, snapshots)));
+  public void start(ClusterViews views, SnapshotStore snapshots, FileDirectory uploads) {
+    worker =
+        folder.map(
+            found -> WorkerThread.start("backup", new Watch(found, views, snapshots, uploads)));
   }
 
   /// Ends the thread, and waits until it has closed the store. It may still verify a copy.
@@ -105,6 +108,10 @@ public final class ScheduledBackups {
     String text =
         "server %s could not make the daily backup and tries again every %s: %s"
             .formatted(self, Durations.text(RETRY_AFTER.toNanos()), reason);
+    warn(text);
+  }
+
+  private void warn(String text) {
     failure = Optional.of(text);
     log.warn(text);
   }
@@ -113,9 +120,11 @@ public final class ScheduledBackups {
     private final BackupFolder files;
     private final ClusterViews views;
     private final SnapshotStore snapshots;
+    private final FileDirectory uploads;
     private long lookedNanos = System.nanoTime();
 
-    Watch(BackupFolder files, ClusterViews views, SnapshotStore snapshots) {
+    Watch(BackupFolder files, ClusterViews views, SnapshotStore snapshots, FileDirectory uploads) {
+      this.uploads = uploads;
       this.files = files;
       this.views = views;
       this.snapshots = snapshots;
@@ -166,6 +175,22 @@ public final class ScheduledBackups {
           made.messages(),
           Durations.text(System.nanoTime() - begunNanos));
       files.prune();
+      addUploads(file);
+    }
+
+    /// The database is backed up by now, so a failure here is reported and not retried: the next
+    /// backup adds what is missing.
+    private void addUploads(Path backup) {
+      try {
+        int missing = files.addUploads(backup, uploads);
+        if (missing > 0) {
+          warn(
+              "the backup %s lacks %d files, which server %s has not fetched yet"
+                  .formatted(backup, missing, self));
+        }
+      } catch (IOException e) {
+        warn("the backup %s lacks files: %s".formatted(backup, FileOwner.sentence(e)));
+      }
     }
 
     private StateFile copy(Path file) throws InterruptedException, IOException, StoreException {

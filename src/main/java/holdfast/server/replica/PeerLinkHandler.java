@@ -14,9 +14,11 @@ import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,6 +43,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   private final ClusterViews views;
   private final Consumer<Runnable> tasks;
   private final ReplicaDriver driver;
+  private final BiConsumer<ServerId, PeerFrame.FileFrame> files;
 
   /// @param identity who this server is
   /// @param tasks runs tasks on the replica thread, in order
@@ -48,12 +51,14 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
       ServerId self,
       Supplier<PeerIdentity> identity,
       Consumer<Runnable> tasks,
-      ReplicaDriver driver) {
+      ReplicaDriver driver,
+      BiConsumer<ServerId, PeerFrame.FileFrame> files) {
     this.self = self;
     this.identity = identity;
     this.views = driver.views();
     this.tasks = tasks;
     this.driver = driver;
+    this.files = files;
   }
 
   @Override
@@ -141,7 +146,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
           "the link belongs to server %s, but the frame names server %s"
               .formatted(from, received.from()));
     }
-    driver.onFrame(from, memberKey, received.frame());
+    if (received.frame() instanceof PeerFrame.FileFrame frame) {
+      files.accept(from, frame);
+    } else {
+      driver.onFrame(from, memberKey, received.frame());
+    }
   }
 
   /// No frame from a peer may stop this server.

@@ -733,6 +733,8 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
       case PeerFrame.Probe probe -> probes.onProbe(from, probe);
       case PeerFrame.ProbeReply reply -> probes.onReply(from, reply);
+      // The link handler passes these to the files.
+      case PeerFrame.FileFrame _ -> {}
     }
   }
 

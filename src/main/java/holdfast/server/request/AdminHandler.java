@@ -11,6 +11,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.Applier;
 import holdfast.server.cluster.ClusterView;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.files.FileService;
 import holdfast.server.replica.ReadConsistency;
 import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.ClientConnection;
@@ -21,6 +22,7 @@ import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SqliteStore;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +62,7 @@ public final class AdminHandler {
   private final OperatorThread operatorThread = new OperatorThread();
   private final Semaphore checkSlot = new Semaphore(1);
   private final BackupRequests backups;
+  private final FileService files;
 
   /// @param isShared whether servers on other machines may have the cluster's secret
   public AdminHandler(
@@ -72,9 +75,11 @@ public final class AdminHandler {
       ClusterViews views,
       PasswordHasher hasher,
       NameCache nameCache,
-      Presence presence) {
+      Presence presence,
+      FileService files) {
     this.self = self;
     this.keys = keys;
+    this.files = files;
     this.store = store;
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
@@ -112,7 +117,12 @@ public final class AdminHandler {
       case UserAdmin.AccountSessions sessions -> users.sessions(sessions);
       case UserAdmin.AllInviteCodes codes -> users.inviteCodes(codes);
       case UserAdmin.Accounts accounts -> users.accounts(accounts);
-      case ServerAdmin.MemberRequest change -> members.answer(change.change());
+      case ServerAdmin.MemberRequest change -> changeMembers(change);
+      case ServerAdmin.BackupFile piece ->
+          new OkPayload.BackupPiece(
+              Base64.getEncoder()
+                  .encodeToString(
+                      files.piece(piece.file(), piece.at(), ClientRequest.PIECE_BYTES_MAX)));
       case ServerAdmin.TransferPrimary transfer -> transfer(transfer.serverId());
       case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup.after());
       case ServerAdmin.Check check -> check(check);
@@ -122,6 +132,16 @@ public final class AdminHandler {
       case ServerAdmin.Survive _ -> survivor.survive();
       case ServerAdmin.Unreplayable lost -> survivor.unreplayable(lost);
     };
+  }
+
+  private OkPayload changeMembers(ServerAdmin.MemberRequest request)
+      throws RequestRefused, InterruptedException {
+    boolean removes =
+        request instanceof ServerAdmin.RemoveServer || request instanceof ServerAdmin.ReplaceServer;
+    if (removes && !request.loseFiles()) {
+      files.checkRemoval(request.change().subject());
+    }
+    return members.answer(request.change());
   }
 
   private OkPayload authenticate(ClientConnection connection, ClientRequest.Admin request)

@@ -95,11 +95,13 @@ final class AuditLog {
           r.after().isPresent()
               ? Optional.empty()
               : Optional.of("export what " + r.username() + " wrote and received");
-      case ServerAdmin.MemberRequest r -> Optional.of(description(r.change()));
+      case ServerAdmin.MemberRequest r ->
+          Optional.of(description(r.change()) + (r.loseFiles() ? ", even if files are lost" : ""));
       case ServerAdmin.TransferPrimary r ->
           Optional.of("transfer the primary role to server " + r.serverId());
       case ServerAdmin.BackupDatabase r ->
           r.after().isPresent() ? Optional.empty() : Optional.of("back up the database");
+      case ServerAdmin.BackupFile _ -> Optional.empty();
       case ServerAdmin.Check _ -> Optional.of("check the database");
       case ServerAdmin.FoundCluster _ -> Optional.of("found a cluster");
       case ServerAdmin.Survive _ -> Optional.of("let this server continue alone");

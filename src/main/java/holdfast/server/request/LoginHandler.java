@@ -48,6 +48,7 @@ public final class LoginHandler {
   private final ClusterViews views;
   private final LoginTokens tokens;
   private final LoginTickets tickets;
+  private final FileLinks fileLinks;
   private final LoginThrottle throttle;
   private final RegistrationGate registrations;
   private final PasswordVerifier passwords;
@@ -74,6 +75,7 @@ public final class LoginHandler {
     this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
     this.tokens = new LoginTokens(tokenKeys);
     this.tickets = new LoginTickets(tokens, throttle, reads, consistency, views);
+    this.fileLinks = new FileLinks(tokens, reads, consistency, views);
     this.tokenLifetimeMs = tokenLifetime.toMillis();
   }
 
@@ -83,6 +85,10 @@ public final class LoginHandler {
 
   public LoginTickets tickets() {
     return tickets;
+  }
+
+  FileLinks fileLinks() {
+    return fileLinks;
   }
 
   public RegistrationGate registrations() {

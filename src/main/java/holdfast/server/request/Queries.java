@@ -333,7 +333,8 @@ final class Queries {
             : Optional.empty(),
         nameCache.isDeleted(message.sender()),
         nameCache.isGuest(message.sender()),
-        message.kind() == Message.Kind.NOTICE);
+        message.kind() == Message.Kind.NOTICE,
+        OkPayload.FileInfo.of(message.files()));
   }
 
   // ---- rooms
@@ -558,6 +559,9 @@ final class Queries {
 
     long bytesOf(OkPayload.HistoryMessage message) {
       long bytes = ITEM_BYTES + textBytes(message.text());
+      for (OkPayload.FileInfo file : message.files()) {
+        bytes += ITEM_BYTES + textBytes(file.name());
+      }
       for (Map.Entry<String, List<String>> reaction : message.reactions().entrySet()) {
         bytes += textBytes(reaction.getKey()) + (long) REACTION_BYTES * reaction.getValue().size();
       }

@@ -13,6 +13,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Registration;
 import holdfast.server.cluster.ClusterView;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.files.FileService;
 import holdfast.server.replica.ReadConsistency;
 import holdfast.server.replica.ReplicaExecutor;
 import holdfast.server.session.ClientConnection;
@@ -67,6 +68,7 @@ public final class RequestDispatcher implements ChatService {
   private final AccountWrites accountWrites;
   private final WriteCommands commands;
   private final AdminHandler admin;
+  private final FileService files;
 
   /// Settings of the request handlers.
   ///
@@ -89,10 +91,12 @@ public final class RequestDispatcher implements ChatService {
       PasswordHasher hasher,
       DiskBudget diskBudget,
       LoginHandler loginHandler,
-      AdminHandler admin) {
+      AdminHandler admin,
+      FileService files) {
     this.connections = connections;
     this.gate = gate;
     this.admin = admin;
+    this.files = files;
     this.settings = settings;
     this.limits = new RateLimits(settings.rates());
     this.replicaExecutor = replicaExecutor;
@@ -118,7 +122,7 @@ public final class RequestDispatcher implements ChatService {
             reads,
             loginHandler.passwords(),
             loginHandler.registrations());
-    this.commands = new WriteCommands(names, nameCache, reads);
+    this.commands = new WriteCommands(names, nameCache, reads, files);
   }
 
   @Override
@@ -178,6 +182,8 @@ public final class RequestDispatcher implements ChatService {
       case ClientRequest.Operator operator ->
           connection.run(() -> answerOperator(responder, operator), false);
       case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing), false);
+      case ClientRequest.Upload upload -> connection.run(() -> upload(responder, upload), false);
+      case ClientRequest.Links links -> connection.run(() -> links(responder, links), true);
       case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read), true);
       // While stopping, a refused write may be a repeat. Checking that blocks.
       case ClientRequest.Write write ->
@@ -248,6 +254,42 @@ public final class RequestDispatcher implements ChatService {
   }
 
   // ---- with login
+
+  /// Signs and verifies the links to files.
+  public FileLinks fileLinks() {
+    return loginHandler.fileLinks();
+  }
+
+  /// Stores a piece in the order of the connection's requests. The wait for the other servers
+  /// happens on a thread of its own, so that it delays no message.
+  private void upload(Responder responder, ClientRequest.Upload request) {
+    ClientConnection connection = responder.connection();
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(connection);
+      limits.onRequest(connection.allowance());
+      gate.refuseWhenStopping();
+      FileService.Receipt receipt = files.upload(login.account(), request);
+      connection.beginRead();
+      Thread.ofVirtual()
+          .name("client-" + connection.number() + "-upload")
+          .start(() -> {
+            responder.answer(() -> responder.ok(receipt.await()));
+            connection.endRead();
+          });
+    });
+  }
+
+  private void links(Responder responder, ClientRequest.Links request) {
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(responder.connection());
+      limits.onRequest(responder.connection().allowance());
+      responder.ok(
+          new OkPayload.Links(
+              request.files().stream()
+                  .map(file -> new OkPayload.Link(file, fileLinks().path(login, file)))
+                  .toList()));
+    });
+  }
 
   /// Handles TYPING: notifies the others if the account may write in the conversation.
   private void typing(Responder responder, ClientRequest.Typing request) {

@@ -6,10 +6,12 @@ import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
 import holdfast.api.RoomRoles;
 import holdfast.chat.Command;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.RequestKey;
+import holdfast.server.files.FileService;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;
 import holdfast.server.session.RequestRefused;
@@ -40,11 +42,13 @@ final class WriteCommands {
   private final NameResolver names;
   private final NameCache nameCache;
   private final Reads reads;
+  private final FileService files;
 
-  WriteCommands(NameResolver names, NameCache nameCache, Reads reads) {
+  WriteCommands(NameResolver names, NameCache nameCache, Reads reads, FileService files) {
     this.names = names;
     this.nameCache = nameCache;
     this.reads = reads;
+    this.files = files;
   }
 
   /// Whether the command is built without blocking. Only the frequent writes are worth asking.
@@ -52,6 +56,7 @@ final class WriteCommands {
     return switch (write) {
       case ClientRequest.Send send ->
           send.replyTo().isEmpty()
+              && send.files().isEmpty()
               && (send.to().startsWith("#")
                   ? nameCache.cachedRoomId(send.to()).isPresent()
                   : nameCache.cachedAccountId(send.to().substring(1)).isPresent());
@@ -62,7 +67,7 @@ final class WriteCommands {
   }
 
   Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRefused, InterruptedException {
     return switch (write) {
       case ClientRequest.MessageWrite message -> aboutMessage(message, login, key);
       case ClientRequest.RoomWrite room -> aboutRoom(room, login, key);
@@ -81,7 +86,7 @@ final class WriteCommands {
   }
 
   private Command.Write aboutMessage(ClientRequest.MessageWrite write, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRefused, InterruptedException {
     return switch (write) {
       case ClientRequest.Send send -> send(send, login, key);
       case ClientRequest.Edit edit -> {
@@ -125,16 +130,19 @@ final class WriteCommands {
   }
 
   private Command.Write send(ClientRequest.Send send, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRefused, InterruptedException {
+    ConversationId conversation;
+    Optional<Long> replyTo = Optional.empty();
     if (send.replyTo().isEmpty()) {
-      ConversationId conversation = names.conversation(send.to(), login);
-      return new Command.Send(
-          UNSTAMPED, key, conversation, send.text(), Optional.empty(), send.notice());
+      conversation = names.conversation(send.to(), login);
+    } else {
+      conversation = names.placeOfMessage(send.to(), login);
+      replyTo = Optional.of(names.messageAt(conversation, send.replyTo().get()).id());
     }
-    ConversationId conversation = names.placeOfMessage(send.to(), login);
-    long replyTo = names.messageAt(conversation, send.replyTo().get()).id();
+    List<Attachment> attachments =
+        send.files().isEmpty() ? List.of() : files.attach(login.account(), send.files());
     return new Command.Send(
-        UNSTAMPED, key, conversation, send.text(), Optional.of(replyTo), send.notice());
+        UNSTAMPED, key, conversation, send.text(), replyTo, send.notice(), attachments);
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)

@@ -1,6 +1,7 @@
 package holdfast.server.session;
 
 import holdfast.api.EventCursor;
+import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
@@ -71,6 +72,7 @@ public final class EventEncoder {
                   isGuest.test(m.sender()),
                   m.kind() == Message.Kind.NOTICE,
                   m.kind() == Message.Kind.TO_ALL,
+                  OkPayload.FileInfo.of(m.files()),
                   cursor));
       case ChatEvent.MessageEdited e ->
           shared(

@@ -48,7 +48,13 @@ public final class RequestRefused extends Exception {
   /// confirm a read index before it sends such a refusal (PROTOCOL, Any server).
   public boolean restsOnAbsence() {
     return switch (code) {
-      case NO_SUCH_USER, NO_SUCH_ROOM, NO_SUCH_MESSAGE, NOT_A_MEMBER, BAD_CREDENTIALS -> true;
+      case NO_SUCH_USER,
+          NO_SUCH_ROOM,
+          NO_SUCH_MESSAGE,
+          FILE_MISSING,
+          NOT_A_MEMBER,
+          BAD_CREDENTIALS ->
+          true;
       case BAD_FRAME,
           FRAME_TOO_LARGE,
           UNKNOWN_TYPE,

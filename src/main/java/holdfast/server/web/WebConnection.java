@@ -81,6 +81,14 @@ public final class WebConnection implements LineHandler {
     if (!request.isRead()) {
       return answer(request, HttpResponse.ONLY_READ);
     }
+    Optional<FileDownloads> downloads = site.downloadsFor(request);
+    if (downloads.isPresent()) {
+      return downloads
+          .get()
+          .begin(request, channel, refusal -> onDownloadEnd(request, refusal))
+          .map(refusal -> answer(request, refusal))
+          .orElse(false);
+    }
     CompletableFuture<HttpResponse> response = site.get(request);
     if (response.isDone()) {
       return answer(request, response.join());
@@ -91,6 +99,15 @@ public final class WebConnection implements LineHandler {
           channel.resume();
         });
     return false;
+  }
+
+  private void onDownloadEnd(HttpRequest request, Optional<HttpResponse> refusal) {
+    if (refusal.isPresent()) {
+      answer(request, refusal.get());
+    } else if (!request.isKeptAlive()) {
+      channel.closeAfterFlush(NOTHING, DRAIN);
+    }
+    channel.resume();
   }
 
   /// Returns true if further requests may follow.

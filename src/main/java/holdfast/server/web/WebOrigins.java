@@ -77,11 +77,13 @@ public final class WebOrigins {
           sources.add("ws" + known.substring("http".length()));
         });
     return """
-    default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; \
+    default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: %s; \
     manifest-src 'self'; worker-src 'self'; connect-src 'self' %s; base-uri 'none'; \
     form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
     trusted-types worker\
     """
-        .formatted(sources.stream().distinct().collect(Collectors.joining(" ")));
+        .formatted(
+            all(host).distinct().collect(Collectors.joining(" ")),
+            sources.stream().distinct().collect(Collectors.joining(" ")));
   }
 }

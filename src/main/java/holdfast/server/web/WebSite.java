@@ -3,10 +3,12 @@ package holdfast.server.web;
 import holdfast.api.service.ChatService;
 import holdfast.check.LogThrottle;
 import holdfast.server.cluster.ServerHealth;
+import holdfast.server.request.FileLinks;
 import holdfast.server.web.WebFiles.WebFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ public final class WebSite implements AutoCloseable {
       Map.of("/", "/index.html", "/cluster", "/cluster.html");
 
   private final ChatService chat;
+  private final Optional<FileDownloads> downloads;
   private final int frameBytesMax;
   private final HostCheck hosts;
   private final WebOrigins origins;
@@ -36,12 +39,14 @@ public final class WebSite implements AutoCloseable {
   /// @throws IOException if the program's own file cannot be opened
   public WebSite(
       ChatService chat,
+      Optional<FileDownloads> downloads,
       int frameBytesMax,
       HostCheck hosts,
       WebOrigins origins,
       Supplier<ServerHealth> ready)
       throws IOException {
     this.chat = chat;
+    this.downloads = downloads;
     this.frameBytesMax = frameBytesMax;
     this.hosts = hosts;
     this.origins = origins;
@@ -51,6 +56,11 @@ public final class WebSite implements AutoCloseable {
 
   ChatService chat() {
     return chat;
+  }
+
+  /// What answers `request`, if it asks for the file of a message.
+  Optional<FileDownloads> downloadsFor(HttpRequest request) {
+    return downloads.filter(_ -> request.path().startsWith(FileLinks.PREFIX));
   }
 
   int frameBytesMax() {

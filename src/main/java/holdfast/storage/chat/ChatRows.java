@@ -37,7 +37,7 @@ public final class ChatRows {
 
   /// The columns that `readMessage` reads: those that SEND writes, and those that it leaves at
   /// their defaults.
-  static final String MESSAGE_NOW = MESSAGE_COLUMNS + ", edited, deleted";
+  static final String MESSAGE_NOW = MESSAGE_COLUMNS + ", edited, deleted, files";
 
   /// In the order of their numbers on disk, which must not change.
   private static final List<RoomRole> ROLES =
@@ -226,7 +226,8 @@ public final class ChatRows {
             new Digest(row.getLong(11), row.getLong(12))),
         row.getLong(14),
         row.getBoolean(15),
-        KINDS.get(row.getInt(13)));
+        KINDS.get(row.getInt(13)),
+        FileRows.decode(row.getString(16)));
   }
 
   /// The number of a role on disk; higher roles have higher numbers.

@@ -55,7 +55,9 @@ final class MessageRows {
 
   MessageRows(Sqlite main) {
     edit = main.prepare("UPDATE message SET text = ?, edited = ? WHERE id = ?");
-    delete = main.prepare("UPDATE message SET text = '', edited = 0, deleted = 1 WHERE id = ?");
+    delete =
+        main.prepare(
+            "UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?");
     purge = main.prepare("DELETE FROM message WHERE id = ?");
     addChange =
         main.prepare(

@@ -58,6 +58,7 @@ public final class SqliteChatState extends AccountRelations {
   private final ChatRows rows;
   private final IndexRows index;
   private final MessageRows messages;
+  private final FileRows files;
   private final RequestPacker packer;
   private final DedupTableLoader newestRequests;
   private final PreparedQuery addAccount;
@@ -122,6 +123,7 @@ public final class SqliteChatState extends AccountRelations {
     index = new IndexRows(indexFile);
     rows = new ChatRows(main);
     messages = new MessageRows(main);
+    files = new FileRows(main);
     newestRequests = new DedupTableLoader(main, indexFile, packer);
     heads = new RowCache<>(HEADS_MAX, this::committedLastSeq);
     accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
@@ -170,7 +172,7 @@ public final class SqliteChatState extends AccountRelations {
         main.prepare(
             "INSERT INTO message("
                 + ChatRows.MESSAGE_COLUMNS
-                + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+                + ", files) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     addMark = main.prepare("INSERT INTO mark(id, account, low, high, seq) VALUES (?, ?, ?, ?, ?)");
     addRoomEvent =
         main.prepare(
@@ -483,13 +485,22 @@ public final class SqliteChatState extends AccountRelations {
         .set(9, message.replyToSeq().orElse(0L))
         .set(11, message.request().payload().high())
         .set(12, message.request().payload().low())
-        .set(13, ChatRows.KINDS.indexOf(message.kind()));
+        .set(13, ChatRows.KINDS.indexOf(message.kind()))
+        .set(14, message.files().isEmpty() ? "" : FileRows.encode(message.files()));
     RequestIdColumn.write(addMessage, 10, message.request().requestId());
     addMessage.update();
+    if (!message.files().isEmpty()) {
+      files.add(message);
+    }
     MemtableRow row =
         new MemtableRow.Sent(message.id(), conversation, message.seq(), message.sender());
     pendingHeads.put(conversation, message.seq());
     addPending(row);
+  }
+
+  @Override
+  public boolean isFileSent(String id) {
+    return files.isSent(id);
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.List;
 public final class SnapshotTables {
   /// Tables whose rows are never changed or deleted and whose `id` ascends.
   public static final List<String> APPENDED =
-      List.of("mark", "room_event", "request", "message_change", "mention", "announcement");
+      List.of("mark", "room_event", "request", "message_change", "mention", "announcement", "file");
 
   /// Tables whose rows change only together with a row of `message_change` that names their
   /// message. Their keys ascend, too.

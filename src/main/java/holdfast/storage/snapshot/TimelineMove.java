@@ -10,6 +10,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.storage.chat.FileRows;
 import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.log.LogTable.LogRow;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
@@ -200,7 +201,7 @@ final class TimelineMove {
           .prepare(
               """
               SELECT id, time, sender, request_id, payload_high, payload_low, low, high, text, reply_to,
-                notice FROM old.message WHERE id > ? AND id <= ? AND deleted = 0 ORDER BY id
+                notice, files FROM old.message WHERE id > ? AND id <= ? AND deleted = 0 ORDER BY id
               """)
           .with(since, idOf(ownStart))
           .visit(row -> {
@@ -289,7 +290,8 @@ final class TimelineMove {
         new ConversationId(row.getLong(7), row.getLong(8)),
         row.getString(9),
         Optional.of(row.getLong(10)).filter(id -> id > 0),
-        List.of(Message.Kind.values()).get(row.getInt(11)) == Message.Kind.NOTICE);
+        List.of(Message.Kind.values()).get(row.getInt(11)) == Message.Kind.NOTICE,
+        FileRows.decode(row.getString(12)));
   }
 
   private static long idOf(LogPosition position) {

@@ -10,7 +10,7 @@ final class SchemaSteps {
   static final List<List<String>> MAIN =
       List.of(
           main1(), main2(), main3(), main4(), main5(), main6(), main7(), main8(), main9(), main10(),
-          main11(), main12(), main13());
+          main11(), main12(), main13(), main14());
 
   /// The steps of the index, from version 3. Older ones are rebuilt.
   static final List<List<String>> INDEX = List.of(index3(), index4(), index5());
@@ -274,6 +274,20 @@ final class SchemaSteps {
         CREATE TABLE saved(account INTEGER NOT NULL, message INTEGER NOT NULL,
           PRIMARY KEY (account, message)) STRICT, WITHOUT ROWID
         """);
+  }
+
+  /// The files of messages: see FileRows.
+  private static List<String> main14() {
+    return List.of(
+        "ALTER TABLE message ADD COLUMN files TEXT NOT NULL DEFAULT ''",
+        // id, account, time: those of the message. file: see StoredFile.id.
+        """
+        CREATE TABLE file(id INTEGER NOT NULL, part INTEGER NOT NULL, file TEXT NOT NULL,
+          account INTEGER NOT NULL, size INTEGER NOT NULL, time INTEGER NOT NULL,
+          PRIMARY KEY (id, part)) STRICT, WITHOUT ROWID
+        """,
+        "CREATE INDEX file_by_id ON file(file)",
+        "CREATE INDEX file_of_account ON file(account, size, time)");
   }
 
   /// Finds the timelines of a cluster that was restored or recovered before this version. The first

@@ -7,6 +7,7 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStatus;
 import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.StoredFile;
 import holdfast.check.As;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.ServerId;
@@ -182,4 +183,26 @@ public sealed interface PeerFrame {
 
   /// The reply to a probe.
   record ProbeReply(long term, long number) implements PeerFrame {}
+
+  /// A frame about the files of messages. Files never change, so these frames need no term and hold
+  /// in every timeline. Only for servers that know them (`PeerIdentity.FILES_VERSION`).
+  sealed interface FileFrame extends PeerFrame {}
+
+  /// The sender has a new file. The receiver fetches it, and answers FILE_HELD.
+  record FileOffer(StoredFile file) implements FileFrame {}
+
+  /// The sender has a durable copy, and keeps it for an hour even if no message names it.
+  record FileHeld(StoredFile file) implements FileFrame {}
+
+  /// Asks for up to `length` bytes from the offset `at`.
+  record FileAsk(StoredFile file, long at, int length) implements FileFrame {}
+
+  /// The reply to FILE_ASK; without bytes if the sender has no intact copy.
+  record FilePiece(StoredFile file, long at, byte[] bytes) implements FileFrame {}
+
+  /// Asks for a FILE_REPORT.
+  record FileQuery() implements FileFrame {}
+
+  /// How many files of the commands up to the id `asOf` the sender lacks.
+  record FileReport(long asOf, int lacking) implements FileFrame {}
 }

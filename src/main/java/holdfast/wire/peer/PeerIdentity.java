@@ -38,8 +38,11 @@ public record PeerIdentity(
   /// The version in which SNAPSHOT_ROWS may have its rows as bytes.
   public static final int RAW_ROWS_VERSION = 2;
 
+  /// The version that has the frames about files.
+  public static final int FILES_VERSION = 3;
+
   /// The newest version of the frames.
-  public static final int FRAME_VERSION = RAW_ROWS_VERSION;
+  public static final int FRAME_VERSION = FILES_VERSION;
 
   /// Digits of a cluster's id in sentences.
   private static final int SHORT_ID = 8;

@@ -3,6 +3,7 @@ package holdfast.wire.peer;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStatus;
+import holdfast.check.RecordShape;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.log.LogEntry;
@@ -42,6 +43,9 @@ final class PeerReader {
               PeerFrame.Typing.class,
               PeerFrame.Probe.class,
               PeerFrame.ProbeReply.class));
+
+  private static final Map<String, Class<? extends PeerFrame.FileFrame>> OF_FILES =
+      RecordCodec.byTypeName(RecordShape.records(PeerFrame.FileFrame.class));
 
   private final JsonFields payload;
   private final long term;
@@ -92,6 +96,9 @@ final class PeerReader {
   }
 
   private PeerFrame frame(String type) throws FrameException {
+    if (OF_FILES.containsKey(type)) {
+      return RecordCodec.read(OF_FILES.get(type), payload);
+    }
     return switch (type) {
       case "REPLICATE" -> new PeerFrame.Core(replicate());
       case "REPLICATE_ACK" -> new PeerFrame.Core(replicateAck());

@@ -14,6 +14,7 @@ const SENTENCES = {
   NO_SUCH_USER: '{message|There is nobody of this name.}',
   NO_SUCH_ROOM: '{message|There is no such room, or you are not in it.}',
   NO_SUCH_MESSAGE: 'This message does not exist, or it was deleted.',
+  FILE_MISSING: 'The server does not have this file. Attach it again.',
   ROOM_EXISTS: '{message|There is a room of this name. Join it, or choose another name.}',
   NOT_A_MEMBER: '{message|You are not in this room. Join it first.}',
   BLOCKED: 'They have blocked you and take no messages from you.',

@@ -57,6 +57,7 @@ final class WebConnectionTest {
         (_, _) -> {
           throw new AssertionError("nobody speaks the chat's protocol");
         },
+        Optional.empty(),
         1,
         new HostCheck(Stream::of),
         new WebOrigins(

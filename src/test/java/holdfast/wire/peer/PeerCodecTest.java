@@ -9,6 +9,7 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStatus;
 import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.StoredFile;
 import holdfast.check.Check;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 public class PeerCodecTest {
+  private static final StoredFile FILE = new StoredFile("a".repeat(32), 5, 9, "b".repeat(64));
   private static final ServerId SELF = new ServerId(2);
   private static final long BIG = Json.INTEGER_MAX;
   private static final SnapshotPart PART =
@@ -163,7 +165,12 @@ public class PeerCodecTest {
             Optional.of(
                 new PeerFrame.ClusterReport(List.of(), 1, 0, Optional.of("it is where it is")))),
         new PeerFrame.Probe(0, 3, 12, List.of(new PeerFrame.MeasuredTrip(new ServerId(1), 90_123))),
-        new PeerFrame.ProbeReply(0, 3));
+        new PeerFrame.ProbeReply(0, 3),
+        new PeerFrame.FileOffer(FILE),
+        new PeerFrame.FileHeld(FILE),
+        new PeerFrame.FileAsk(FILE, 4, 4_096),
+        new PeerFrame.FileQuery(),
+        new PeerFrame.FileReport(77, 2));
   }
 
   @ParameterizedTest

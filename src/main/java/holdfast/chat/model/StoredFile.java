@@ -1,0 +1,56 @@
+package holdfast.chat.model;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The identity of an uploaded file. Its bytes are stored beside the log, on every server.
+///
+/// @param id 128 random bits, hex, chosen by the client
+/// @param account the uploader, who alone may send it
+/// @param size in bytes
+/// @param sha256 of the content, hex; verifies every copy
+public record StoredFile(String id, long account, long size, String sha256) {
+  public static final long BYTES_MAX = 10L << 20;
+
+  /// Quotas count at least this many bytes for a file, which bounds the number of files.
+  public static final long CHARGE_BYTES_MIN = 16L << 10;
+
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+  private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern KEY =
+      Pattern.compile("(" + ID + ")-([0-9]{1,18})-([0-9]{1,8})-(" + SHA_256 + ")");
+
+  /// Validates the fields: they come from other servers and end up in a path.
+  public StoredFile {
+    if (!isId(id) || size < 1 || size > BYTES_MAX || !SHA_256.matcher(sha256).matches()) {
+      throw new IllegalArgumentException("invalid id, size or SHA-256 of a file");
+    }
+  }
+
+  public static boolean isId(String text) {
+    return ID.matcher(text).matches();
+  }
+
+  /// All fields as one word, which is also the file's name on disk.
+  public String key() {
+    return id + "-" + account + "-" + size + "-" + sha256;
+  }
+
+  /// Parses a `key`; empty for any other text.
+  public static Optional<StoredFile> ofKey(String key) {
+    Matcher parts = KEY.matcher(key);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    long account = Long.parseLong(parts.group(2));
+    return Optional.of(Long.parseLong(parts.group(3)))
+        .filter(size -> size >= 1 && size <= BYTES_MAX)
+        .map(size -> new StoredFile(parts.group(1), account, size, parts.group(4)));
+  }
+
+  /// The bytes that a file of `size` counts against quotas.
+  public static long charge(long size) {
+    return Math.max(size, CHARGE_BYTES_MIN);
+  }
+}

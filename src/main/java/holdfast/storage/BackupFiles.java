@@ -1,0 +1,88 @@
+package holdfast.storage;
+
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.StoredFile;
+import holdfast.storage.chat.FileRows;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.Sqlite;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The uploaded files that belong to a backup, or to a restored database.
+public final class BackupFiles {
+  private static final int CACHE_KIB = 1024;
+
+  private BackupFiles() {}
+
+  /// Where the `backup` command puts the files of `backup` unless it is told otherwise.
+  public static FileDirectory beside(Path backup) {
+    return new FileDirectory(
+        backup.resolveSibling(backup.getFileName() + "." + FileDirectory.NAME));
+  }
+
+  /// The files of the messages in a database that no server uses.
+  public static List<StoredFile> namedBy(Path database) throws IOException {
+    try (Sqlite sqlite = Sqlite.openUntouched(database, CACHE_KIB)) {
+      if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'file'") == 0) {
+        return List.of();
+      }
+      return sqlite
+          .prepare("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
+          .list(row -> Attachment.stored(FileRows.decode(row.getString(1))))
+          .stream()
+          .flatMap(List::stream)
+          .toList();
+    } catch (DiskFailedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /// Copies those of `files` that `target` lacks, each from the first source with an intact copy.
+  /// Returns the files that no source has.
+  ///
+  /// @throws IOException also if a copy would take the space that a server's log needs
+  public static List<StoredFile> collect(
+      List<StoredFile> files, List<FileDirectory> sources, FileDirectory target)
+      throws IOException {
+    List<StoredFile> missing = new ArrayList<>();
+    SpareRoom room = new SpareRoom(target.folder().getParent());
+    for (StoredFile file : files) {
+      boolean isThere = target.has(file);
+      if (!isThere && room.bytes() < file.size()) {
+        throw new IOException("no space left for the files in " + target.folder());
+      }
+      for (FileDirectory source : sources) {
+        isThere = isThere || target.copyFrom(source, file);
+      }
+      if (!isThere) {
+        missing.add(file);
+      }
+    }
+    target.syncAll();
+    return missing;
+  }
+
+  /// Deletes the files that none of `backups` names. Deletes nothing if one cannot be read.
+  public static void prune(FileDirectory directory, List<Path> backups) throws IOException {
+    List<String> shards = directory.shards();
+    if (shards.isEmpty()) {
+      return;
+    }
+    Set<StoredFile> named = new HashSet<>();
+    for (Path backup : backups) {
+      named.addAll(namedBy(backup));
+    }
+    for (String shard : shards) {
+      for (StoredFile file : directory.list(shard)) {
+        if (!named.contains(file)) {
+          directory.delete(file);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.StoredFile;
+import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The files of messages, through one connection. The column `message.files` describes them, and is
+/// cleared with the text. The table `file` finds them by id and by sender. Its rows stay after the
+/// deletion, so that no id is sent twice: deleting a message never has to spare another's file.
+public final class FileRows {
+  /// Between the fields of an attachment in the column. Attachments are separated by newlines.
+  private static final String TAB = "\t";
+
+  private final PreparedQuery add;
+
+  private final PreparedQuery isSent;
+  private final PreparedQuery message;
+  private final PreparedQuery page;
+  private final PreparedQuery prefixes;
+  private final PreparedQuery changedPrefixes;
+  private final PreparedQuery usage;
+  private final PreparedQuery mayReplay;
+
+  /// A file that was sent.
+  ///
+  /// @param message the id of its message
+  /// @param live empty if the message is deleted
+  public record SentFile(String id, long message, Optional<StoredFile> live) {}
+
+  /// What an account's files count against its quotas, in bytes.
+  ///
+  /// @param stored of messages that exist
+  /// @param recent sent since a given time, deleted or not
+  public record Usage(long stored, long recent) {}
+
+  public FileRows(Sqlite main) {
+    add =
+        main.prepare(
+            "INSERT INTO file(id, part, account, size, time, file) VALUES (?, ?, ?, ?, ?, ?)");
+
+    isSent = main.prepare("SELECT EXISTS (SELECT 1 FROM file WHERE file = ?)");
+    message =
+        main.prepare(
+            "SELECT "
+                + ChatRows.MESSAGE_NOW
+                + " FROM message WHERE id = (SELECT id FROM file WHERE file = ?)");
+    page =
+        main.prepare(
+            """
+            SELECT file, file.id, coalesce(files, '') FROM file LEFT JOIN message USING (id)
+              WHERE file > ? AND file < ? ORDER BY file LIMIT ?
+            """);
+    prefixes = main.prepare("SELECT DISTINCT substr(file, 1, 2) FROM file");
+    // kind 1: DELETED, see MessageRows.
+    changedPrefixes =
+        main.prepare(
+            """
+            SELECT substr(file, 1, 2) FROM file WHERE id > ?1
+            UNION SELECT substr(file, 1, 2) FROM file
+              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind = 1)
+            """);
+    usage =
+        main.prepare(
+            """
+            SELECT
+              total(max(size, ?3) * EXISTS (SELECT 1 FROM message WHERE id = file.id AND deleted = 0)),
+              total(max(size, ?3) * (time > ?2))
+              FROM file WHERE account = ?1
+            """);
+    mayReplay =
+        main.prepare(
+            """
+            SELECT held_id <> 0 OR held_until > ? OR EXISTS (SELECT 1 FROM rescued WHERE done = 0)
+              FROM state
+            """);
+  }
+
+  /// Adds the rows for the files of a new message.
+  void add(Message sent) {
+
+    int part = 0;
+    for (StoredFile file : Attachment.stored(sent.files())) {
+      add.with(sent.id(), part++, sent.sender(), file.size(), sent.time())
+          .set(6, file.id())
+          .update();
+    }
+  }
+
+  /// Whether a message has or had the file.
+  public boolean isSent(String id) {
+    return isSent.set(1, id).number() != 0;
+  }
+
+  /// The message that the file was sent with; a tombstone if it is deleted.
+  public Optional<Message> message(String id) {
+    return message.set(1, id).first(ChatRows::readMessage);
+  }
+
+  /// Up to `limit` files whose ids begin with `prefix` and follow `after`, ordered by id.
+  public List<SentFile> page(String prefix, String after, int limit) {
+    return page.set(1, after.isEmpty() ? prefix : after)
+        .set(2, prefix + "g")
+        .set(3, limit)
+        .list(row -> {
+          String id = row.getString(1);
+          return new SentFile(
+              id,
+              row.getLong(2),
+              Attachment.stored(decode(row.getString(3))).stream()
+                  .filter(file -> file.id().equals(id))
+                  .findFirst());
+        });
+  }
+
+  /// The first two characters of the ids of all files.
+  public List<String> prefixes() {
+    return prefixes.list(row -> row.getString(1));
+  }
+
+  /// The first two characters of the ids of files that were sent or deleted after the command `id`.
+  public List<String> prefixesChangedAfter(long id) {
+    return changedPrefixes.with(id).list(row -> row.getString(1));
+  }
+
+  public Usage usage(long account, long recentSince) {
+    return usage
+        .with(account, recentSince, StoredFile.CHARGE_BYTES_MIN)
+        .first(row -> new Usage(row.getLong(1), row.getLong(2)))
+        .orElseThrow();
+  }
+
+  /// Whether writes of another timeline may still be logged again at the time `now`, or were only
+  /// recently (survivor rule 8). Their files have no row yet.
+  public boolean mayReplay(long now) {
+    return mayReplay.with(now).number() != 0;
+  }
+
+  /// The value of the column `message.files`.
+  static String encode(List<Attachment> files) {
+    return files.stream()
+        .map(file ->
+            String.join(
+                TAB,
+                file.content().key(),
+                file.name(),
+                file.type(),
+                file.preview().map(StoredFile::key).orElse(""),
+                Integer.toString(file.width()),
+                Integer.toString(file.height())))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /// Reads the column `message.files`.
+  public static List<Attachment> decode(String column) {
+    if (column.isEmpty()) {
+      return List.of();
+    }
+    List<Attachment> files = new ArrayList<>();
+    for (String line : column.split("\n", -1)) {
+      String[] fields = line.split(TAB, -1);
+      files.add(
+          new Attachment(
+              StoredFile.ofKey(fields[0]).orElseThrow(),
+              fields[1],
+              fields[2],
+              StoredFile.ofKey(fields[3]),
+              Integer.parseInt(fields[4]),
+              Integer.parseInt(fields[5])));
+    }
+    return List.copyOf(files);
+  }
+}

@@ -1,0 +1,103 @@
+package holdfast.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// Uploads, sends and downloads files as a client does.
+public final class FileClient {
+  private static final int PIECE_BYTES = 100_000;
+  private static final byte[] PNG = "\u0089PNG\r\n\u001a\n".getBytes(StandardCharsets.ISO_8859_1);
+
+  private FileClient() {}
+
+  /// Bytes that begin as a PNG does.
+  public static byte[] picture(int size) {
+    byte[] bytes = new byte[size];
+    new SplittableRandom(size).nextBytes(bytes);
+    System.arraycopy(PNG, 0, bytes, 0, PNG.length);
+    return bytes;
+  }
+
+  static String newId() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+
+  /// The payload of an UPLOAD with the piece of `content` that begins at `at`.
+  static String piece(String id, byte[] content, int at) {
+    byte[] piece = Arrays.copyOfRange(content, at, Math.min(content.length, at + PIECE_BYTES));
+    return "{'file':'%s','size':%d,'at':%d,'data':'%s'}"
+        .formatted(id, content.length, at, Base64.getEncoder().encodeToString(piece));
+  }
+
+  /// Uploads `content`, and waits until a majority has it. Returns its id.
+  static String upload(RawClient client, byte[] content) throws IOException {
+    String id = newId();
+    JsonNode progress = client.ok("UPLOAD", piece(id, content, 0));
+    while (progress.path("copies").asInt() < progress.path("needed").asInt()) {
+      progress = client.ok("UPLOAD", piece(id, content, progress.path("held").asInt()));
+    }
+    return id;
+  }
+
+  /// The payload of a SEND with one file.
+  static String message(String to, String id, String name) {
+    return "{'to':'%s','text':'look','files':[{'file':'%s','name':'%s'}]}".formatted(to, id, name);
+  }
+
+  /// Uploads and sends `content`. Returns its id.
+  public static String send(RawClient client, String to, byte[] content) throws IOException {
+    String id = upload(client, content);
+    client.ok("SEND", message(to, id, "photo.png"));
+    return id;
+  }
+
+  static String link(RawClient client, String id) throws IOException {
+    return client.ok("LINKS", "{'files':['%s']}".formatted(id)).at("/links/0/path").asString();
+  }
+
+  /// Gets `path` from a server, and asks again as long as that says so.
+  static HttpResponse<byte[]> get(TestServers servers, int number, String path) throws Exception {
+    URI address = URI.create(servers.server(number).web().orElseThrow() + path);
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      while (true) {
+        HttpResponse<byte[]> response =
+            http.send(
+                HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofByteArray());
+        if (response.statusCode() != 503) {
+          return response;
+        }
+      }
+    }
+  }
+
+  static byte[] download(TestServers servers, int number, String path) throws Exception {
+    HttpResponse<byte[]> response = get(servers, number, path);
+    assertEquals(200, response.statusCode());
+    return response.body();
+  }
+
+  /// The copy of a file below `parent`, which is a data directory or a folder of backups.
+  public static Optional<Path> copyIn(Path parent, String id) throws IOException {
+    try (Stream<Path> shard = Files.list(parent.resolve("files").resolve(id.substring(0, 2)))) {
+      return shard.filter(file -> file.getFileName().toString().startsWith(id)).findFirst();
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+}

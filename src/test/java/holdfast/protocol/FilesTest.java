@@ -1,0 +1,283 @@
+package holdfast.protocol;
+
+import static holdfast.protocol.FileClient.download;
+import static holdfast.protocol.FileClient.get;
+import static holdfast.protocol.FileClient.link;
+import static holdfast.protocol.FileClient.message;
+import static holdfast.protocol.FileClient.newId;
+import static holdfast.protocol.FileClient.picture;
+import static holdfast.protocol.FileClient.piece;
+import static holdfast.protocol.FileClient.send;
+import static holdfast.protocol.FileClient.upload;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.chat.model.ChatLimits;
+import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
+import java.io.IOException;
+import java.net.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// The files of messages: who gets them, and what they survive.
+@Timeout(180)
+final class FilesTest {
+  private static final String WEB = "web.address=127.0.0.1:0";
+
+  @TempDir private static Path folder;
+
+  /// For the tests that leave all servers running.
+  private static TestServers servers;
+
+  @BeforeAll
+  static void start() throws Exception {
+    servers = TestServers.start(folder, 3, WEB);
+  }
+
+  @AfterAll
+  static void stop() {
+    servers.close();
+  }
+
+  private static Optional<Path> copyAt(TestServers cluster, int number, String id)
+      throws IOException {
+    return FileClient.copyIn(cluster.config().directory(new ServerId(number)), id);
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    while (!condition.call()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+    }
+  }
+
+  private static String begin(long size) {
+    return "{'file':'%s','size':%d}".formatted(newId(), size);
+  }
+
+  @Test
+  void aFileOpensAtEveryServerForMembersOnlyAndIsDeletedWithItsMessage() throws Exception {
+    Person alice = servers.person("alice");
+    Person bob = servers.person("bob");
+    String room = "#" + TestServers.freshName("photos");
+    byte[] photo = picture(300_000);
+    try (RawClient owner = servers.as(alice, 1);
+        RawClient member = servers.as(bob, 2)) {
+      owner.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+      member.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
+      member.event("ROOM");
+      String id = send(owner, room, photo);
+      JsonNode files = member.event("MESSAGE").path("files");
+      assertEquals(
+          RawClient.json(
+              "[{'file':'%s','name':'photo.png','type':'image/png','size':300000}]".formatted(id)),
+          files.toString());
+      String history = "{'conversation':'%s'}".formatted(room);
+      assertEquals(files, member.ok("HISTORY", history).at("/messages/0/files"));
+      String ofBob = link(member, id);
+      String ofAlice = link(owner, id);
+      for (int number = 1; number <= 3; number++) {
+        assertArrayEquals(photo, download(servers, number, ofBob + "/photo.png"));
+      }
+      String forged = ofBob.substring(0, 40) + ofAlice.substring(40);
+      assertEquals(404, get(servers, 2, forged).statusCode());
+
+      owner.ok("KICK", "{'room':'%s','username':'%s'}".formatted(room, bob.name()));
+      for (int number = 1; number <= 3; number++) {
+        servers.as(bob, number).close();
+        assertEquals(404, get(servers, number, ofBob).statusCode());
+      }
+      assertArrayEquals(photo, download(servers, 3, ofAlice));
+
+      owner.ok("DELETE", "{'conversation':'%s','seq':1}".formatted(room));
+      assertEquals(404, get(servers, 1, ofAlice).statusCode());
+      assertTrue(owner.ok("HISTORY", history).at("/messages/0/files").isMissingNode());
+      for (int number : List.of(1, 2, 3)) {
+        await(() -> copyAt(servers, number, id).isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void onlyPicturesAreInlineWhateverTheirNamesAndSigningOutEndsTheLinks() throws Exception {
+    Person alice = servers.person("alice");
+    try (RawClient client = servers.as(alice, 1)) {
+      String path = "";
+      for (String text :
+          List.of("<svg onload=\"alert(1)\"/>", "<!doctype html><script>", "GIF89a=alert(1)")) {
+        path =
+            link(client, send(client, "@" + alice.name(), text.getBytes(StandardCharsets.UTF_8)));
+        HttpHeaders headers = get(servers, 1, path).headers();
+        boolean isGif = text.startsWith("GIF");
+        assertEquals(
+            List.of(isGif ? "image/gif" : "application/octet-stream"),
+            headers.allValues("content-type"));
+        assertEquals(
+            List.of((isGif ? "inline" : "attachment") + "; filename*=UTF-8''photo.png"),
+            headers.allValues("content-disposition"));
+        assertEquals(List.of("nosniff"), headers.allValues("x-content-type-options"));
+        assertEquals(
+            List.of("default-src 'none'; sandbox"), headers.allValues("content-security-policy"));
+      }
+      client.ok("LOGOUT", "{'all':true}");
+      assertEquals(404, get(servers, 1, path).statusCode());
+    }
+  }
+
+  @Test
+  void onlyTheUploaderSendsAFileAndOnlyOnce() throws Exception {
+    Person alice = servers.person("alice");
+    Person bob = servers.person("bob");
+    byte[] photo = picture(150_000);
+    try (RawClient uploader = servers.as(alice, 1);
+        RawClient other = servers.as(bob, 1)) {
+      String half = newId();
+      for (int repeat = 0; repeat < 2; repeat++) {
+        assertEquals(100_000, uploader.ok("UPLOAD", piece(half, photo, 0)).path("held").asInt());
+      }
+      uploader.error("FILE_MISSING", "SEND", message("@" + bob.name(), half, "a"));
+
+      String toBob = message("@" + bob.name(), upload(uploader, photo), "a");
+      other.error("FILE_MISSING", "SEND", toBob);
+      JsonNode sent = uploader.ok("SEND", toBob, "'request_id':'first'");
+      try (RawClient elsewhere = servers.as(alice, 2)) {
+        assertEquals(sent, elsewhere.ok("SEND", toBob, "'request_id':'first'"));
+        elsewhere.error("BAD_REQUEST", "SEND", toBob, "'request_id':'second'");
+      }
+    }
+  }
+
+  @Test
+  void aDamagedCopyIsReplacedAndNeverDelivered() throws Exception {
+    Person alice = servers.person("alice");
+    byte[] photo = picture(20_000);
+    try (RawClient client = servers.as(alice, 1)) {
+      String id = send(client, "@" + alice.name(), photo);
+      Path copy = copyAt(servers, 1, id).orElseThrow();
+      Files.write(copy, new byte[photo.length]);
+      assertArrayEquals(photo, download(servers, 1, link(client, id)));
+      assertArrayEquals(photo, Files.readAllBytes(copy));
+    }
+  }
+
+  @Test
+  void aMessageWaitsForAMajorityAndItsFileSurvivesTheUploadersServer(@TempDir Path own)
+      throws Exception {
+    try (TestServers cluster = TestServers.start(own, 3, WEB)) {
+      Person alice = cluster.person("alice");
+      byte[] photo = picture(90_000);
+      String id = newId();
+      String note = message("@" + alice.name(), id, "photo.png");
+      String path;
+      try (RawClient client = cluster.as(alice, 1)) {
+        cluster.server(2).close();
+        cluster.server(3).close();
+        for (int repeat = 0; repeat < 2; repeat++) {
+          JsonNode alone = client.ok("UPLOAD", piece(id, photo, 0));
+          assertEquals(
+              List.of(1, 2), List.of(alone.path("copies").asInt(), alone.path("needed").asInt()));
+        }
+        JsonNode refusal = client.error("BUSY", "SEND", note, "'request_id':'photo'");
+        assertTrue(refusal.path("message").asString().contains("1 of the 2"), refusal::toString);
+
+        cluster.restart(2);
+        await(() -> client.ask("SEND", note, "'request_id':'photo'").at("/payload/seq").isNumber());
+        assertTrue(copyAt(cluster, 2, id).isPresent());
+        path = link(client, id);
+      }
+      cluster.server(1).close();
+      cluster.restart(3);
+      // Nobody asks server 3 for it.
+      await(() -> copyAt(cluster, 3, id).isPresent());
+      cluster.server(2).close();
+      assertArrayEquals(photo, download(cluster, 3, path));
+    }
+  }
+
+  @Test
+  void aServerWithTheLastCopyIsOnlyRemovedAtTheOperatorsWord(@TempDir Path own) throws Exception {
+    try (TestServers cluster = TestServers.start(own, 3)) {
+      Person alice = cluster.person("alice");
+      String id;
+      try (RawClient client = cluster.as(alice, 1)) {
+        id = send(client, "@" + alice.name(), picture(1_000));
+      }
+      for (int number : List.of(1, 2, 3)) {
+        await(() -> copyAt(cluster, number, id).isPresent());
+      }
+      cluster.endAll();
+      for (int number : List.of(1, 2)) {
+        Files.delete(copyAt(cluster, number, id).orElseThrow());
+        cluster.restart(number);
+      }
+      try (RawClient operator = cluster.operator(1)) {
+        await(() ->
+            operator.ok("STATUS", "{}").path("warning").asString("").contains("1 lacks 1 file "));
+        JsonNode refusal = operator.error("BAD_REQUEST", "REMOVE_SERVER", "{'server_id':'3'}");
+        assertTrue(refusal.path("message").asString().contains("last copy"), refusal::toString);
+        await(() ->
+            operator
+                .ask("REMOVE_SERVER", "{'server_id':'3','lose_files':true}")
+                .path("type")
+                .asString()
+                .equals("OK"));
+      }
+    }
+  }
+
+  @Test
+  void quotasHoldAndFilesThatWereNeverSentAreDeleted(@TempDir Path own) throws Exception {
+    ChatLimits dayOf48Seconds = new ChatLimits(48_000, 1_000, 10, 10);
+    try (TestServers one = TestServers.startWithLimits(own, 1, dayOf48Seconds, "files.limit=1MiB");
+        RawClient operator = one.operator(1);
+        RawClient guest = one.client(1)) {
+      operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
+      await(() -> guest.ok("HELLO", "{}").path("guests").asBoolean(false));
+      guest.ok("LOGIN", "{'username':'visitor','guest':true}");
+      guest.error("FORBIDDEN", "UPLOAD", begin(1));
+
+      Person alice = one.person("alice");
+      try (RawClient client = one.as(alice, 1)) {
+        String sent = send(client, "@" + alice.name(), picture(40_000));
+        String unsent = upload(client, picture(40_001));
+        // An account's share is a tenth.
+        client.error("LIMIT", "UPLOAD", begin(70_000));
+        for (String id : List.of(sent, unsent)) {
+          Files.setLastModifiedTime(copyAt(one, 1, id).orElseThrow(), FileTime.fromMillis(1_000));
+        }
+        await(() -> copyAt(one, 1, unsent).isEmpty());
+        client.ok("UPLOAD", begin(60_000));
+        assertTrue(copyAt(one, 1, sent).isPresent());
+      }
+      // Strangers leave a fifth to the invited.
+      for (int i = 0; i < 7; i++) {
+        try (RawClient stranger = one.as(one.person("stranger"), 1)) {
+          stranger.ok("UPLOAD", begin(95_000));
+        }
+      }
+      Person last = one.person("last");
+      try (RawClient client = one.as(last, 1)) {
+        client.error("LIMIT", "UPLOAD", begin(100_000));
+        operator.ok("ENABLE_ACCOUNT", "{'username':'%s'}".formatted(last.name()));
+        client.ok("UPLOAD", begin(100_000));
+      }
+    }
+  }
+}
