@@ -3,6 +3,7 @@ package holdfast.server.cluster;
 import holdfast.api.ServerStatus;
 import holdfast.api.ServerStatus.ServerStats;
 import holdfast.replication.log.ServerId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -72,17 +73,13 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   }
 
   /// Says that there is no backup, or only an old one.
-  Optional<String> warning(long now, long last, List<ServerStatus> servers) {
+  Optional<Condition> warning(long now, long last, List<ServerStatus> servers) {
     long newest = newest(last, servers);
     if (now - newest <= AGE_MAX_MS || now - upSince <= FIRST_MAX_MS) {
       return Optional.empty();
     }
-    String daily =
-        "one is due daily at %02d:00 UTC; the servers' logs say why there is none".formatted(hour);
-    return Optional.of(
-        newest == 0
-            ? "there is no backup: " + daily
-            : "the last backup is %d h old: %s"
-                .formatted(TimeUnit.MILLISECONDS.toHours(now - newest), daily));
+    Optional<Duration> age =
+        newest == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(now - newest));
+    return Optional.of(new Condition.BackupOverdue(self, age, hour));
   }
 }

@@ -196,8 +196,7 @@ public final class ClusterFounding {
     }
     if (decision() instanceof FoundingDecision.ClusterExists exists) {
       return Optional.of(
-          FoundingText.of(self, replica.membership(), exists)
-              + ". If that cluster is gone for good, restart this server first");
+          text(exists) + ". If that cluster is gone for good, restart this server first");
     }
     Membership configured = replica.membership();
     long voters =
@@ -219,7 +218,7 @@ public final class ClusterFounding {
           order.orElseThrow().result().complete(result);
           order = Optional.empty();
         });
-    Optional<String> reason = whyWaiting();
+    Optional<String> reason = whyWaiting().map(Condition::text);
     if (!reason.equals(waiting)) {
       waiting = reason;
       waitingSinceNanos = now;
@@ -236,8 +235,7 @@ public final class ClusterFounding {
       return Optional.of(new ChangeResult.Done());
     }
     if (decision() instanceof FoundingDecision.ClusterExists exists) {
-      return Optional.of(
-          new ChangeResult.Refused(FoundingText.of(self, replica.membership(), exists)));
+      return Optional.of(new ChangeResult.Refused(text(exists)));
     }
     return now - given.deadlineNanos() >= 0
         ? Optional.of(
@@ -246,10 +244,14 @@ public final class ClusterFounding {
         : Optional.empty();
   }
 
-  /// Why this server has no cluster, and what to do. Empty if it has one, or may found one.
-  public Optional<String> whyWaiting() {
+  private String text(FoundingDecision.ClusterExists exists) {
+    return exists.condition(self, replica.membership(), conditions).orElseThrow().text();
+  }
+
+  /// Why this server has no cluster. Empty if it has one, or may found one.
+  public Optional<Condition> whyWaiting() {
     return isEmpty()
-        ? FoundingText.waiting(self, replica.membership(), decision(), conditions)
+        ? decision().condition(self, replica.membership(), conditions)
         : Optional.empty();
   }
 }

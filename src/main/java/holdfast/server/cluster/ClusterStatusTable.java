@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -97,10 +98,6 @@ public final class ClusterStatusTable {
   long reportedCommitIndex(ServerId primary) {
     ServerStatus row = reported.get(primary.toString());
     return row == null ? 0 : row.commitIndex();
-  }
-
-  ServerId self() {
-    return self;
   }
 
   /// Duration of a disk sync at `server`, ms; 0: below 1, or unknown.
@@ -335,13 +332,6 @@ public final class ClusterStatusTable {
         : Optional.empty();
   }
 
-  /// Warnings about writes of lost timelines at this server.
-  List<Warning> rescues(PeerFrame.Rescue own) {
-    List<Warning> warnings = new ArrayList<>();
-    addRescue(warnings, self, own);
-    return warnings;
-  }
-
   /// Whether some server still has to log writes of a lost timeline again. Until then they are on
   /// its disk only.
   boolean isRescuing(Replica replica, PeerFrame.Rescue own) {
@@ -380,64 +370,33 @@ public final class ClusterStatusTable {
     return rescues;
   }
 
-  private static void addRescue(List<Warning> warnings, ServerId server, PeerFrame.Rescue rescue) {
-    if (rescue.waiting() > 0) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.WRITES_RESCUED,
-              server,
-              "%d writes that server %s accepted while the cluster was split are being logged again"
-                  .formatted(rescue.waiting(), server)));
-    }
-    if (rescue.unreplayable() > 0) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.WRITES_UNREPLAYABLE,
-              server,
-              "%d writes that server %s accepted while the cluster was split could not be logged again: `survivor unreplayable %s` lists them"
-                  .formatted(rescue.unreplayable(), server, server)));
-    }
-  }
-
-  /// The reason why there is no primary, and what to do about it.
-  Optional<String> why(Replica replica) {
+  /// The reason why there is no primary.
+  Optional<Condition> why(Replica replica) {
     if (replica.primary().isPresent()) {
       return Optional.empty();
     }
     if (replica.superseded().isPresent()) {
-      return Optional.of(
-          "no primary: server %s is primary of a later timeline, and server %s is joining that timeline"
-              .formatted(replica.superseded().get(), self));
+      return Optional.of(new Condition.JoiningTimeline(self, replica.superseded().get()));
     }
     Membership membership = replica.membership();
-    List<String> silent = new ArrayList<>();
-    List<ServerId> refusing = new ArrayList<>();
-    int reachable = 0;
-    for (ServerId voter : membership.voters()) {
-      Optional<PeerLinks.NoLink> noLink = conditions.noLink(voter);
-      if (voter.equals(self) || linked.contains(voter)) {
-        reachable++;
-      } else if (noLink.isPresent() && noLink.get().answers()) {
-        refusing.add(voter);
-      } else {
-        silent.add(voter.toString());
-      }
-    }
+    List<ServerId> unlinked =
+        membership.voters().stream()
+            .filter(voter -> !voter.equals(self) && !linked.contains(voter))
+            .toList();
+    int voters = membership.voters().size();
+    int reachable = voters - unlinked.size();
     if (reachable < membership.quorum()) {
+      SortedMap<ServerId, String> refusing = conditions.refusing(unlinked);
+      List<ServerId> silent = unlinked.stream().filter(id -> !refusing.containsKey(id)).toList();
       return Optional.of(
-          "no primary: server %s reaches %d of %d voters, an election needs %d"
-                  .formatted(self, reachable, membership.voters().size(), membership.quorum())
-              + toStart(silent, membership.quorum() - reachable)
-              + conditions.refusing(refusing).map(why -> "; " + why).orElse(""));
+          new Condition.NoQuorum(self, reachable, voters, membership.quorum(), silent, refusing));
     }
-    String election =
-        "no primary: an election is under way among %d reachable voters (quorum %d)"
-            .formatted(reachable, membership.quorum());
-    return Optional.of(unheard(membership, reachable).orElse(election));
+    return unheard(membership, reachable)
+        .or(() -> Optional.of(new Condition.Electing(self, reachable, membership.quorum())));
   }
 
   /// Why no vote comes back: this server reaches the others, but they do not reach it.
-  private Optional<String> unheard(Membership membership, int reachable) {
+  private Optional<Condition> unheard(Membership membership, int reachable) {
     long now = nanoTime.getAsLong();
     List<ServerId> unheard =
         membership.voters().stream()
@@ -447,25 +406,6 @@ public final class ClusterStatusTable {
     return membership
         .member(self)
         .filter(_ -> reachable - unheard.size() < membership.quorum())
-        .map(own ->
-            "no primary: server %s does not hear from server %s, which looks for it at %s port %d: correct its line in servers.properties on all machines, or open that port to them"
-                .formatted(
-                    self,
-                    unheard.stream().map(ServerId::toString).collect(Collectors.joining(", ")),
-                    own.host(),
-                    own.peerPort()));
-  }
-
-  private static String toStart(List<String> silent, int needed) {
-    return switch (silent.size()) {
-      case 0 -> "";
-      case 1 -> ": start server %s or repair the network to it".formatted(silent.getFirst());
-      default ->
-          needed == 1
-              ? ": start server %s, or repair the network to one of them"
-                  .formatted(String.join(" or ", silent))
-              : ": start %d of the servers %s, or repair the network to them"
-                  .formatted(Math.min(needed, silent.size()), String.join(", ", silent));
-    };
+        .map(own -> new Condition.Unheard(self, own, unheard));
   }
 }

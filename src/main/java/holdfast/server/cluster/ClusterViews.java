@@ -161,7 +161,7 @@ public final class ClusterViews {
   ///
   /// @param rescue counts of writes of lost timelines that this server has to log again
   /// @param waiting why this server has no cluster yet
-  /// @param hope addition to the reason for having no primary
+  /// @param advice addition to the reason for having no primary
   /// @param avoided see `ClusterView`
   /// @param placement if this server is primary: see `ClusterView`
   /// @return the warnings of this server, for the others
@@ -170,11 +170,11 @@ public final class ClusterViews {
       Applier applier,
       Store store,
       PeerFrame.Rescue rescue,
-      Optional<String> waiting,
-      Optional<String> hope,
+      Optional<Condition> waiting,
+      Optional<Condition> advice,
       boolean avoided,
       Optional<String> placement,
-      List<Warning> warnings) {
+      List<Condition> warnings) {
     ClusterStatusTable.Own own =
         new ClusterStatusTable.Own(
             replica.last().index(),
@@ -190,9 +190,10 @@ public final class ClusterViews {
       commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
     }
     countPrimary(replica);
-    List<Warning> allWarnings = new ArrayList<>(warnings);
-    allWarnings.addAll(statusTable.rescues(rescue));
-    List<String> texts = allWarnings.stream().map(Warning::text).toList();
+    List<String> texts = warnings.stream().map(Condition::text).toList();
+    Optional<Condition> why =
+        waiting.or(
+            () -> statusTable.why(replica).map(reason -> new Condition.NoPrimary(reason, advice)));
     List<ServerStatus> rows = statusTable.rows(replica, own, nanoTime.getAsLong());
     current =
         new ClusterView(
@@ -207,10 +208,7 @@ public final class ClusterViews {
             rows,
             statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica),
             replica.solo(),
-            waiting.or(() ->
-                statusTable
-                    .why(replica)
-                    .map(why -> hope.map(more -> why + "; " + more).orElse(why))),
+            why.map(Condition::text),
             avoided,
             Stream.concat(
                     texts.stream(),
@@ -218,7 +216,7 @@ public final class ClusterViews {
                 .toList(),
             placement.or(() -> statusTable.placement(replica)),
             web(current.web(), replica.membership(), rows));
-    log(allWarnings);
+    log(new ArrayList<>(warnings), why);
     return texts;
   }
 
@@ -242,7 +240,7 @@ public final class ClusterViews {
     return known;
   }
 
-  private void log(List<Warning> warnings) {
+  private void log(List<Condition> warnings, Optional<Condition> why) {
     long now = nanoTime.getAsLong();
     // A server without a cluster logs the reason by itself.
     if (current.primary().isPresent() || current.clusterId().isEmpty()) {
@@ -251,10 +249,7 @@ public final class ClusterViews {
       lostNanos = Optional.of(now);
     } else if (now - lostNanos.get() >= NO_PRIMARY_NANOS) {
       // STATUS has the reason in a field of its own.
-      current
-          .why()
-          .ifPresent(
-              why -> warnings.add(new Warning(Warning.Kind.NO_PRIMARY, statusTable.self(), why)));
+      why.ifPresent(warnings::add);
     }
     warningLog.update(warnings, current.isPrimary(), now);
   }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 
 /// On the primary: compares the backups' running digests with its own, so that a replica whose
 /// tables differ is detected, and decides by majority which server is wrong (DESIGN, rule 19). A
@@ -47,7 +47,7 @@ final class DigestComparison {
     membership = present;
     long index = report.digestIndex();
     Optional<String> own = digestAt.apply(index).map(HexFormat.of()::formatHex);
-    if (own.isEmpty()) {
+    if (own.isEmpty() || present.member(from).isEmpty()) {
       return;
     }
     if (own.get().equals(report.digest())) {
@@ -57,6 +57,14 @@ final class DigestComparison {
       return;
     }
     differing.put(from, new Difference(index, report.digest()));
+  }
+
+  /// Discards the reports of servers that are no longer members.
+  void onMembership(Membership present) {
+    membership = present;
+    for (Set<ServerId> servers : List.of(differing.keySet(), equalUpTo.keySet(), unverified)) {
+      servers.removeIf(server -> present.member(server).isEmpty());
+    }
   }
 
   /// The servers that differ from this one at an index where a majority equals this one.
@@ -119,23 +127,13 @@ final class DigestComparison {
   }
 
   /// The warning for STATUS and the log.
-  Optional<Warning> warning() {
+  Optional<Condition> warning() {
     if (differing.isEmpty()) {
       return Optional.empty();
     }
-    String servers =
-        differing.entrySet().stream()
-            .map(
-                entry -> "%s (at log index %d)".formatted(entry.getKey(), entry.getValue().index()))
-            .collect(Collectors.joining(", "));
+    SortedMap<ServerId, Long> indexes = new TreeMap<>();
+    differing.forEach((server, difference) -> indexes.put(server, difference.index()));
     return Optional.of(
-        new Warning(
-            Warning.Kind.DATABASE_DIFFERS,
-            self,
-            divergent().containsAll(differing.keySet())
-                ? "the database of server %s differs from the majority: it is being replaced by a snapshot; check its disk"
-                    .formatted(servers)
-                : "the databases of the primary and of server %s differ, and no majority shows which one is right: find the server with the damaged disk, stop it and replace it"
-                    .formatted(servers)));
+        new Condition.DatabaseDiffers(self, indexes, divergent().containsAll(indexes.keySet())));
   }
 }

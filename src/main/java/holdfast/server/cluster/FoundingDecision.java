@@ -1,5 +1,6 @@
 package holdfast.server.cluster;
 
+import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerIdentity;
@@ -26,6 +27,21 @@ sealed interface FoundingDecision {
   ///
   /// @param refusal why it refuses this server; empty: it accepts it as a member
   record Founded(PeerIdentity identity, Optional<PeerLinks.Refusal> refusal) {}
+
+  /// Why server `self` waits; empty if it does not.
+  default Optional<Condition> condition(
+      ServerId self, Membership configured, PeerConditions peers) {
+    return switch (this) {
+      case Found _ -> Optional.empty();
+      case ClusterExists(ServerId peer, Founded(var identity, var refusal)) ->
+          Optional.of(
+              new Condition.ClusterExists(self, configured.member(self), peer, identity, refusal));
+      case PutAside(ServerId server, String what) ->
+          Optional.of(new Condition.DataPutAside(server, what));
+      case Missing(var servers) ->
+          Optional.of(new Condition.AwaitsFounders(self, servers, peers.refusing(servers)));
+    };
+  }
 
   /// Decides.
   ///

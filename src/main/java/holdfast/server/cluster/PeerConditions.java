@@ -5,16 +5,14 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerFrame;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /// What this server knows of the others' troubles: why there is no link to them, and what they warn
 /// of. Each server tells all others its warnings, so that an operator may ask any of them. A server
@@ -103,28 +101,15 @@ public final class PeerConditions {
         : why;
   }
 
-  /// Says which of `servers` run and why they are not linked; empty if none of them answers.
-  public Optional<String> refusing(List<ServerId> servers) {
-    Map<String, List<String>> reasons = new LinkedHashMap<>();
+  /// Those of `servers` that run, with the reasons why they are not linked.
+  SortedMap<ServerId, String> refusing(List<ServerId> servers) {
+    SortedMap<ServerId, String> reasons = new TreeMap<>();
     for (ServerId server : servers) {
       noLink(server)
           .filter(PeerLinks.NoLink::answers)
-          .ifPresent(why ->
-              reasons.computeIfAbsent(why.text(), _ -> new ArrayList<>()).add("server " + server));
+          .ifPresent(why -> reasons.put(server, why.text()));
     }
-    return reasons.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            reasons.entrySet().stream()
-                .map(entry -> sentence(entry.getKey(), entry.getValue()))
-                .collect(Collectors.joining("; ")));
-  }
-
-  private static String sentence(String why, List<String> servers) {
-    String others = String.join(", ", servers.subList(1, servers.size()));
-    return "%s %s%s"
-        .formatted(
-            servers.getFirst(), why, others.isEmpty() ? "" : " (the same with " + others + ")");
+    return reasons;
   }
 
   // ---- warnings

@@ -46,7 +46,7 @@ public final class ScheduledBackups {
   /// When the newest backup in the folder was begun, ms since the epoch; 0: there is none.
   private volatile long last;
 
-  private volatile Optional<String> failure = Optional.empty();
+  private volatile Optional<Condition> failure = Optional.empty();
   private Optional<Workers.Worker> worker = Optional.empty();
 
   /// @param config empty: this server makes no backups by the clock
@@ -92,6 +92,7 @@ public final class ScheduledBackups {
     }
     return Stream.concat(
             failure.stream(), schedule.warning(clock.millis(), last, view.servers()).stream())
+        .map(Condition::text)
         .toList();
   }
 
@@ -105,15 +106,12 @@ public final class ScheduledBackups {
 
   private void onFailure(Exception cause) {
     String reason = cause instanceof IOException e ? FileOwner.sentence(e) : cause.getMessage();
-    String text =
-        "server %s could not make the daily backup and tries again every %s: %s"
-            .formatted(self, Durations.text(RETRY_AFTER.toNanos()), reason);
-    warn(text);
+    warn(new Condition.BackupFailed(self, RETRY_AFTER, reason));
   }
 
-  private void warn(String text) {
-    failure = Optional.of(text);
-    log.warn(text);
+  private void warn(Condition condition) {
+    failure = Optional.of(condition);
+    log.warn(condition.text());
   }
 
   private final class Watch implements Workers.Work {
@@ -185,11 +183,10 @@ public final class ScheduledBackups {
         int missing = files.addUploads(backup, uploads);
         if (missing > 0) {
           warn(
-              "the backup %s lacks %d files, which server %s has not fetched yet"
-                  .formatted(backup, missing, self));
+              new Condition.BackupLacksFiles(self, backup, missing));
         }
       } catch (IOException e) {
-        warn("the backup %s lacks files: %s".formatted(backup, FileOwner.sentence(e)));
+        warn(new Condition.BackupFilesFailed(self, backup, FileOwner.sentence(e)));
       }
     }
 

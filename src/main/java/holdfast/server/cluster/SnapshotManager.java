@@ -7,6 +7,7 @@ import holdfast.replication.Role;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
+import holdfast.server.cluster.Condition.SnapshotNeeded.Cause;
 import holdfast.storage.Store;
 import holdfast.storage.snapshot.SnapshotCursor;
 import holdfast.wire.peer.PeerFrame;
@@ -33,10 +34,6 @@ public final class SnapshotManager {
   /// A receiver that is ahead waits for so long while nothing is applied.
   private static final long STANDSTILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /// What it means for the cluster that a member needs a snapshot.
-  private static final String NOT_IN_SYNC =
-      "; until it has caught up it is not in sync: it acknowledges no writes and stands in for no other server";
-
   private static final int PERCENT = 100;
 
   private final ServerId self;
@@ -55,7 +52,7 @@ public final class SnapshotManager {
   private Optional<Sending> sending = Optional.empty();
 
   /// Why the last transfer has failed on this server, until one begins to succeed.
-  private Optional<Warning> failure = Optional.empty();
+  private Optional<Condition.SnapshotFailed> failure = Optional.empty();
 
   /// The worker of the previous transfer, which may still be ending.
   private Optional<Workers.Worker> last = Optional.empty();
@@ -159,6 +156,9 @@ public final class SnapshotManager {
       return Optional.empty();
     }
     sending.filter(s -> isOver(s, nowNanos)).ifPresent(_ -> endSending());
+    // What was wrong with a server is over once it has been removed or replaced.
+    digests.onMembership(replica.membership());
+    failure = failure.filter(failed -> replica.membership().member(failed.server()).isPresent());
     updateProgress(nowNanos);
     if (sending.isEmpty() && last.map(Workers.Worker::hasEnded).orElse(true)) {
       backoff.next(candidates(), nowNanos).ifPresent(peer -> begin(peer, nowNanos));
@@ -233,12 +233,7 @@ public final class SnapshotManager {
             failure =
                 transfer
                     .failure()
-                    .map(why ->
-                        new Warning(
-                            Warning.Kind.SNAPSHOT_FAILED,
-                            transfer.to(),
-                            "server %s needs a snapshot, but server %s cannot send one: %s"
-                                .formatted(transfer.to(), self, why))));
+                    .map(why -> new Condition.SnapshotFailed(transfer.to(), self, why)));
     sending.ifPresent(current -> current.worker().end());
     last = sending.map(Sending::worker).or(() -> last);
     sending = Optional.empty();
@@ -312,67 +307,34 @@ public final class SnapshotManager {
   }
 
   /// The warnings for STATUS and the log.
-  public List<Warning> warnings() {
-    List<Warning> warnings = new ArrayList<>();
-    sending
-        .map(Sending::transfer)
-        .ifPresent(transfer ->
-            warnings.add(
-                new Warning(
-                    Warning.Kind.SNAPSHOT_SENDING,
-                    transfer.to(),
-                    "server %s is %s and is being sent a snapshot (%d %% received)%s"
-                        .formatted(
-                            transfer.to(),
-                            state(transfer),
-                            PERCENT * transfer.reachedIndex() / Math.max(1, applier.appliedIndex()),
-                            transfer.replaces() ? "" : NOT_IN_SYNC))));
+  public List<Condition> warnings() {
+    List<Condition> warnings = new ArrayList<>();
+    sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
       for (ServerId peer : replica.lacking()) {
         if (sending.filter(current -> current.transfer().to().equals(peer)).isEmpty()) {
-          warnings.add(
-              new Warning(
-                  Warning.Kind.SNAPSHOT_SENDING,
-                  peer,
-                  "server %s is too far behind for the log and waits for a snapshot%s"
-                      .formatted(peer, NOT_IN_SYNC)));
+          warnings.add(new Condition.SnapshotNeeded(peer, Cause.TOO_FAR_BEHIND, Optional.empty()));
         }
         if (backoff.timesTried(peer) > 1) {
-          warnings.add(
-              new Warning(
-                  Warning.Kind.SNAPSHOT_REPEATED,
-                  peer,
-                  "server %s does not catch up: %d snapshots were sent to it; check its disk and its network, or raise log.keep"
-                      .formatted(peer, backoff.timesTried(peer))));
+          warnings.add(new Condition.SnapshotRepeated(peer, backoff.timesTried(peer)));
         }
       }
     }
     if (receiver.isBusy()) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.SNAPSHOT_RECEIVING,
-              self,
-              "server %s is too far behind for the log: it is receiving a snapshot"
-                  .formatted(self)));
+      warnings.add(new Condition.SnapshotReceiving(self));
     }
-    receiver
-        .refusal()
-        .ifPresent(why ->
-            warnings.add(
-                new Warning(
-                    Warning.Kind.SNAPSHOT_REFUSED,
-                    self,
-                    "server %s cannot use the snapshot it received: %s".formatted(self, why))));
+    receiver.refusal().ifPresent(why -> warnings.add(new Condition.SnapshotRefused(self, why)));
     failure.ifPresent(warnings::add);
     digests.warning().ifPresent(warnings::add);
     return warnings;
   }
 
-  private String state(SnapshotTransfer transfer) {
-    if (replica.strayed(transfer.to())) {
-      return "in an earlier timeline";
-    }
-    return transfer.replaces() ? "different from the others" : "too far behind for the log";
+  private Condition progress(SnapshotTransfer transfer) {
+    Cause cause = transfer.replaces() ? Cause.DIFFERS : Cause.TOO_FAR_BEHIND;
+    return new Condition.SnapshotNeeded(
+        transfer.to(),
+        replica.strayed(transfer.to()) ? Cause.EARLIER_TIMELINE : cause,
+        Optional.of(PERCENT * transfer.reachedIndex() / Math.max(1, applier.appliedIndex())));
   }
 
   // ---- the backup

@@ -19,50 +19,49 @@ final class WarningLog {
 
   private static final Logger log = LoggerFactory.getLogger(WarningLog.class);
 
-  private final Map<Condition, Span> spans = new LinkedHashMap<>();
+  private final Map<Key, Span> spans = new LinkedHashMap<>();
 
-  private record Condition(Warning.Kind kind, ServerId about) {}
+  /// A condition stays the same one while its numbers change.
+  private record Key(Class<? extends Condition> kind, ServerId server) {}
 
-  /// The time from the first to the last pass in which a condition was present, and the text that
-  /// was logged when it began.
-  private record Span(String text, long firstNanos, long lastNanos) {}
+  /// The time from the first to the last pass in which a condition was present, and the condition
+  /// as it began.
+  private record Span(Condition first, long firstNanos, long lastNanos) {
+    Span until(long nowNanos) {
+      return new Span(first, firstNanos, nowNanos);
+    }
+  }
 
   /// @param present the warnings of now
   /// @param primary whether this server is primary. If not, it cannot know whether a condition that
   ///   it saw as primary is over.
-  void update(List<Warning> present, boolean primary, long nowNanos) {
-    for (Warning warning : present) {
-      Condition condition = new Condition(warning.kind(), warning.about());
-      Span span = spans.get(condition);
+  void update(List<Condition> present, boolean primary, long nowNanos) {
+    for (Condition condition : present) {
+      Key key = new Key(condition.getClass(), condition.server());
+      Span span = spans.get(key);
       if (span == null) {
-        log.atLevel(warning.kind().level()).log(warning.text());
+        log.atLevel(condition.level()).log(condition.text());
       }
-      spans.put(
-          condition,
-          span == null
-              ? new Span(warning.text(), nowNanos, nowNanos)
-              : new Span(span.text(), span.firstNanos(), nowNanos));
+      spans.put(key, span == null ? new Span(condition, nowNanos, nowNanos) : span.until(nowNanos));
     }
-    Iterator<Map.Entry<Condition, Span>> all = spans.entrySet().iterator();
+    Iterator<Map.Entry<Key, Span>> all = spans.entrySet().iterator();
     while (all.hasNext()) {
-      Map.Entry<Condition, Span> entry = all.next();
+      Map.Entry<Key, Span> entry = all.next();
       Span span = entry.getValue();
       boolean isWorse =
-          entry
-              .getKey()
-              .kind()
-              .worse()
-              .map(worse -> spans.containsKey(new Condition(worse, entry.getKey().about())))
-              .orElse(false);
-      if (entry.getKey().kind().isByPrimary() && !primary) {
+          spans.values().stream().anyMatch(other -> other.first().supersedes(span.first()));
+      if (span.first() instanceof Condition.SeenByPrimary && !primary) {
         all.remove();
       } else if (isWorse) {
         // It is not over: the worse one has been logged in its place.
-        entry.setValue(new Span(span.text(), span.firstNanos(), nowNanos));
+        entry.setValue(span.until(nowNanos));
       } else if (nowNanos - span.lastNanos() >= ABSENT_NANOS) {
         all.remove();
         long lasted = span.lastNanos() - span.firstNanos();
-        log.info("over{}: {}", lasted > 0 ? " after " + Durations.text(lasted) : "", span.text());
+        log.info(
+            "over{}: {}",
+            lasted > 0 ? " after " + Durations.text(lasted) : "",
+            span.first().text());
       }
     }
   }

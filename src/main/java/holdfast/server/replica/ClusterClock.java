@@ -1,7 +1,7 @@
 package holdfast.server.replica;
 
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.Warning;
+import holdfast.server.cluster.Condition;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -173,41 +173,17 @@ public final class ClusterClock {
   }
 
   /// On the primary: warnings for STATUS about clocks that are off by more than `offMax`.
-  List<Warning> warnings(List<ServerId> voters, Duration offMax) {
-    List<Warning> warnings = new ArrayList<>();
+  List<Condition> warnings(List<ServerId> voters, Duration offMax) {
+    List<Condition> warnings = new ArrayList<>();
     for (ServerId voter : voters) {
       long off = offsetMs(voter).orElse(0L);
       if (Math.abs(off) > offMax.toMillis()) {
-        warnings.add(
-            new Warning(
-                Warning.Kind.CLOCK_OFF,
-                voter,
-                "the clock of server %s is %s %s the other servers' clocks: correct it (is NTP running?)"
-                    .formatted(voter, text(Math.abs(off)), off > 0 ? "ahead of" : "behind")));
+        warnings.add(new Condition.ClockOff(voter, off));
       }
     }
     if (timeMs - medianMs > offMax.toMillis()) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.TIME_AHEAD,
-              self,
-              "the cluster time is %s ahead of the servers' clocks: it runs slower until they catch up"
-                  .formatted(text(timeMs - medianMs))));
+      warnings.add(new Condition.TimeAhead(self, timeMs - medianMs));
     }
     return warnings;
-  }
-
-  /// Formats a duration in the largest unit of which there are at least two, rounded down.
-  private static String text(long ms) {
-    Duration duration = Duration.ofMillis(ms);
-    if (duration.toDays() > 1) {
-      return duration.toDays() + " days";
-    }
-    if (duration.toHours() > 1) {
-      return duration.toHours() + " hours";
-    }
-    return duration.toMinutes() > 1
-        ? duration.toMinutes() + " minutes"
-        : duration.toSeconds() + " s";
   }
 }

@@ -5,11 +5,11 @@ import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.Warning;
+import holdfast.server.cluster.Condition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -45,39 +45,24 @@ final class HealthMonitor {
 
   /// @param syncMs the duration of a sync of this server's disk
   /// @param stopped why this server has stopped to apply its log, if it has
-  List<Warning> warnings(
+  List<Condition> warnings(
       Replica replica,
       ServerStats stats,
       long syncMs,
       boolean diskFull,
       Optional<String> stopped,
       long nowNanos) {
-    List<Warning> warnings = new ArrayList<>();
+    List<Condition> warnings = new ArrayList<>();
     if (diskFull) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.DISK_FULL,
-              self,
-              "disk full at server %s: it accepts no writes and sends its clients to other servers. Free some space; it resumes by itself"
-                  .formatted(self)));
+      warnings.add(new Condition.DiskFull(self));
     }
-    stopped.ifPresent(text -> warnings.add(new Warning(Warning.Kind.LOG_UNREADABLE, self, text)));
+    stopped.ifPresent(reason -> warnings.add(new Condition.LogUnreadable(self, reason)));
     // Nothing is used if the disk could not be looked at.
     if (!diskFull && stats.diskUsed() > 0 && stats.diskFree() < DISK_FREE_MIN) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.DISK_LOW,
-              self,
-              "the disk of server %s has %d MiB left: free some space"
-                  .formatted(self, stats.diskFree() >> 20)));
+      warnings.add(new Condition.DiskLow(self, stats.diskFree()));
     }
     if (syncMs >= SlowDiskMonitor.SLOW_MIN_MS) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.DISK_SLOW,
-              self,
-              "the disk of server %s is slow: a sync takes %d ms; check it, and what else uses it"
-                  .formatted(self, syncMs)));
+      warnings.add(new Condition.DiskSlow(self, syncMs));
     }
     if (replica.role() == Role.PRIMARY) {
       addLagging(replica, warnings, nowNanos);
@@ -87,7 +72,7 @@ final class HealthMonitor {
     return warnings;
   }
 
-  private void addLagging(Replica replica, List<Warning> warnings, long nowNanos) {
+  private void addLagging(Replica replica, List<Condition> warnings, long nowNanos) {
     for (Member member : replica.membership().members()) {
       ServerId id = member.id();
       long held = replica.matchIndex(id);
@@ -103,34 +88,14 @@ final class HealthMonitor {
   }
 
   /// A backup that gets nearer needs nobody's help.
-  private Warning lagging(Replica replica, ServerId id, Goal goal, long nowNanos) {
+  private Condition lagging(Replica replica, ServerId id, Goal goal, long nowNanos) {
     long held = replica.matchIndex(id);
     long lacked = goal.index() - goal.held();
     long lacks = replica.commitIndex() - held;
-    String line = fullLine(replica, id);
-    if (lacks < lacked) {
-      return new Warning(
-          Warning.Kind.CATCHING_UP,
-          id,
-          "server %s catches up from the log: %d %% done, %d entries left%s"
-              .formatted(id, PERCENT * (lacked - lacks) / lacked, lacks, line));
-    }
-    return new Warning(
-        Warning.Kind.BEHIND,
-        id,
-        "server %s is behind: it lacks %d entries, the oldest for %d s%s"
-            .formatted(
-                id,
-                lacks,
-                TimeUnit.NANOSECONDS.toSeconds(nowNanos - goal.sinceNanos()),
-                line.isEmpty() ? "; check its disk and its network" : line));
-  }
-
-  private String fullLine(Replica replica, ServerId id) {
-    double bitsPerSecond = replica.fullLine(id) * ticksPerSecond * BITS_PER_BYTE;
-    return bitsPerSecond > 0
-        ? String.format(
-            Locale.ROOT, "; the line to it is full, at %.1f Mbit/s", bitsPerSecond / 1_000_000)
-        : "";
+    double fullLineBits = replica.fullLine(id) * ticksPerSecond * BITS_PER_BYTE;
+    return lacks < lacked
+        ? new Condition.CatchingUp(id, PERCENT * (lacked - lacks) / lacked, lacks, fullLineBits)
+        : new Condition.Behind(
+            id, lacks, Duration.ofNanos(nowNanos - goal.sinceNanos()), fullLineBits);
   }
 }

@@ -9,8 +9,8 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.replication.member.MemberRules.ChangeStep;
 import holdfast.server.cluster.ChangeResult;
+import holdfast.server.cluster.Condition;
 import holdfast.server.cluster.Peers;
-import holdfast.server.cluster.Warning;
 import holdfast.transport.PeerLinks.Refusal;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
@@ -84,8 +84,7 @@ public final class MembershipManager {
   private long lastChangeId;
 
   /// @param seenNanos the time of the last connection
-  /// @param sentence names both clusters and how much each has
-  private record Stranger(long seenNanos, String sentence) {}
+  private record Stranger(long seenNanos, Condition condition) {}
 
   private static final class PendingChange {
     private final MemberChange change;
@@ -419,19 +418,14 @@ public final class MembershipManager {
   // ---- refusals
 
   /// `peer` belongs to another cluster.
-  ///
-  /// @param sentence names both clusters and how much each has
-  void onStranger(ServerId peer, String sentence) {
-    strangers.put(peer, new Stranger(nanoTime.getAsLong(), sentence));
+  void onStranger(Condition condition) {
+    strangers.put(condition.server(), new Stranger(nanoTime.getAsLong(), condition));
   }
 
   /// Warnings for STATUS.
-  List<Warning> warnings(long now) {
+  List<Condition> warnings(long now) {
     strangers.values().removeIf(one -> now - one.seenNanos() >= STRANGER_NANOS_MAX);
-    return strangers.entrySet().stream()
-        .map(
-            one -> new Warning(Warning.Kind.OTHER_CLUSTER, one.getKey(), one.getValue().sentence()))
-        .toList();
+    return strangers.values().stream().map(Stranger::condition).toList();
   }
 
   /// `peer` refuses this server permanently: it was removed, or its data directory is not the one
@@ -455,7 +449,7 @@ public final class MembershipManager {
       return;
     }
     if (joining) {
-      refusals.clear().forEach((peer, refusal) -> onStranger(peer, refusal.sentence()));
+      refusals.clear().forEach((peer, refusal) -> onStranger(new Condition.Refuses(peer, refusal)));
       return;
     }
     refusals

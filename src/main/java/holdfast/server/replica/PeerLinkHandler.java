@@ -9,6 +9,7 @@ import holdfast.server.cluster.ChangeResult;
 import holdfast.server.cluster.ClusterFounding;
 import holdfast.server.cluster.ClusterView;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.cluster.Condition;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
@@ -204,10 +205,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   private void onStranger(ServerId peer, PeerIdentity other) {
-    String sentence =
-        "server %s belongs to %s, server %s to %s. If that is a mistake, decide which data you need; then stop the other server, rename its data directory, and start it again"
-            .formatted(peer, other.clusterText(), self, identity.get().clusterText());
-    tasks.accept(() -> driver.members().onStranger(peer, sentence));
+    Condition condition = new Condition.OtherCluster(peer, other, self, identity.get());
+    tasks.accept(() -> driver.members().onStranger(condition));
   }
 
   @Override

@@ -21,13 +21,13 @@ import holdfast.server.cluster.Applier;
 import holdfast.server.cluster.ClusterFounding;
 import holdfast.server.cluster.ClusterStatusTable;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.cluster.Condition;
 import holdfast.server.cluster.FoundingEntry;
 import holdfast.server.cluster.Host;
 import holdfast.server.cluster.LocalClients;
 import holdfast.server.cluster.PeerConditions;
 import holdfast.server.cluster.Peers;
 import holdfast.server.cluster.SnapshotManager;
-import holdfast.server.cluster.Warning;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteSession;
@@ -522,7 +522,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// Publishes what clients and operators see of the cluster.
   private void publish() {
     long now = nanoTime.getAsLong();
-    List<Warning> warnings =
+    List<Condition> warnings =
         health.warnings(replica, host.stats(), store.syncMs(), diskFull, applier.stopped(), now);
     if (replica.role() == Role.PRIMARY) {
       views.onTime(clock.now());
@@ -531,6 +531,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     warnings.addAll(members.warnings(now));
     warnings.addAll(takeover.warnings());
     warnings.addAll(snapshots.warnings());
+    warnings.addAll(rescueReplayer.warnings(self));
     boolean avoided = diskFull && replica.membership().members().size() > 1;
     List<String> told = new ArrayList<>();
     // For STATUS of this server they are added when it is asked.

@@ -5,6 +5,8 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
+import holdfast.replication.log.ServerId;
+import holdfast.server.cluster.Condition;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteReply;
@@ -214,5 +216,18 @@ public final class RescuedWriteReplayer {
   /// Writes that could not be logged again, after `position`, oldest first.
   public List<UnreplayableWrite> unreplayable(long position, int max) {
     return rescue.unreplayable(position, max);
+  }
+
+  /// The warnings for STATUS and the log.
+  List<Condition> warnings(ServerId self) {
+    PeerFrame.Rescue counts = counts();
+    List<Condition> warnings = new ArrayList<>();
+    if (counts.waiting() > 0) {
+      warnings.add(new Condition.WritesRescued(self, counts.waiting()));
+    }
+    if (counts.unreplayable() > 0) {
+      warnings.add(new Condition.WritesUnreplayable(self, counts.unreplayable()));
+    }
+    return warnings;
   }
 }

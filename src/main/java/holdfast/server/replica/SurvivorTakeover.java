@@ -8,16 +8,14 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.ChangeResult;
-import holdfast.server.cluster.Warning;
+import holdfast.server.cluster.Condition;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +77,7 @@ public final class SurvivorTakeover {
           "server {} has had no contact with the other voter for {}: it continues alone, and has all"
               + " acknowledged writes",
           self,
-          takeover.map(SurvivorTakeover::text).orElse(""));
+          takeover.map(Duration::toMillis).map(ConfigParsers::durationText).orElse(""));
     }
     return list.map(next -> founding(next, isForced));
   }
@@ -186,47 +184,19 @@ public final class SurvivorTakeover {
 
   // ---- warnings
 
-  /// On the primary: warnings about reduced safety, and what to do.
-  List<Warning> warnings() {
-    List<Warning> warnings = new ArrayList<>();
+  /// On the primary: warnings about reduced safety.
+  List<Condition> warnings() {
     if (takeover.isEmpty() || replica.role() != Role.PRIMARY) {
-      return warnings;
+      return List.of();
     }
     List<ServerId> absent = absent();
+    List<ServerId> voters = replica.membership().voters();
     if (replica.solo()) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.ALONE,
-              self,
-              "server %s continues alone: new writes are on its disk only, and are lost with it; %s"
-                  .formatted(self, remedy(absent))));
-    } else if (!absent.isEmpty() && replica.membership().voters().size() == 2) {
-      warnings.add(
-          new Warning(
-              Warning.Kind.WITHOUT_VOTE,
-              self,
-              "%s no vote while %s down; if one of %s fails, too, the other continues alone after %s"
-                  .formatted(
-                      names(absent) + (absent.size() == 1 ? " has" : " have"),
-                      absent.size() == 1 ? "it is" : "they are",
-                      names(replica.membership().voters()),
-                      takeover.map(SurvivorTakeover::text).orElse(""))));
+      return List.of(new Condition.Alone(self, withoutVote(), absent));
     }
-    return warnings;
-  }
-
-  /// How to end the state of having a single server.
-  private String remedy(List<ServerId> absent) {
-    if (absent.isEmpty()) {
-      List<ServerId> others = withoutVote();
-      return others.isEmpty()
-          ? "add another server"
-          : names(others) + (others.size() == 1 ? " has" : " have") + " to catch up first";
-    }
-    return absent.size() == 1
-        ? "bring back %s with its disk, or remove it and add a new one".formatted(names(absent))
-        : "bring back %s with their disks, or remove them and add new ones"
-            .formatted(names(absent));
+    return !absent.isEmpty() && voters.size() == 2
+        ? List.of(new Condition.WithoutVote(self, absent, voters, takeover.get()))
+        : List.of();
   }
 
   private List<ServerId> withoutVote() {
@@ -243,30 +213,15 @@ public final class SurvivorTakeover {
 
   /// Advice for an operator who has only this server left. Follows the reason for having no
   /// primary.
-  Optional<String> advice() {
+  Optional<Condition> advice() {
     if (takeover.isEmpty() || replica.superseded().isPresent()) {
       return Optional.empty();
     }
     if (replica.foundableOnceSilent()) {
       List<ServerId> others =
           replica.membership().voters().stream().filter(voter -> !voter.equals(self)).toList();
-      return Optional.of(
-          "server %s continues alone if it has no contact with %s for %s"
-              .formatted(self, names(others), takeover.map(SurvivorTakeover::text).orElse("")));
+      return Optional.of(new Condition.TakeoverPending(self, others, takeover.get()));
     }
-    return replica
-        .foundableByForce()
-        .map(list ->
-            "if they cannot be started, `survivor continue %s` lets server %s continue with the data it has"
-                .formatted(self, self));
-  }
-
-  private static String names(List<ServerId> servers) {
-    return (servers.size() == 1 ? "server " : "servers ")
-        + servers.stream().map(ServerId::toString).collect(Collectors.joining(" and "));
-  }
-
-  private static String text(Duration duration) {
-    return ConfigParsers.durationText(duration.toMillis());
+    return replica.foundableByForce().map(_ -> new Condition.TakeoverNeedsOperator(self));
   }
 }

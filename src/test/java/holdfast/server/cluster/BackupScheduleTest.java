@@ -85,10 +85,10 @@ final class BackupScheduleTest {
     assertEquals(
         Optional.of(
             "the last backup is 30 h old: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
-        of(1).warning(at("2026-12-22T09:30:00Z"), 0, servers));
+        of(1).warning(at("2026-12-22T09:30:00Z"), 0, servers).map(Condition::text));
     assertEquals(
         Optional.of(
             "there is no backup: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
-        of(1).warning(at("2026-12-22T09:30:00Z"), 0, allWith(0)));
+        of(1).warning(at("2026-12-22T09:30:00Z"), 0, allWith(0)).map(Condition::text));
   }
 }

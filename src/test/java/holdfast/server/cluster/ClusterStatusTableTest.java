@@ -48,12 +48,12 @@ final class ClusterStatusTableTest {
     assertEquals(
         Optional.of(
             "no primary: server 1 reaches 1 of 3 voters, an election needs 2: start server 2 or repair the network to it; server 3 runs, but is not linked: its secret is another"),
-        table.why(core.replica));
+        why());
     conditions.onRefusal(TWO, "its disk is not mounted");
     assertEquals(
         Optional.of(
             "no primary: server 1 reaches 1 of 3 voters, an election needs 2; server 2 is down. It was refused: its disk is not mounted; server 3 runs, but is not linked: its secret is another"),
-        table.why(core.replica));
+        why());
   }
 
   @Test
@@ -62,20 +62,17 @@ final class ClusterStatusTableTest {
     PeerConditions conditions = table.conditions();
     conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
     conditions.onInbound(TWO, Optional.of("10.0.0.9"));
-    assertTrue(
-        table.why(core.replica).orElseThrow().contains("server 2 runs at 10.0.0.9, but"),
-        table.why(core.replica)::toString);
+    assertTrue(why().orElseThrow().contains("server 2 runs at 10.0.0.9, but"), why()::toString);
     table.linkUp(TWO);
     table.linkUp(new ServerId(3));
     conditions.onInbound(TWO, Optional.empty());
-    assertTrue(table.why(core.replica).orElseThrow().contains("an election is under way"));
+    assertTrue(why().orElseThrow().contains("an election is under way"));
     nanos = TimeUnit.SECONDS.toNanos(6);
     assertTrue(
-        table
-            .why(core.replica)
+        why()
             .orElseThrow()
             .contains("server 1 does not hear from server 2, 3, which looks for it at"),
-        table.why(core.replica)::toString);
+        why()::toString);
   }
 
   @Test
@@ -117,5 +114,9 @@ final class ClusterStatusTableTest {
         List.of("disk full at server 2"),
         conditions.warnings(PeerConditions.WARNING_NANOS_MAX - 1));
     assertEquals(List.of(), conditions.warnings(PeerConditions.WARNING_NANOS_MAX));
+  }
+
+  private Optional<String> why() {
+    return table.why(core.replica).map(Condition::text);
   }
 }

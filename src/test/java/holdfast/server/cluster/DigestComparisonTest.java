@@ -88,6 +88,18 @@ final class DigestComparisonTest {
   }
 
   @Test
+  void warningEndsWhenTheDamagedServerIsRemoved() {
+    report(3, 3, 1_000, "02");
+    digests.onMembership(members(3));
+    assertTrue(digests.warning().isPresent());
+    digests.onMembership(members(2));
+    assertEquals(Optional.empty(), digests.warning());
+    report(3, 2, 2_000, "02");
+    assertEquals(Optional.empty(), digests.warning(), "its last report was still on the way");
+    assertEquals(0, digests.differing());
+  }
+
+  @Test
   void digestAtAForgottenIndexIsIgnored() {
     report(2, 3, 0, "");
     assertEquals(Optional.empty(), digests.warning());

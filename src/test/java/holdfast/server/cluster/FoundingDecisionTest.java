@@ -48,7 +48,7 @@ final class FoundingDecisionTest {
   }
 
   private String sentence() {
-    return FoundingText.waiting(SELF, CONFIGURED, decide(false), conditions).orElse("");
+    return decide(false).condition(SELF, CONFIGURED, conditions).map(Condition::text).orElse("");
   }
 
   @Test

@@ -21,24 +21,24 @@ final class WarningLogTest {
     lines.close();
   }
 
-  private List<String> update(int second, Warning... present) {
+  private List<String> update(int second, Condition... present) {
     log.update(List.of(present), true, TimeUnit.SECONDS.toNanos(second));
     return lines.take();
   }
 
-  private static Warning clock(ServerId server, int offSeconds) {
-    return new Warning(Warning.Kind.CLOCK_OFF, server, server + " is off by " + offSeconds);
+  private static Condition clock(ServerId server, int offSeconds) {
+    return new Condition.ClockOff(server, TimeUnit.SECONDS.toMillis(offSeconds));
   }
 
   @Test
   void conditionIsLoggedWhenItBeginsAndWhenItEnds() {
-    assertEquals(List.of("WARN 2 is off by 11"), update(100, clock(TWO, 11)));
+    assertEquals(List.of("WARN " + clock(TWO, 11).text()), update(100, clock(TWO, 11)));
     assertEquals(List.of(), update(101, clock(TWO, 12)));
     assertEquals(List.of(), update(190, clock(TWO, 13)));
     assertEquals(List.of(), update(191));
-    assertEquals(List.of("INFO over after 90 s: 2 is off by 11"), update(195));
+    assertEquals(List.of("INFO over after 90 s: " + clock(TWO, 11).text()), update(195));
     assertEquals(List.of(), update(300));
-    assertEquals(List.of("WARN 2 is off by 14"), update(301, clock(TWO, 14)));
+    assertEquals(List.of("WARN " + clock(TWO, 14).text()), update(301, clock(TWO, 14)));
   }
 
   @Test
@@ -52,27 +52,27 @@ final class WarningLogTest {
 
   @Test
   void aWarningThatTurnsIntoAnErrorIsNotOver() {
-    Warning low = new Warning(Warning.Kind.DISK_LOW, TWO, "900 MiB left");
-    Warning full = new Warning(Warning.Kind.DISK_FULL, TWO, "disk full");
-    assertEquals(List.of("WARN 900 MiB left"), update(0, low));
-    assertEquals(List.of("ERROR disk full"), update(1, full));
+    Condition low = new Condition.DiskLow(TWO, 900L << 20);
+    Condition full = new Condition.DiskFull(TWO);
+    assertEquals(List.of("WARN " + low.text()), update(0, low));
+    assertEquals(List.of("ERROR " + full.text()), update(1, full));
     assertEquals(List.of(), update(20, full));
-    assertEquals(List.of("INFO over after 19 s: disk full"), update(25, low));
+    assertEquals(List.of("INFO over after 19 s: " + full.text()), update(25, low));
     assertEquals(List.of(), update(26, low));
-    assertEquals(List.of("INFO over after 26 s: 900 MiB left"), update(31));
+    assertEquals(List.of("INFO over after 26 s: " + low.text()), update(31));
   }
 
   @Test
   void serversHaveConditionsOfTheirOwn() {
     assertEquals(2, update(0, clock(TWO, 11), clock(THREE, 12)).size());
-    assertEquals(List.of("INFO over: 3 is off by 12"), update(5, clock(TWO, 11)));
+    assertEquals(List.of("INFO over: " + clock(THREE, 12).text()), update(5, clock(TWO, 11)));
   }
 
   @Test
   void formerPrimaryDoesNotSayThatTheClustersConditionsAreOver() {
-    Warning full = new Warning(Warning.Kind.DISK_FULL, TWO, "full");
+    Condition full = new Condition.DiskFull(TWO);
     assertEquals(2, update(0, clock(THREE, 11), full).size());
     log.update(List.of(), false, TimeUnit.SECONDS.toNanos(10));
-    assertEquals(List.of("INFO over: full"), lines.take());
+    assertEquals(List.of("INFO over: " + full.text()), lines.take());
   }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.Warning;
+import holdfast.server.cluster.Condition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -161,13 +161,13 @@ final class ClusterClockTest {
     assertEquals(
         List.of(
             "the clock of server 2 is 2 days ahead of the other servers' clocks: correct it (is NTP running?)"),
-        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Warning::text).toList());
+        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList());
     ownAheadMs = -3 * 60 * SECOND;
     follow(3, 0, 0);
     assertEquals(
         List.of(
             "the clock of server 1 is 3 minutes behind the other servers' clocks: correct it (is NTP running?)"),
-        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Warning::text).toList());
+        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList());
     clock.onNewestEntry(NOW + DAY);
     ownAheadMs = 0;
     follow(3, 0, 0);
@@ -175,6 +175,6 @@ final class ClusterClockTest {
         List.of(
             "the cluster time is 24 hours ahead of the servers' clocks: it runs slower until they"
                 + " catch up"),
-        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Warning::text).toList());
+        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList());
   }
 }

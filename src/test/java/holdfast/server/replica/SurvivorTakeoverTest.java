@@ -19,7 +19,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.server.TestCore;
 import holdfast.server.cluster.ChangeResult;
-import holdfast.server.cluster.Warning;
+import holdfast.server.cluster.Condition;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
 import java.util.List;
@@ -305,8 +305,8 @@ final class SurvivorTakeoverTest {
 
   // ---- warnings of a primary
 
-  private static List<String> texts(List<Warning> warnings) {
-    return warnings.stream().map(Warning::text).toList();
+  private static List<String> texts(List<Condition> warnings) {
+    return warnings.stream().map(Condition::text).toList();
   }
 
   @Test
@@ -375,7 +375,7 @@ final class SurvivorTakeoverTest {
   void serverThatWillContinueAloneSaysWhen() {
     assertEquals(
         Optional.of("server 1 continues alone if it has no contact with server 2 for 10s"),
-        takeoverOf(oneOfTwo()).advice());
+        takeoverOf(oneOfTwo()).advice().map(Condition::text));
   }
 
   /// A server that may lack acknowledged writes would wait forever: a membership of two that is not
@@ -390,7 +390,7 @@ final class SurvivorTakeoverTest {
       assertEquals(
           Optional.of(
               "if they cannot be started, `survivor continue 1` lets server 1 continue with the data it has"),
-          takeoverOf(core).advice());
+          takeoverOf(core).advice().map(Condition::text));
     }
   }
 
