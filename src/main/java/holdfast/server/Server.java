@@ -1,5 +1,8 @@
 package holdfast.server;
 
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerIdentity;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
 import holdfast.api.ServerStatus.ServerStats;
@@ -19,13 +22,11 @@ import holdfast.replication.member.MemberChange;
 import holdfast.server.cluster.ChangeResult;
 import holdfast.server.cluster.ClusterViews;
 import holdfast.server.cluster.Host;
-import holdfast.server.cluster.Peers;
 import holdfast.server.cluster.ScheduledBackups;
 import holdfast.server.cluster.ServerStatsProbe;
 import holdfast.server.cluster.WorkerThread;
 import holdfast.server.cluster.Workers;
 import holdfast.server.files.FileService;
-import holdfast.server.replica.CoreMessageEncoder;
 import holdfast.server.replica.PeerLinkHandler;
 import holdfast.server.replica.ReadConsistency;
 import holdfast.server.replica.ReplicaDriver;
@@ -59,9 +60,6 @@ import holdfast.storage.snapshot.NewDirectories;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.ClientCodec;
-import holdfast.wire.peer.PeerCodec;
-import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -177,7 +175,7 @@ public final class Server implements AutoCloseable {
     Reads reads = store.reads();
     NameCache nameCache = new NameCache(reads);
     Presence presence = new Presence();
-    Peers peers = peers();
+    LinkedPeers peers = new LinkedPeers(self, addresses);
     SessionRegistry sessionRegistry =
         new SessionRegistry(
             self,
@@ -215,6 +213,7 @@ public final class Server implements AutoCloseable {
                 self, identity, replicaExecutor::postFromPeer, replica, files::onFrame),
             replicaExecutor.inbox(),
             addresses);
+    peers.attach(links);
     this.watchdog = watchdog();
   }
 
@@ -355,39 +354,6 @@ public final class Server implements AutoCloseable {
         nameCache,
         presence,
         files);
-  }
-
-  /// The links as the replica thread uses them. They are created after it.
-  private Peers peers() {
-    CoreMessageEncoder encoder = new CoreMessageEncoder(self);
-    return new Peers() {
-      @Override
-      public boolean send(ServerId to, PeerFrame frame) {
-        boolean isRaw =
-            frame instanceof PeerFrame.SnapshotRows
-                && links.frameVersion(to.value()) >= PeerIdentity.RAW_ROWS_VERSION;
-        return links.send(
-            to.value(),
-            isRaw
-                ? PeerCodec.encodeRaw(self, (PeerFrame.SnapshotRows) frame)
-                : encoder.encode(frame));
-      }
-
-      @Override
-      public void flush() {
-        links.flush();
-      }
-
-      @Override
-      public void dial(List<Member> members) {
-        links.peers(members.stream().map(addresses::of).toList());
-      }
-
-      @Override
-      public void drop(ServerId peer) {
-        links.drop(peer.value());
-      }
-    };
   }
 
   private CatchUp catchUp(Reads reads, NameCache nameCache) {

@@ -3,7 +3,7 @@ package holdfast.server;
 import holdfast.api.ErrorCode;
 import holdfast.check.Durations;
 import holdfast.server.cluster.ClusterViews;
-import holdfast.server.cluster.ReplicaHeartbeat;
+import holdfast.server.cluster.ClusterViews.ReplicaHeartbeat;
 import holdfast.server.request.RequestGate;
 import holdfast.server.session.ClientConnections;
 import java.time.Duration;

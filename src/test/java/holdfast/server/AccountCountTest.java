@@ -2,6 +2,7 @@ package holdfast.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.server.OwnIdentity.AccountCount;
 import org.junit.jupiter.api.Test;
 
 final class AccountCountTest {

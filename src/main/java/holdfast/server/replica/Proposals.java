@@ -1,6 +1,7 @@
 package holdfast.server.replica;
 
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.replication.Answer;
 import holdfast.replication.Event;
 import holdfast.replication.Replica;
@@ -14,6 +15,7 @@ import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -231,5 +233,112 @@ final class Proposals {
       case "DISK_FULL" -> ErrorCode.DISK_FULL;
       default -> ErrorCode.NO_PRIMARY;
     };
+  }
+
+  /// The source of a proposal, which gets its result.
+  sealed interface ProposalOrigin {
+    /// The servers that must have it on disk before it is acknowledged.
+    AckLevel ack();
+
+    /// A client of this server.
+    record Local(WriteSession session, PendingWrite write) implements ProposalOrigin {
+      @Override
+      public AckLevel ack() {
+        return write.ack;
+      }
+    }
+
+    /// A client of another server, which forwarded the write.
+    record Remote(ServerId from, long session, long number, AckLevel ack)
+        implements ProposalOrigin {}
+
+    /// This server itself. Nothing waits for the result.
+    record Own() implements ProposalOrigin {
+      @Override
+      public AckLevel ack() {
+        return AckLevel.MAJORITY;
+      }
+    }
+  }
+
+  /// On the primary: the next expected sequence number of each forwarding session. A gap means that
+  /// a frame was lost, and the writes after it must not overtake it (DESIGN, rule 6). Reset with
+  /// each term. Owned by the replica thread.
+  private static final class ForwardSequence {
+    /// Sessions remembered. The least recently used one is dropped; its sender then restarts its
+    /// numbering.
+    private static final int SESSIONS_MAX = 131_072;
+
+    private final Map<SessionKey, Long> expected =
+        new LinkedHashMap<>(16, 0.75f, true) {
+          private static final long serialVersionUID = 1L;
+
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<SessionKey, Long> eldest) {
+            return size() > SESSIONS_MAX;
+          }
+        };
+
+    private record SessionKey(ServerId from, long session) {}
+
+    long expected(ServerId from, long session) {
+      return expected.getOrDefault(new SessionKey(from, session), 1L);
+    }
+
+    void accepted(ServerId from, long session, long number) {
+      expected.put(new SessionKey(from, session), number + 1);
+    }
+
+    /// The core refused the write: it must come again before any later one.
+    void refused(ServerId from, long session, long number) {
+      expected.merge(new SessionKey(from, session), number, Math::min);
+    }
+
+    void newTerm() {
+      expected.clear();
+    }
+  }
+
+  /// On the primary: writes with ack=all that wait until every voter in sync has them. Which voters
+  /// are in sync is evaluated at each step, since a voter may fail meanwhile (DESIGN, rule 13).
+  /// Owned by the replica thread.
+  ///
+  /// @param <O> identifies the source of a write
+  private static final class AckAllWaiters<O> {
+    private final List<Waiting<O>> waiting = new ArrayList<>();
+
+    private record Waiting<O>(LogPosition position, O origin) {}
+
+    /// Called for each write that every voter in sync has.
+    interface Callback<O> {
+      void onAllAcked(O origin, LogPosition position, int acked);
+    }
+
+    void add(LogPosition position, O origin) {
+      waiting.add(new Waiting<>(position, origin));
+    }
+
+    /// The term or the role has changed: the sources send their writes again.
+    void clear() {
+      waiting.clear();
+    }
+
+    /// Calls `callback` for each write that is applied here and on disk at every voter in sync,
+    /// with the number of voters that have it.
+    void completeAcked(Replica replica, long appliedIndex, Callback<O> callback) {
+      for (Waiting<O> write : List.copyOf(waiting)) {
+        int acked = 0;
+        boolean all = write.position().index() <= appliedIndex;
+        for (ServerId voter : replica.membership().voters()) {
+          boolean has = replica.matchIndex(voter) >= write.position().index();
+          acked += has ? 1 : 0;
+          all &= has || !replica.isInSync(voter);
+        }
+        if (all) {
+          waiting.remove(write);
+          callback.onAllAcked(write.origin(), write.position(), acked);
+        }
+      }
+    }
   }
 }

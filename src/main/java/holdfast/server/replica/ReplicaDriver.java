@@ -19,15 +19,17 @@ import holdfast.replication.log.Timeline;
 import holdfast.server.cluster.AppliedEntry;
 import holdfast.server.cluster.Applier;
 import holdfast.server.cluster.ClusterFounding;
+import holdfast.server.cluster.ClusterFounding.FoundingEntry;
 import holdfast.server.cluster.ClusterStatusTable;
 import holdfast.server.cluster.ClusterViews;
 import holdfast.server.cluster.Condition;
-import holdfast.server.cluster.FoundingEntry;
 import holdfast.server.cluster.Host;
 import holdfast.server.cluster.LocalClients;
 import holdfast.server.cluster.PeerConditions;
 import holdfast.server.cluster.Peers;
 import holdfast.server.cluster.SnapshotManager;
+import holdfast.server.replica.Proposals.ProposalOrigin;
+import holdfast.server.replica.ReplicaLoop.CoreMessageSender;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteSession;
@@ -79,7 +81,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private final RescuedWriteReplayer rescueReplayer;
   private final ReadIndexWaiters readIndexes;
   private final Proposals proposals;
-  private final CoreMessageSender messages;
+
   private final ElectionLog electionLog;
   private final SlowWriteLog slowWrites;
   private final HealthMonitor health;
@@ -223,7 +225,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
             readIndexes,
             () -> diskFull,
             () -> refusal().map(RequestRefused::code));
-    messages = new CoreMessageSender(peers, clock, this::report, views);
+
     electionLog = new ElectionLog(self, nanoTime, views.elections());
     slowWrites = new SlowWriteLog(nanoTime);
     health = new HealthMonitor(self, settings.tickNanos());
@@ -343,16 +345,13 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   ///
   /// @param input processes the input from peers and clients, until a deadline of `Host.nanoTime`
   public ReplicaLoop newLoop(LongConsumer input) {
+    CoreMessageSender messages = new CoreMessageSender(peers, clock, this::report, views);
     return new ReplicaLoop(
-        input, store, replica, applier, this, clients, nanoTime, settings.tickNanos());
+        input, store, replica, applier, this, messages, clients, nanoTime, settings.tickNanos());
   }
 
   SlowWriteLog slowWrites() {
     return slowWrites;
-  }
-
-  CoreMessageSender messages() {
-    return messages;
   }
 
   public void add(Event event) {

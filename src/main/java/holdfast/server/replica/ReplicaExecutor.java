@@ -4,7 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.chat.Command;
 import holdfast.check.ProcessEnd;
 import holdfast.server.cluster.ChangeResult;
-import holdfast.server.cluster.ReplicaHeartbeat;
+import holdfast.server.cluster.ClusterViews.ReplicaHeartbeat;
 import holdfast.server.session.ClientConnection;
 import holdfast.server.session.FlushQueue;
 import holdfast.server.session.PendingWrite;

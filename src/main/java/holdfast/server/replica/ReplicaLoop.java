@@ -6,16 +6,27 @@ import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
+import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
+import holdfast.replication.log.HardState;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.AppliedEntry;
 import holdfast.server.cluster.Applier;
+import holdfast.server.cluster.ClusterViews;
 import holdfast.server.cluster.LocalClients;
+import holdfast.server.cluster.Peers;
 import holdfast.storage.Store;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +63,7 @@ public final class ReplicaLoop {
   private final Replica replica;
   private final Applier applier;
   private final ReplicaDriver driver;
+  private final CoreMessageSender messages;
   private final LocalClients clients;
   private final LongSupplier nanoTime;
   private final long tickNanos;
@@ -79,6 +91,7 @@ public final class ReplicaLoop {
       Replica replica,
       Applier applier,
       ReplicaDriver driver,
+      CoreMessageSender messages,
       LocalClients clients,
       LongSupplier nanoTime,
       long tickNanos) {
@@ -87,6 +100,7 @@ public final class ReplicaLoop {
     this.replica = replica;
     this.applier = applier;
     this.driver = driver;
+    this.messages = messages;
     this.clients = clients;
     this.nanoTime = nanoTime;
     this.tickNanos = tickNanos;
@@ -135,8 +149,8 @@ public final class ReplicaLoop {
     while (driver.hasEvents() && nanoTime.getAsLong() - deadline < 0) {
       carryOut(driver.takeEvents());
     }
-    driver.messages().sendCommits();
-    driver.messages().flush();
+    messages.sendCommits();
+    messages.flush();
     clients.flush();
     if (store.commitDueNanos().orElse(Long.MAX_VALUE) == 0) {
       commitStore();
@@ -206,9 +220,9 @@ public final class ReplicaLoop {
 
   private void send(List<Envelope> envelopes) {
     for (Envelope envelope : envelopes) {
-      driver.messages().send(envelope);
+      messages.send(envelope);
     }
-    driver.messages().flush();
+    messages.flush();
   }
 
   /// Writes the state and entries of a step, and applies committed entries, now or with the next
@@ -345,5 +359,109 @@ public final class ReplicaLoop {
     diskRetryNanos = Math.min(2 * diskRetryNanos, DISK_FULL_RETRY_NANOS_MAX);
     driver.onDiskSpaceFreed();
     return true;
+  }
+
+  /// Hard state and log entries that the core has produced but that are not on disk yet: those of
+  /// the current step and, while the disk is full, of earlier ones. Owned by the replica thread.
+  private static final class UnsavedState {
+    private Optional<HardState> hardState = Optional.empty();
+    private List<LogEntry> entries = List.of();
+
+    /// Adds a step's state and entries. Entries replace earlier ones with the same index.
+    void add(Effects effects) {
+      hardState = effects.hardState().or(() -> hardState);
+      if (effects.entries().isEmpty()) {
+        return;
+      }
+      if (entries.isEmpty()) {
+        entries = effects.entries();
+        return;
+      }
+      long from = effects.entries().getFirst().index();
+      List<LogEntry> both = new ArrayList<>(entries);
+      both.removeIf(entry -> entry.index() >= from);
+      both.addAll(effects.entries());
+      entries = both;
+    }
+
+    Optional<HardState> hardState() {
+      return hardState;
+    }
+
+    List<LogEntry> entries() {
+      return entries;
+    }
+
+    boolean isEmpty() {
+      return hardState.isEmpty() && entries.isEmpty();
+    }
+
+    /// Everything is on disk.
+    void saved() {
+      hardState = Optional.empty();
+      entries = List.of();
+    }
+  }
+
+  /// Sends the core's messages to the other servers. Heartbeats and their answers also carry what
+  /// the servers report about themselves. Owned by the replica thread.
+  static final class CoreMessageSender {
+    /// The STATUS table is sent with every n-th heartbeat round.
+    private static final long STATUS_EVERY_ROUNDS = 5;
+
+    private final Peers peers;
+    private final ClusterClock clock;
+    private final Supplier<PeerFrame.Report> report;
+    private final ClusterViews views;
+
+    /// COMMIT messages of the current pass. Each is sent at the end of the pass, unless a REPLICATE
+    /// to the same backup has carried the commit index.
+    private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
+
+    /// @param report what this server reports about itself
+    CoreMessageSender(
+        Peers peers, ClusterClock clock, Supplier<PeerFrame.Report> report, ClusterViews views) {
+      this.peers = peers;
+      this.clock = clock;
+      this.report = report;
+      this.views = views;
+    }
+
+    /// Queues a message. A COMMIT is delayed to the end of the pass.
+    void send(Envelope envelope) {
+      PeerMessage message = envelope.message();
+      if (message instanceof PeerMessage.Commit commit) {
+        commits.put(envelope.to(), commit);
+        return;
+      }
+      if (message instanceof PeerMessage.Replicate) {
+        commits.remove(envelope.to());
+      }
+      PeerFrame frame =
+          switch (message) {
+            case PeerMessage.Heartbeat heartbeat ->
+                new PeerFrame.Heartbeat(
+                    heartbeat,
+                    heartbeat.round() % STATUS_EVERY_ROUNDS == 0
+                        ? Optional.of(views.clusterReport())
+                        : Optional.empty());
+            case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, report.get());
+            case PeerMessage.VoteResponse vote ->
+                new PeerFrame.VoteResponse(vote, Optional.of(clock.wallMs()));
+            case PeerMessage other -> new PeerFrame.Core(other);
+          };
+      peers.send(envelope.to(), frame);
+    }
+
+    /// Queues the COMMITs of this pass.
+    void sendCommits() {
+      commits.forEach((to, commit) -> peers.send(to, new PeerFrame.Core(commit)));
+      commits.clear();
+    }
+
+    /// Sends what is queued.
+    void flush() {
+      peers.flush();
+    }
   }
 }

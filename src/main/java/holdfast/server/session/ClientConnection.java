@@ -6,7 +6,10 @@ import holdfast.api.service.Answer;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.SharedEvent;
+import holdfast.server.session.TypingNotifier.TypingLimit;
+import holdfast.transport.budget.ConnectionBudget;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -530,5 +535,211 @@ public final class ClientConnection {
   /// client that does so between two requests has no request that fails or is repeated.
   public void askToLeave(String reason) {
     pushError(ErrorCode.SHUTTING_DOWN, reason);
+  }
+
+  /// Limits the unanswered requests of one connection, by number and by memory. Thread-safe.
+  static final class RequestWindow {
+    /// Weight of open requests at which reading stops. Most requests weigh 1.
+    static final int REQUESTS_MAX = 1_024;
+
+    /// Additional weight of a read, which has a thread.
+    private static final int READ_EXTRA = 31;
+
+    /// Memory of a read that waits: its virtual thread with the stack.
+    private static final int READ_BYTES = 3 << 10;
+
+    /// Memory of open requests at which reading stops.
+    static final int BYTES_MAX = 4 << 20;
+
+    /// A request takes up to this many bytes for each byte of its line, and some for itself.
+    private static final int BYTES_PER_BYTE = 2;
+
+    private static final int REQUEST_BYTES = 512;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition fewer = lock.newCondition();
+    private final ClientChannel.Memory memory;
+    private final int requestsMax;
+
+    // Guarded by `lock`.
+    private int open;
+    private long bytes;
+
+    /// Reading has stopped.
+    private boolean isFull;
+
+    /// @param oneByOne reading stops at each request until it is answered
+    RequestWindow(ClientChannel.Memory memory, boolean oneByOne) {
+      this.memory = memory;
+      this.requestsMax = oneByOne ? 1 : REQUESTS_MAX;
+    }
+
+    /// Adds a request that came in a line of this length.
+    void beginRequest(int lineBytes) {
+      begin(1, REQUEST_BYTES + (long) BYTES_PER_BYTE * lineBytes);
+    }
+
+    /// Adds what a read takes beside other requests.
+    void beginRead() {
+      begin(READ_EXTRA, READ_BYTES);
+    }
+
+    /// Marks a read as ended. Returns true if the caller should resume reading.
+    boolean endRead() {
+      return end(READ_EXTRA);
+    }
+
+    private void begin(int count, long more) {
+      lock.lock();
+      try {
+        open += count;
+        bytes += more;
+      } finally {
+        lock.unlock();
+      }
+      memory.add(more);
+    }
+
+    /// Whether the connection may read more requests. After false, `end` says when it may again.
+    boolean allowMore() {
+      lock.lock();
+      try {
+        isFull = !hasRoom();
+        return !isFull;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private boolean hasRoom() {
+      long max = memory.isTrusted() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
+      return open < requestsMax && bytes <= max && memory.allows(bytes);
+    }
+
+    /// Marks `count` as answered. Returns true if the caller should resume reading.
+    boolean end(int count) {
+      long less;
+      boolean hasRoomAgain;
+      lock.lock();
+      try {
+        // Which request it was is not known: each counts as the average.
+        less = count >= open ? bytes : bytes / open * count;
+        open -= count;
+        bytes -= less;
+        hasRoomAgain = isFull && hasRoom();
+        if (hasRoomAgain) {
+          isFull = false;
+        }
+        fewer.signalAll();
+      } finally {
+        lock.unlock();
+      }
+      memory.add(-less);
+      return hasRoomAgain;
+    }
+
+    /// The requests will not be answered, and their memory is free.
+    void discard() {
+      long less;
+      lock.lock();
+      try {
+        less = bytes;
+        bytes = 0;
+      } finally {
+        lock.unlock();
+      }
+      memory.add(-less);
+    }
+
+    /// Waits until at most `count` is open. Returns false after `limit`, or if interrupted.
+    boolean awaitAtMost(int count, Duration limit) {
+      long nanos = limit.toNanos();
+      lock.lock();
+      try {
+        while (open > count && nanos > 0) {
+          nanos = fewer.awaitNanos(nanos);
+        }
+        return open <= count;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /// Runs tasks one at a time, in submission order. A task that does not block runs on the calling
+  /// thread if none is waiting; the others run on a virtual thread that exists only while there is
+  /// work. So a slow login does not stop the reading of the connection, and the requests behind it
+  /// run after it.
+  static final class SerialExecutor {
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final String name;
+    private final Runnable onFailure;
+    private boolean busy;
+
+    /// @param onFailure called after a task has thrown on a virtual thread, where no caller would
+    ///   notice that its request has no reply
+    SerialExecutor(String name, Runnable onFailure) {
+      this.name = name;
+      this.onFailure = onFailure;
+    }
+
+    /// @param quick the task does not block
+    void add(Runnable step, boolean quick) {
+      synchronized (waiting) {
+        if (busy) {
+          waiting.addLast(step);
+          return;
+        }
+        busy = true;
+        if (!quick) {
+          waiting.addLast(step);
+        }
+      }
+      if (quick) {
+        step.run();
+        runWaitingElsewhere();
+      } else {
+        Thread.ofVirtual().name(name).start(this::runWaiting);
+      }
+    }
+
+    /// Forgets the tasks that have not begun.
+    void discard() {
+      synchronized (waiting) {
+        waiting.clear();
+      }
+    }
+
+    private void runWaitingElsewhere() {
+      synchronized (waiting) {
+        if (waiting.isEmpty()) {
+          busy = false;
+          return;
+        }
+      }
+      Thread.ofVirtual().name(name).start(this::runWaiting);
+    }
+
+    private void runWaiting() {
+      while (true) {
+        Runnable step;
+        synchronized (waiting) {
+          if (waiting.isEmpty()) {
+            busy = false;
+            return;
+          }
+          step = waiting.removeFirst();
+        }
+        try {
+          step.run();
+        } catch (RuntimeException | Error e) {
+          log.error("task of {} failed", name, e);
+          onFailure.run();
+        }
+      }
+    }
   }
 }

@@ -8,6 +8,8 @@ import holdfast.chat.ChatState;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Room;
+import holdfast.server.session.RecentEvents.EventIndex;
+import holdfast.server.session.RoomSubscribers.OnlineAccount;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,7 +4,8 @@ import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.server.session.EventIndex.Party;
+import holdfast.server.session.RecentEvents.EventIndex;
+import holdfast.server.session.RecentEvents.EventIndex.Party;
 import java.util.List;
 import java.util.Optional;
 

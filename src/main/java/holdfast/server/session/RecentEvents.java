@@ -2,9 +2,15 @@ package holdfast.server.session;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
+import holdfast.chat.model.ConversationId;
+import holdfast.server.session.RecentEvents.EventIndex;
+import holdfast.server.session.RecentEvents.EventIndex.Party;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -100,5 +106,207 @@ final class RecentEvents {
       }
     }
     return low;
+  }
+
+  /// Finds recent events by the accounts and rooms they concern. The events of each account or room
+  /// form a linked list, newest first. An event is in at most two lists.
+  static final class EventIndex {
+    private static final int CHAINS_PER_EVENT = 2;
+    private static final long NONE = -1;
+
+    /// An account, or the members of a room.
+    record Party(boolean isRoom, long id) {
+      /// Every account, as if all were in a room.
+      static final Party EVERYBODY = room(0);
+
+      static Party account(long id) {
+        return new Party(false, id);
+      }
+
+      static Party room(long id) {
+        return new Party(true, id);
+      }
+    }
+
+    private final int eventsMax;
+
+    /// Ring buffers. Event number n uses the two entries from 2 * (n modulo `eventsMax`): its
+    /// parties, and for each the number of that party's previous event.
+    private final Party[] parties;
+
+    private final long[] before;
+    private final Map<Party, Long> newest = new HashMap<>();
+
+    EventIndex(int eventsMax) {
+      this.eventsMax = eventsMax;
+      parties = new Party[CHAINS_PER_EVENT * eventsMax];
+      before = new long[CHAINS_PER_EVENT * eventsMax];
+    }
+
+    void clear() {
+      newest.clear();
+      Arrays.fill(parties, null);
+    }
+
+    /// Adds the next event with the parties it concerns. The event `eventsMax` before it is
+    /// dropped.
+    void add(long number, List<Party> concerned) {
+      int place = place(number);
+      for (int i = place; i < place + CHAINS_PER_EVENT; i++) {
+        if (parties[i] != null) {
+          newest.remove(parties[i], number - eventsMax);
+          parties[i] = null;
+        }
+      }
+      for (Party party : concerned) {
+        parties[place] = party;
+        Long previous = newest.put(party, number);
+        before[place] = previous == null ? NONE : previous;
+        place++;
+      }
+    }
+
+    /// The number of the newest event that concerns `party`; negative if there is none.
+    long newest(Party party) {
+      return newest.getOrDefault(party, NONE);
+    }
+
+    /// The number of the event before `number` in `party`'s list. Negative, or below the first
+    /// event kept, if there is none.
+    long before(long number, Party party) {
+      int place = place(number);
+      return before[party.equals(parties[place]) ? place : place + 1];
+    }
+
+    private int place(long number) {
+      return CHAINS_PER_EVENT * (int) (number % eventsMax);
+    }
+
+    /// The parties an event concerns: at most two.
+    static List<Party> parties(ChatEvent event) {
+      return switch (event) {
+        case ChatEvent.MessageSent m -> parties(m.conversation());
+        case ChatEvent.MessageEdited e -> parties(e.conversation());
+        case ChatEvent.MessagesDeleted d ->
+            d.hidden() ? List.of(Party.account(d.account())) : parties(d.conversation());
+        case ChatEvent.Reacted r -> parties(r.conversation());
+        case ChatEvent.ReadMoved r ->
+            r.conversation().isRoom()
+                ? List.of(Party.account(r.account()))
+                : parties(r.conversation());
+        case ChatEvent.RoomChanged c -> List.of(Party.room(c.room()), Party.account(c.account()));
+        case ChatEvent.Announced a -> List.of(Party.EVERYBODY);
+        case ChatEvent.TokensVoided t -> List.of(Party.account(t.account()));
+      };
+    }
+
+    /// The parties that an event in `conversation` concerns.
+    static List<Party> parties(ConversationId conversation) {
+      if (conversation.isRoom()) {
+        return List.of(Party.room(conversation.roomId()));
+      }
+      Party low = Party.account(conversation.low());
+      return conversation.low() == conversation.high()
+          ? List.of(low)
+          : List.of(low, Party.account(conversation.high()));
+    }
+  }
+
+  /// The position of the last event that concerns each account and each room. It shows without a
+  /// read that a client that was away for long has missed nothing. Owned by the replica thread.
+  ///
+  /// Hash table of primitive arrays, since there may be as many entries as active accounts: open
+  /// addressing with linear probing (Knuth, The Art of Computer Programming vol. 3, §6.4, algorithm
+  /// L), 20 bytes a slot, at most half of the slots used.
+  static final class LastEventIndex {
+    /// Capacity in accounts and rooms. When it is exceeded, the table is cleared and the floor
+    /// rises.
+    static final int PARTIES_MAX = 262_144;
+
+    private static final int SLOTS_FIRST = 1_024;
+
+    /// Marks a free slot: ids begin at 1.
+    private static final long FREE = 0;
+
+    /// Multiplier that spreads adjacent keys: 2^64 divided by the golden ratio, as in §6.4.
+    private static final long SPREAD = 0x9E3779B97F4A7C15L;
+
+    private long[] keys = new long[SLOTS_FIRST];
+    private long[] ids = new long[SLOTS_FIRST];
+    private int[] parts = new int[SLOTS_FIRST];
+    private int size;
+
+    /// Every event after this position is counted.
+    private EventCursor.Position floor;
+
+    LastEventIndex(EventCursor.Position floor) {
+      this.floor = floor;
+    }
+
+    void add(ChatEvent event) {
+      for (Party party : EventIndex.parties(event)) {
+        int slot = slotOf(key(party));
+        if (keys[slot] == FREE) {
+          slot = take(party, event);
+        }
+        parts[slot] = event.part();
+        ids[slot] = event.id();
+      }
+    }
+
+    /// Whether no event after `position` concerns `party`. False if that is unknown.
+    boolean hasNoneAfter(EventCursor.Position position, Party party) {
+      if (position.compareTo(floor) < 0) {
+        return false;
+      }
+      int slot = slotOf(key(party));
+      return keys[slot] == FREE
+          || new EventCursor.Position(ids[slot], parts[slot]).compareTo(position) <= 0;
+    }
+
+    private int take(Party party, ChatEvent event) {
+      if (size == PARTIES_MAX) {
+        resize(SLOTS_FIRST, false);
+        floor = new EventCursor.Position(event.id(), event.part());
+      } else if (2 * size == keys.length) {
+        resize(2 * keys.length, true);
+      }
+      int slot = slotOf(key(party));
+      keys[slot] = key(party);
+      size++;
+      return slot;
+    }
+
+    private void resize(int slots, boolean keep) {
+      long[] keysBefore = keys;
+      long[] idsBefore = ids;
+      int[] partsBefore = parts;
+      keys = new long[slots];
+      ids = new long[slots];
+      parts = new int[slots];
+      size = 0;
+      for (int i = 0; keep && i < keysBefore.length; i++) {
+        if (keysBefore[i] != FREE) {
+          int slot = slotOf(keysBefore[i]);
+          keys[slot] = keysBefore[i];
+          ids[slot] = idsBefore[i];
+          parts[slot] = partsBefore[i];
+          size++;
+        }
+      }
+    }
+
+    private static long key(Party party) {
+      return 2 * party.id() + (party.isRoom() ? 1 : 0);
+    }
+
+    /// The slot of `key`, or the free slot where it belongs.
+    private int slotOf(long key) {
+      int slot = (int) ((key * SPREAD) >>> 32) & (keys.length - 1);
+      while (keys[slot] != FREE && keys[slot] != key) {
+        slot = (slot + 1) & (keys.length - 1);
+      }
+      return slot;
+    }
   }
 }

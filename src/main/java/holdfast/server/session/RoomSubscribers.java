@@ -72,4 +72,24 @@ final class RoomSubscribers {
     }
     return found;
   }
+
+  /// An account that is logged in on this server, with its connections. Owned by the replica
+  /// thread.
+  static final class OnlineAccount {
+    private final long id;
+    private final Set<ClientConnection> connections = new LinkedHashSet<>();
+
+    OnlineAccount(long id) {
+      this.id = id;
+    }
+
+    long id() {
+      return id;
+    }
+
+    /// All, those that still get what they missed included.
+    Collection<ClientConnection> connections() {
+      return connections;
+    }
+  }
 }

@@ -2,6 +2,7 @@ package holdfast.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.server.cluster.ClusterViews.ClusterTime;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

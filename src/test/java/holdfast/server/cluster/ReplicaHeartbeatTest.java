@@ -9,6 +9,7 @@ import holdfast.replication.Role;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.ServerId;
+import holdfast.server.cluster.ClusterViews.ReplicaHeartbeat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package holdfast.server.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.replication.log.ServerId;
+import holdfast.server.cluster.SnapshotManager.SnapshotBackoff;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package holdfast.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.server.cluster.LogCompaction.TimeToReturn;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -17,6 +17,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;
 import holdfast.server.cluster.Peers;
+import holdfast.server.replica.MembershipManager.Refusals;
 import holdfast.transport.PeerLinks.Refusal;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;

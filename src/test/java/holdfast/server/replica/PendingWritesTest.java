@@ -11,6 +11,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
+import holdfast.server.replica.PendingWrites.ForwardFlow;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteReply;

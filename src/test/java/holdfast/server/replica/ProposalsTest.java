@@ -25,6 +25,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;
 import holdfast.server.cluster.Peers;
+import holdfast.server.replica.Proposals.ProposalOrigin;
 import holdfast.server.session.PendingWrite;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.WriteReply;

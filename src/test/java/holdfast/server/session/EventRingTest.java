@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.ConversationId;
+import holdfast.server.session.RecentEvents.EventIndex;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.RoomEvents;
 import holdfast.chat.model.ConversationId;
-import holdfast.server.session.EventIndex.Party;
+import holdfast.server.session.RecentEvents.EventIndex.Party;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.server.session.ClientConnection.RequestWindow;
 import holdfast.transport.budget.ConnectionBudget;
 import org.junit.jupiter.api.Test;
 

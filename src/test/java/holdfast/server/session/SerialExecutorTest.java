@@ -2,6 +2,7 @@ package holdfast.server.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.server.session.ClientConnection.SerialExecutor;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
