@@ -1,8 +1,5 @@
 package holdfast.server;
 
-import holdfast.wire.peer.PeerCodec;
-import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
 import holdfast.api.ServerStatus.ServerStats;
@@ -60,6 +57,9 @@ import holdfast.storage.snapshot.NewDirectories;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.ClientCodec;
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,5 @@
 package holdfast.server.cluster;
 
-import java.nio.file.Path;
 import holdfast.check.Durations;
 import holdfast.config.ConfigParsers;
 import holdfast.config.MemberReader;
@@ -8,6 +7,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerIdentity;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,20 +116,21 @@ public sealed interface Condition {
   }
 
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Condition {
-@Override
-public String text() {
-return "the backup %s lacks %d files, which server %s has not fetched yet".formatted(backup, files, server);
-}
-}
+    @Override
+    public String text() {
+      return "the backup %s lacks %d files, which server %s has not fetched yet"
+          .formatted(backup, files, server);
+    }
+  }
 
-record BackupFilesFailed(ServerId server, Path backup, String reason) implements Condition {
-@Override
-public String text() {
-return "the backup %s lacks files: %s".formatted(backup, reason);
-}
-}
+  record BackupFilesFailed(ServerId server, Path backup, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "the backup %s lacks files: %s".formatted(backup, reason);
+    }
+  }
 
-/// The daily backup is overdue.
+  /// The daily backup is overdue.
   ///
   /// @param age of the newest backup on any server; empty if there is none
   /// @param hour when the daily backup is due, UTC

@@ -182,8 +182,7 @@ public final class ScheduledBackups {
       try {
         int missing = files.addUploads(backup, uploads);
         if (missing > 0) {
-          warn(
-              new Condition.BackupLacksFiles(self, backup, missing));
+          warn(new Condition.BackupLacksFiles(self, backup, missing));
         }
       } catch (IOException e) {
         warn(new Condition.BackupFilesFailed(self, backup, FileOwner.sentence(e)));
