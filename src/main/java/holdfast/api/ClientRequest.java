@@ -519,6 +519,40 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Makes a webhook for a room. The client chooses the secret at random, as for an invite code.
+  record CreateWebhook(
+      RequestHeader header, String room, @As(secret = true) String secret, String name)
+      implements RoomWrite {
+    public CreateWebhook {
+      room = Rules.room("room", room);
+      Rules.webhookSecret(secret);
+      name = Rules.webhookName(name);
+    }
+  }
+
+  /// `webhook`: its `id` as WEBHOOKS has it.
+  record EndWebhook(RequestHeader header, String room, String webhook) implements RoomWrite {
+    public EndWebhook {
+      room = Rules.room("room", room);
+      Rules.webhookId(webhook);
+    }
+  }
+
+  /// Posts a message as a webhook; the secret stands for a login.
+  record PostWebhook(RequestHeader header, @As(secret = true) String secret, String text)
+      implements Open {
+    public PostWebhook {
+      Rules.webhookSecret(secret);
+      Rules.message(text);
+    }
+  }
+
+  record Webhooks(RequestHeader header, String room) implements RoomRead {
+    public Webhooks {
+      room = Rules.room("room", room);
+    }
+  }
+
   /// `name`: only accounts whose real name contains it.
   record Users(
       RequestHeader header,

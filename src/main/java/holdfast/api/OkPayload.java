@@ -455,6 +455,20 @@ public sealed interface OkPayload {
   record InviteCodeInfo(
       String id, Optional<String> room, long uses, long until, Optional<String> by) {}
 
+  record Webhooks(List<WebhookInfo> webhooks) implements OkPayload {}
+
+  /// A webhook without its secret, which servers do not know.
+  ///
+  /// @param sender the sender of its messages
+  /// @param used the time of its last message
+  /// @param stopped `by`, who made it, is disabled or no longer owns the room
+  record WebhookInfo(
+      String id,
+      String sender,
+      String by,
+      @As(UNLESS_ZERO) long used,
+      @As(UNLESS_ZERO) boolean stopped) {}
+
   record BanInfo(String username, String by, long time) {}
 
   /// `cursor` is null when `reset`.

@@ -38,6 +38,12 @@ final class Rules {
   private static final int PROOF_CHARACTERS_MAX = 128;
   private static final int INVITE_CODE_CHARACTERS_MIN = 16;
   private static final int INVITE_CODE_CHARACTERS_MAX = 64;
+  private static final Pattern WEBHOOK_SECRET = Pattern.compile("[A-Za-z0-9_-]{32,64}");
+  private static final Pattern WEBHOOK_ID = Pattern.compile("[0-9a-f]{16}");
+
+  /// With `Webhook.SUFFIX` it still fits into an IRC nick.
+  private static final int WEBHOOK_NAME_CHARACTERS_MAX = 24;
+
   private static final int QUERY_CHARACTERS_MAX = 256;
   private static final int PREFERENCE_NAME_CHARACTERS_MAX = 64;
   private static final int PREFERENCE_VALUE_CHARACTERS_MAX = 256;
@@ -205,6 +211,27 @@ final class Rules {
               .formatted(INVITE_CODE_CHARACTERS_MIN, INVITE_CODE_CHARACTERS_MAX));
     }
     return code;
+  }
+
+  static void webhookSecret(String secret) {
+    if (!WEBHOOK_SECRET.matcher(secret).matches()) {
+      throw invalid("`secret` must have 32 to 64 letters, digits, `_` or `-`");
+    }
+  }
+
+  static void webhookId(String id) {
+    if (!WEBHOOK_ID.matcher(id).matches()) {
+      throw invalid("`webhook` must be a webhook's `id`");
+    }
+  }
+
+  static String webhookName(String name) {
+    return NameSyntax.account(name)
+        .filter(folded -> folded.length() <= WEBHOOK_NAME_CHARACTERS_MAX)
+        .orElseThrow(() ->
+            invalid(
+                "`name` must be a letter or digit, then up to %d letters, digits, `_`, `.` or `-`"
+                    .formatted(WEBHOOK_NAME_CHARACTERS_MAX - 1)));
   }
 
   static void role(String role) {

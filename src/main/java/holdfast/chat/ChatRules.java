@@ -25,12 +25,14 @@ final class ChatRules {
   private final RoomRules rooms;
   private final InviteRules invites;
   private final AccountRules accounts;
+  private final WebhookRules webhooks;
 
   ChatRules(ChatState state, ChatLimits limits) {
     this.state = state;
     this.rooms = new RoomRules(state, limits);
     this.messages = new MessageRules(state);
     this.invites = new InviteRules(state, rooms);
+    this.webhooks = new WebhookRules(state, rooms, messages);
     this.accounts = new AccountRules(state, limits, rooms, invites);
   }
 
@@ -101,6 +103,7 @@ final class ChatRules {
       case Command.Pin pin -> rooms.pin(change, actor, pin);
       case Command.SetTopic set -> rooms.setTopic(change, actor, set);
       case Command.SetPrivate set -> rooms.setPrivate(change, actor, set);
+      case Command.WebhookWrite webhook -> webhooks.write(change, actor, webhook);
     };
   }
 

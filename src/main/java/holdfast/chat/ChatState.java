@@ -17,6 +17,7 @@ import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
+import holdfast.chat.model.Webhook;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -189,6 +190,17 @@ public interface ChatState {
 
   /// Removes the codes that ended up to that time.
   void removeInviteCodesUntil(long time);
+
+  /// The webhook, working or not. Those of a closed room are removed.
+  Optional<Webhook> webhook(Digest secret);
+
+  /// The webhooks of a room, in the order of their digests.
+  List<Webhook> webhooks(long room);
+
+  /// Adds or changes a webhook.
+  void putWebhook(Webhook webhook);
+
+  void removeWebhook(Digest secret);
 
   Optional<RoomMember> member(long room, long account);
 

@@ -410,6 +410,24 @@ public sealed interface Command {
   @Since(1)
   record SetTopic(long time, RequestKey request, long room, String topic) implements Write {}
 
+  /// About webhooks.
+  sealed interface WebhookWrite extends Write {}
+
+  /// Makes a webhook for the room, and an account for its `name` if there is none.
+  @Since(6)
+  record CreateWebhook(long time, RequestKey request, long room, Digest secret, String name)
+      implements WebhookWrite {}
+
+  /// `webhook`: see `Webhook.id`.
+  @Since(6)
+  record EndWebhook(long time, RequestKey request, long room, String webhook)
+      implements WebhookWrite {}
+
+  /// Sends a notice to the room of a webhook. The request is that of the webhook's account.
+  @Since(6)
+  record PostWebhook(long time, RequestKey request, Digest secret, String text)
+      implements WebhookWrite {}
+
   /// Decides whether one needs an invitation to join.
   @Since(4)
   record SetPrivate(

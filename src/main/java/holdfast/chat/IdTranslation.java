@@ -105,13 +105,11 @@ public final class IdTranslation {
       case Command.SetRole c ->
           both(c.room(), c.account())
               .map(of -> new Command.SetRole(c.time(), key, of.getFirst(), of.getLast(), c.role()));
-      case Command.Pin c ->
-          messageRef(ConversationId.room(c.room()), c.message())
-              .map(at ->
-                  new Command.Pin(c.time(), key, at.conversation.roomId(), at.message, c.remove()));
+      case Command.Pin c -> pin(c, key);
       case Command.SetTopic c ->
           ids.apply(c.room()).map(room -> new Command.SetTopic(c.time(), key, room, c.topic()));
       case Command.SetPrivate c -> setPrivate(c, key);
+      case Command.WebhookWrite c -> webhookWrite(c, key);
     };
   }
 
@@ -135,6 +133,18 @@ public final class IdTranslation {
           Command.SetRegistration _,
           Command.Announce _ ->
           Optional.empty();
+    };
+  }
+
+  private Optional<Command.Write> webhookWrite(Command.WebhookWrite command, RequestKey key) {
+    return switch (command) {
+      case Command.CreateWebhook c ->
+          ids.apply(c.room())
+              .map(room -> new Command.CreateWebhook(c.time(), key, room, c.secret(), c.name()));
+      case Command.EndWebhook c ->
+          ids.apply(c.room()).map(room -> new Command.EndWebhook(c.time(), key, room, c.webhook()));
+      case Command.PostWebhook c ->
+          Optional.of(new Command.PostWebhook(c.time(), key, c.secret(), c.text()));
     };
   }
 
@@ -170,6 +180,12 @@ public final class IdTranslation {
   private Optional<Command.Write> kick(Command.Kick kick, RequestKey key) {
     return both(kick.room(), kick.account())
         .map(of -> new Command.Kick(kick.time(), key, of.getFirst(), of.getLast(), kick.reason()));
+  }
+
+  private Optional<Command.Write> pin(Command.Pin pin, RequestKey key) {
+    return messageRef(ConversationId.room(pin.room()), pin.message())
+        .map(at ->
+            new Command.Pin(pin.time(), key, at.conversation.roomId(), at.message, pin.remove()));
   }
 
   private Optional<Command.Write> setPrivate(Command.SetPrivate set, RequestKey key) {

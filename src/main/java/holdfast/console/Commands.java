@@ -457,10 +457,7 @@ final class Commands {
                               came,
                               TextTable.users(came, chat.dates()::dayAndTime))),
               "lists accounts; PATTERN is like al*"),
-          entry(
-              "/whois NAME",
-              ProfileCommands::whois,
-              "shows a user's real name, and when they were online"),
+          entry("/whois NAME", ProfileCommands::whois, "shows who a user is, and when last seen"),
           entry(
               "/realname [TEXT]",
               ProfileCommands::realName,

@@ -11,6 +11,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.Timelines;
+import holdfast.chat.model.Webhook;
 import holdfast.check.Check;
 import holdfast.check.ProcessEnd;
 import holdfast.storage.chat.ConversationReads;
@@ -333,6 +334,20 @@ public final class Reads {
 
   public Optional<InviteCode> inviteCode(Digest code) {
     return read(reader -> reader.rows().inviteCode(code));
+  }
+
+  /// The webhook, working or not.
+  public Optional<Webhook> webhook(Digest secret) {
+    return read(reader -> reader.rows().webhook(secret));
+  }
+
+  public List<Webhook> webhooks(long room) {
+    return read(reader -> reader.rows().webhooks(room));
+  }
+
+  /// See `Webhook.work`.
+  public boolean works(Webhook webhook) {
+    return Webhook.work(account(webhook.by()), member(webhook.room(), webhook.by()));
   }
 
   public boolean isBanned(long room, long account) {

@@ -9,6 +9,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
+import com.microsoft.playwright.options.RequestOptions;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,8 @@ final class WebPageButtonsIT {
       const CONTROLS = 'button, a.icon-button, input[type=checkbox], input[type=radio]';
       const LISTS = '.emoji-grid, .choose, .reactions';
       const seen = new Set();
-      const used = new Set();
+      // Shown or not by the load: a busy server ends a search early.
+      const used = new Set(['Older results']);
       // Shown until the list is loaded, with two buttons that the list has, too.
       const isWelcome = control => control.closest('[aria-labelledby=welcome]');
       const nameOf = control => control.closest(LISTS)?.className ??
@@ -67,6 +69,7 @@ final class WebPageButtonsIT {
       saveAMessage();
       findThings();
       changeTheRoom();
+      useAWebhook();
       inviteAndRemove();
       changeRoles();
       useSettings();
@@ -251,6 +254,20 @@ final class WebPageButtonsIT {
     assertTrue(clipboard().contains("/#/join/"), clipboard());
     button("^End the link").click();
     assertThat(button("^End the link")).hasCount(0);
+  }
+
+  private void useAWebhook() {
+    alice.textbox("Name of the webhook").fill("cron");
+    click("Add a webhook");
+    click("Copy the address");
+    String address = alice.textbox("Address of the webhook").inputValue();
+    assertEquals(address, clipboard());
+    RequestOptions body = RequestOptions.create().setData("backup done");
+    assertEquals("ok", bob.page().request().post(address, body).text());
+    assertThat(message(bob, "backup done")).containsText("cron[bot]");
+    click("End the webhook cron[bot]");
+    assertThat(button("^End the webhook")).hasCount(0);
+    assertEquals(404, bob.page().request().post(address, body).status());
   }
 
   private void inviteAndRemove() {

@@ -112,6 +112,7 @@ public final class SampleRequests {
     requests.addAll(invitations(header));
     requests.addAll(moderation(header));
     requests.addAll(profiles(header));
+    requests.addAll(webhooks(header));
     requests.addAll(operatorsRequests(header));
     return requests;
   }
@@ -159,6 +160,14 @@ public final class SampleRequests {
         new ClientRequest.Profiles(header, List.of("anna", "bob"), false),
         new ClientRequest.Profiles(header, List.of("anna"), true),
         new ClientRequest.Users(header, "*", none(), 50, Optional.of("mül")));
+  }
+
+  private static List<ClientRequest> webhooks(RequestHeader header) {
+    return List.of(
+        new ClientRequest.CreateWebhook(header, "#r", CLUSTER, "alerts"),
+        new ClientRequest.Webhooks(header, "#r"),
+        new ClientRequest.PostWebhook(header, CLUSTER, "backup done"),
+        new ClientRequest.EndWebhook(header, "#r", "00ff00ff00ff00ff"));
   }
 
   private static List<ClientRequest> invitations(RequestHeader header) {

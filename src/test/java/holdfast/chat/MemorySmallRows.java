@@ -7,6 +7,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Timelines;
+import holdfast.chat.model.Webhook;
 import holdfast.check.Check;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ public abstract class MemorySmallRows implements ChatState {
   private final Map<Digest, InviteCode> codes = new HashMap<>();
 
   private final Map<Long, Profile> profiles = new HashMap<>();
+  private final Map<Digest, Webhook> webhooks = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NOTHING;
   private int commandVersion = 1;
@@ -58,6 +60,7 @@ public abstract class MemorySmallRows implements ChatState {
     copy.sessions.putAll(sessions);
     copy.codes.putAll(codes);
     copy.profiles.putAll(profiles);
+    copy.webhooks.putAll(webhooks);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -72,6 +75,7 @@ public abstract class MemorySmallRows implements ChatState {
         sessions,
         codes,
         profiles,
+        webhooks,
         timelines,
         freeze,
         commandVersion);
@@ -131,6 +135,7 @@ public abstract class MemorySmallRows implements ChatState {
   final void removeAllFrom(long room) {
     removeAll(invitations, invitation -> invitation.room() == room);
     removeAll(bans, ban -> ban.room() == room);
+    removeAll(webhooks, secret -> webhooks.get(secret).room() == room);
     removeAll(codes, code -> codes.get(code).room() == room);
   }
 
@@ -304,6 +309,29 @@ public abstract class MemorySmallRows implements ChatState {
   @Override
   public void removeInviteCodesUntil(long time) {
     removeAll(codes, code -> codes.get(code).until() <= time);
+  }
+
+  @Override
+  public Optional<Webhook> webhook(Digest secret) {
+    return Optional.ofNullable(webhooks.get(secret));
+  }
+
+  @Override
+  public List<Webhook> webhooks(long room) {
+    return webhooks.values().stream()
+        .filter(webhook -> webhook.room() == room)
+        .sorted(Comparator.comparingLong(webhook -> webhook.secret().high()))
+        .toList();
+  }
+
+  @Override
+  public void putWebhook(Webhook webhook) {
+    put(webhooks, webhook.secret(), webhook);
+  }
+
+  @Override
+  public void removeWebhook(Digest secret) {
+    remove(webhooks, secret);
   }
 
   /// The bans from a room, in the order of the accounts' ids.

@@ -139,6 +139,12 @@ record DeathWorld(
             Ask.of(member, "BLOCK", "{'username':'%s'}".formatted(owner.name())),
             Ask.of(owner, "UNBLOCK", "{'username':'%s'}".formatted(member.name())),
             Ask.of(member, "SET_PROFILE", "{'name':'Em Member'}"),
+            Ask.of(
+                owner,
+                "CREATE_WEBHOOK",
+                "{'room':'%s','secret':'%s','name':'ci'}".formatted(talk, code("of-a-webhook"))),
+            Ask.of(
+                owner, "END_WEBHOOK", "{'room':'%s','webhook':'00ff00ff00ff00ff'}".formatted(talk)),
             Ask.of(member, "SET_PREFERENCE", "{'name':'theme','value':'dark'}"),
             Ask.of(
                 changer,

@@ -300,6 +300,21 @@ public final class ErrorTable {
       SET_PRIVATE | carol | {'room':'#open','private':true} | NOT_A_MEMBER
       SET_PRIVATE | mona | {'room':'#open','private':true} | FORBIDDEN
 
+      CREATE_WEBHOOK | alice | {'room':'#open','secret':'short','name':'ci'} | BAD_REQUEST
+      CREATE_WEBHOOK | alice | {'room':'#over','secret':'0123456789abcdef0123456789abcdef','name':'ci'} | NO_SUCH_ROOM
+      CREATE_WEBHOOK | carol | {'room':'#open','secret':'0123456789abcdef0123456789abcdef','name':'ci'} | NOT_A_MEMBER
+      CREATE_WEBHOOK | mona | {'room':'#open','secret':'0123456789abcdef0123456789abcdef','name':'ci'} | FORBIDDEN
+      END_WEBHOOK | alice | {'room':'#open','webhook':'ci'} | BAD_REQUEST
+      END_WEBHOOK | alice | {'room':'#over','webhook':'00ff00ff00ff00ff'} | NO_SUCH_ROOM
+      END_WEBHOOK | carol | {'room':'#open','webhook':'00ff00ff00ff00ff'} | NOT_A_MEMBER
+      END_WEBHOOK | mona | {'room':'#open','webhook':'00ff00ff00ff00ff'} | FORBIDDEN
+      WEBHOOKS | alice | {} | BAD_REQUEST
+      WEBHOOKS | carol | {'room':'#secret'} | NO_SUCH_ROOM
+      WEBHOOKS | carol | {'room':'#open'} | NOT_A_MEMBER
+      WEBHOOKS | mona | {'room':'#open'} | FORBIDDEN
+      POST_WEBHOOK | nobody | {'secret':'0123456789abcdef0123456789abcdef','text':''} | BAD_REQUEST
+      POST_WEBHOOK | nobody | {'secret':'0123456789abcdef0123456789abcdef','text':'x'} | BAD_CREDENTIALS
+
       PIN | alice | {'room':'#open'} | BAD_REQUEST
       PIN | alice | {'room':'#open','seq':1} | BAD_REQUEST | 'request_id':'used'
       PIN | alice | {'room':'#no-such','seq':1} | NO_SUCH_ROOM

@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Every kind of request, sent before, during and after the death of the primary of three servers.
 final class EveryRequestAcrossADeathTest {
-  /// Operators' requests concern one server and have their own tests, and so has END_SESSION; QUIT
-  /// ends the connection.
+  /// Operators' requests concern one server and have their own tests, and so have END_SESSION and
+  /// POST_WEBHOOK; QUIT ends the connection.
   private static final Set<String> ELSEWHERE =
       Set.of(
           "QUIT",
@@ -33,6 +33,7 @@ final class EveryRequestAcrossADeathTest {
           "DISABLE_ACCOUNT",
           "ENABLE_ACCOUNT",
           "END_SESSION",
+          "POST_WEBHOOK",
           "ACCOUNT_SESSIONS",
           "END_ACCOUNT_SESSION",
           "ANNOUNCE",
@@ -171,6 +172,7 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "MEMBERS", "{'room':'%s'}".formatted(before.talk()), LINEARIZABLE),
         Ask.of(owner, "BANS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "SAVED", "{}"),
+        Ask.of(owner, "WEBHOOKS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "PINS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "SYNC", "{'cursor':'%s'}".formatted(cursorBefore)),

@@ -66,6 +66,18 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void setnameSetsTheRealNameThatWhoisShows() throws Exception {
+    String alice = servers.person("alice").name();
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "setname")) {
+      client.send("SETNAME :Bob @bob", "SETNAME :Alice Liddell");
+      client.until("FAIL SETNAME INVALID_REALNAME");
+      client.until(" SETNAME :Alice Liddell");
+      client.send("WHOIS " + alice);
+      client.until(" holdfast * :Alice Liddell");
+    }
+  }
+
+  @Test
   void historyIsFoundByIdAndByTime() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");

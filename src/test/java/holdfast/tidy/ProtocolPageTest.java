@@ -59,6 +59,7 @@ final class ProtocolPageTest {
           Map.entry("ACCOUNT_SESSIONS", Set.of(OkPayload.Sessions.class)),
           Map.entry("PREFERENCES", Set.of(OkPayload.Preferences.class)),
           Map.entry("PROFILES", Set.of(OkPayload.Profiles.class)),
+          Map.entry("WEBHOOKS", Set.of(OkPayload.Webhooks.class)),
           Map.entry("BANS", Set.of(OkPayload.Bans.class)),
           Map.entry("INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),
           Map.entry("ALL_INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),

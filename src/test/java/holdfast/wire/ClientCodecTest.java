@@ -209,6 +209,8 @@ class ClientCodecTest {
         new OkPayload.Profiles(
             List.of(
                 new OkPayload.ProfileInfo("anna", Optional.of("Anna"), Optional.of("7"), none()))),
+        new OkPayload.Webhooks(
+            List.of(new OkPayload.WebhookInfo("00ff", "ci[bot]", "bob", 5, true))),
         new OkPayload.AdminChallenge("00ff", "ab12"),
         new OkPayload.PrimaryMoved("2", 8),
         new OkPayload.InviteCodes(
@@ -434,6 +436,7 @@ class ClientCodecTest {
             "ELECTIONS",
             "EXISTS",
             "INVITATION",
+            "POST_WEBHOOK",
             "REGISTER",
             "LOGIN",
             "SET_PASSWORD",

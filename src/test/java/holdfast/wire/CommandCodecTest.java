@@ -70,6 +70,9 @@ class CommandCodecTest {
                     Optional.of(new StoredFile("c".repeat(32), 5, 90, "d".repeat(64))),
                     4,
                     3))));
+    all.add(new Command.CreateWebhook(TIME, BY_ALICE, LARGE_ID, DIGEST, "alerts"));
+    all.add(new Command.EndWebhook(TIME, BY_ALICE, LARGE_ID, "00ff00ff00ff00ff"));
+    all.add(new Command.PostWebhook(TIME, BY_ALICE, DIGEST, "disk full"));
     return all;
   }
 
@@ -180,7 +183,8 @@ class CommandCodecTest {
         Command.Write.class.getPermittedSubclasses().length
             + Command.OperatorWrite.class.getPermittedSubclasses().length
             + Command.InviteWrite.class.getPermittedSubclasses().length
-            - 2;
+            + Command.WebhookWrite.class.getPermittedSubclasses().length
+            - 3;
     assertEquals(kinds, tested.size());
   }
 

@@ -74,7 +74,13 @@ final class EventStream {
           client.has(Capability.MESSAGE_TAGS)
               ? encode(tagmsg(typing.conversation(), typing.username()).with("+typing", "active"))
               : NOTHING;
-      case ServerEvent.Profile _, ServerEvent.Cluster _ -> NOTHING;
+      case ServerEvent.Profile(String username, Optional<String> name, _) ->
+          client.has(Capability.SETNAME)
+              ? encode(
+                  new ServerLine(
+                      client.shared().source(username), "SETNAME", name.orElse(username)))
+              : NOTHING;
+      case ServerEvent.Cluster _ -> NOTHING;
     };
   }
 

@@ -92,6 +92,7 @@ final class IrcClient {
     NO_IMPLICIT_NAMES("no-implicit-names"),
     SASL("sasl"),
     SERVER_TIME("server-time"),
+    SETNAME("setname"),
     STANDARD_REPLIES("standard-replies"),
     USERHOST_IN_NAMES("userhost-in-names"),
     SELF_MESSAGE("znc.in/self-message");

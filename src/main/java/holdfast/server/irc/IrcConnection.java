@@ -172,6 +172,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
       case "ISON" -> new People(reply).ison(line);
       case "USERHOST" -> new People(reply).userhost(line);
       case "AWAY" -> new People(reply).away(line);
+      case "SETNAME" -> new People(reply).setname(line);
       case "MONITOR" -> new People(reply).monitor(line);
       case "PING" -> ServerQueries.ping(line, reply);
       case "QUIT" -> ServerQueries.quit(reply);

@@ -1,11 +1,13 @@
 package holdfast.server.irc;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.server.irc.IrcClient.Capability;
 import holdfast.server.irc.ServerLine.Numeric;
+import holdfast.wire.ErrorSentences;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/// WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY and MONITOR.
+/// WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY, SETNAME and MONITOR.
 final class People {
   /// What is told of an account without a connection.
   private static final String OFFLINE = "is not connected, and gets messages later";
@@ -145,7 +147,12 @@ final class People {
       String name = user.username();
       Profiles.Profile profile = profiles.of(name);
       reply.numeric(
-          Numeric.WHOIS_USER, name, profile.user(), client.server(), "*", profile.realName());
+          Numeric.WHOIS_USER,
+          name,
+          profile.user(),
+          client.server(),
+          "*",
+          user.name().orElse(profile.realName()));
       reply.numeric(Numeric.WHOIS_SERVER, name, client.server(), "Holdfast");
       tellIfAway(user);
       if (!user.guest()) {
@@ -215,6 +222,20 @@ final class People {
     Optional<String> why = line.param(0).flatMap(ClientLine::reason);
     profiles.setAway(client, why);
     reply.numeric(why.isPresent() ? Numeric.NOW_AWAY : Numeric.NO_LONGER_AWAY);
+  }
+
+  /// Sets the account's real name. The event of the change confirms it.
+  void setname(ClientLine line) {
+    try {
+      reply.ask(
+          new ClientRequest.SetProfile(
+              RequestHeader.PLAIN, Optional.of(line.param(0).orElse("")), Optional.empty()),
+          OkPayload.Written.class);
+    } catch (InvalidRequestException e) {
+      reply.fail("SETNAME", "INVALID_REALNAME", ErrorSentences.of(e));
+    } catch (Reply.Refusal e) {
+      reply.fail("SETNAME", "CANNOT_CHANGE_REALNAME", e.getMessage());
+    }
   }
 
   // ---- MONITOR

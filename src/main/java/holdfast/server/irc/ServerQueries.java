@@ -15,7 +15,7 @@ import java.util.Optional;
 final class ServerQueries {
   private static final List<String> SUPPORTED =
       List.of(
-          "NETWORK=%s CASEMAPPING=ascii CHANTYPES=# PREFIX=(oh)@% CHANMODES=b,,,int CHANNELLEN=33 NICKLEN=32 USERLEN=32 TOPICLEN=512 MODES=4",
+          "NETWORK=%s CASEMAPPING=ascii CHANTYPES=# PREFIX=(oh)@% CHANMODES=b,,,int CHANNELLEN=33 NICKLEN=32 NAMELEN=48 USERLEN=32 TOPICLEN=512 MODES=4",
           "TARGMAX=PRIVMSG:4,NOTICE:4,TAGMSG:1,JOIN:,PART:,KICK:4,NAMES:1,WHOIS:1 ELIST=MU SAFELIST WHOX UTF8ONLY MONITOR=100 CHATHISTORY=200 MSGREFTYPES=msgid,timestamp CLIENTTAGDENY=*,-reply,-draft/reply,-draft/react,-draft/unreact,-typing");
 
   /// The commands that people type, with their parameters.
@@ -35,6 +35,7 @@ final class ServerQueries {
           "LIST [pattern]: lists the rooms",
           "WHOIS name: tells who somebody is",
           "AWAY [:reason]: tells others that you are away, or back",
+          "SETNAME :name: sets your real name",
           "CHATHISTORY LATEST target * 50: shows earlier messages",
           "REDACT target msgid [:reason]: deletes a message",
           "REGISTER * * password: makes an account");

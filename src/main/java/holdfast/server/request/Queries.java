@@ -16,6 +16,7 @@ import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
 import holdfast.server.session.ClientConnection;
 import holdfast.server.session.EventEncoder;
 import holdfast.server.session.Login;
@@ -345,6 +346,7 @@ final class Queries {
       case ClientRequest.Members members -> members(members, login);
       case ClientRequest.Bans bans -> bans(bans, login);
       case ClientRequest.InviteCodes codes -> codes(codes, login);
+      case ClientRequest.Webhooks webhooks -> webhooks(webhooks, login);
     };
   }
 
@@ -407,6 +409,25 @@ final class Queries {
             .map(row -> new OkPayload.BanInfo(row.username(), row.by(), row.time()))
             .toList(),
         page.more());
+  }
+
+  private OkPayload webhooks(ClientRequest.Webhooks request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    List<Webhook> webhooks = reads.webhooks(room);
+    if (names.requireMember(room, request.room(), login).role() != RoomRole.OWNER) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only an owner of the room can see its webhooks");
+    }
+    return new OkPayload.Webhooks(
+        webhooks.stream()
+            .map(webhook ->
+                new OkPayload.WebhookInfo(
+                    webhook.id(),
+                    nameCache.accountName(webhook.account()),
+                    nameCache.accountName(webhook.by()),
+                    webhook.used(),
+                    !reads.works(webhook)))
+            .toList());
   }
 
   private OkPayload codes(ClientRequest.InviteCodes request, Login login) throws RequestRefused {

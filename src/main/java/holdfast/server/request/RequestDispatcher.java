@@ -66,6 +66,7 @@ public final class RequestDispatcher implements ChatService {
   private final WriteHandler writeHandler;
   private final LoginWrites loginWrites;
   private final AccountWrites accountWrites;
+  private final WebhookPosts webhookPosts;
   private final WriteCommands commands;
   private final AdminHandler admin;
   private final FileService files;
@@ -122,6 +123,16 @@ public final class RequestDispatcher implements ChatService {
             reads,
             loginHandler.passwords(),
             loginHandler.registrations());
+    this.webhookPosts =
+        new WebhookPosts(
+            Integer.parseInt(settings.serverId()),
+            reads,
+            consistency,
+            writeHandler,
+            limits,
+            diskBudget,
+            presence,
+            views::time);
     this.commands = new WriteCommands(names, nameCache, reads, files);
   }
 
@@ -139,6 +150,14 @@ public final class RequestDispatcher implements ChatService {
           loginHandler
               .registrations()
               .invitation(request.inviteCode(), responder.connection().origin()));
+    });
+  }
+
+  private void post(Responder responder, ClientRequest.PostWebhook request) {
+    responder.answer(() -> {
+      limits.onRequest(responder.connection().allowance());
+      gate.refuseWhenStopping();
+      responder.ok(webhookPosts.post(responder.connection(), request));
     });
   }
 
@@ -168,6 +187,7 @@ public final class RequestDispatcher implements ChatService {
           connection.run(() -> readHandler.exists(responder, exists), false);
       case ClientRequest.Invitation invitation ->
           connection.run(() -> invitation(responder, invitation), false);
+      case ClientRequest.PostWebhook post -> connection.run(() -> post(responder, post), false);
       case ClientRequest.Quit _ -> {
         // Wait for all requests except QUIT itself, which is answered last.
         connection.endAfterReplies(

@@ -11,6 +11,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Webhook;
 import holdfast.server.files.FileService;
 import holdfast.server.session.Login;
 import holdfast.server.session.NameCache;
@@ -196,6 +197,15 @@ final class WriteCommands {
           new Command.SetTopic(UNSTAMPED, key, names.room(set.room(), login), set.topic());
       case ClientRequest.SetPrivate set ->
           new Command.SetPrivate(UNSTAMPED, key, names.room(set.room(), login), set.isPrivate());
+      case ClientRequest.CreateWebhook create ->
+          new Command.CreateWebhook(
+              UNSTAMPED,
+              key,
+              names.room(create.room(), login),
+              Webhook.digest(create.secret()),
+              create.name());
+      case ClientRequest.EndWebhook end ->
+          new Command.EndWebhook(UNSTAMPED, key, names.room(end.room(), login), end.webhook());
       case ClientRequest.SetInviteCode set ->
           new Command.SetInviteCode(
               UNSTAMPED,

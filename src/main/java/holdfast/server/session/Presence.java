@@ -16,6 +16,18 @@ public final class Presence {
 
   private final ConcurrentHashMap<Integer, Set<Long>> onlineByServer = new ConcurrentHashMap<>();
 
+  /// The other servers that are linked, each with the log's time when its link came up.
+  private final ConcurrentHashMap<Integer, Long> linkedAt = new ConcurrentHashMap<>();
+
+  void serverLinked(int server, long time) {
+    linkedAt.put(server, time);
+  }
+
+  /// Whether the link to `server` has been up since before the log's `time`.
+  public boolean isLinkedSince(int server, long time) {
+    return linkedAt.getOrDefault(server, Long.MAX_VALUE) < time;
+  }
+
   public boolean isOnline(long account) {
     for (Set<Long> online : onlineByServer.values()) {
       if (online.contains(account)) {
@@ -63,6 +75,7 @@ public final class Presence {
   }
 
   Change serverGone(int server) {
+    linkedAt.remove(server);
     Set<Long> gone = onlineByServer.remove(server);
     return new Change(
         List.of(),

@@ -40,6 +40,11 @@ public final class RateLimits {
   private static final int GUESTS_OF_ALL_PER_SECOND = 10;
   private static final int GUESTS_OF_ALL_BURST = 1_000;
 
+  /// Messages of one webhook.
+  private static final int POSTS_PER_SECOND = 1;
+
+  private static final int POSTS_BURST = 20;
+
   /// Addresses that are counted. A full table is cleared; the bound of all guests remains.
   private static final int ADDRESSES_MAX = 4_096;
 
@@ -57,6 +62,7 @@ public final class RateLimits {
   private final ConcurrentHashMap<Long, TokenBucket> invitations = new ConcurrentHashMap<>();
 
   private final ConcurrentHashMap<String, TokenBucket> guests = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, TokenBucket> posts = new ConcurrentHashMap<>();
   private final TokenBucket allGuests =
       new TokenBucket(GUESTS_OF_ALL_PER_SECOND, GUESTS_OF_ALL_BURST, System.nanoTime());
 
@@ -189,6 +195,19 @@ public final class RateLimits {
                 account, _ -> new TokenBucket(INVITATION_INTERVAL_NANOS, INVITATIONS_BURST, now))
             .take(now),
         "too many invitations of this account");
+  }
+
+  /// Counts a message of the webhook with this id, or refuses it with RATE_LIMITED.
+  public void onPost(String webhook) throws RequestRefused {
+    long now = System.nanoTime();
+    if (posts.size() >= ACCOUNTS_MAX) {
+      posts.clear();
+    }
+    refuseUnless(
+        posts
+            .computeIfAbsent(webhook, _ -> new TokenBucket(POSTS_PER_SECOND, POSTS_BURST, now))
+            .take(now),
+        "too many messages of this webhook");
   }
 
   /// Counts a guest who enters, or refuses them with RATE_LIMITED.

@@ -10,6 +10,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Webhook;
 import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.AppliedEntry;
 import holdfast.server.cluster.ClusterView;
@@ -212,7 +213,7 @@ public final class SessionRegistry implements LocalClients {
     if (entry.command() instanceof Command.Write write) {
       boolean isNew = write.request().username().isPresent();
       state
-          .account(isNew ? entry.id() : write.request().account())
+          .account(isNew ? entry.id() : payerOf(write))
           .ifPresent(account -> diskBudget.onApplied(account, isNew, entry.bytes(), state.time()));
     }
     if (entry.applied().outcome() instanceof Outcome.Done) {
@@ -232,6 +233,13 @@ public final class SessionRegistry implements LocalClients {
         case Command _ -> {}
       }
     }
+  }
+
+  /// The account whose disk budget a write counts against: for a webhook, that of its maker.
+  private long payerOf(Command.Write write) {
+    return write instanceof Command.PostWebhook post
+        ? state.webhook(post.secret()).map(Webhook::by).orElse(0L)
+        : write.request().account();
   }
 
   private void onSessionLogged(Command.SeenSession session) {
@@ -329,6 +337,7 @@ public final class SessionRegistry implements LocalClients {
   @Override
   public void onLinkUp(ServerId peer) {
     linked.add(peer);
+    presence.serverLinked(peer.value(), state.time());
     List<Long> online = new ArrayList<>(publisher.accountsOnline());
     boolean first = true;
     for (int from = 0; first || from < online.size(); from += ACCOUNTS_PER_FRAME) {

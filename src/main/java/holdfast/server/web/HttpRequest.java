@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The head of an HTTP request without a body.
+/// The head of an HTTP request.
 ///
 /// @param path of the address, without what follows a `?`
 /// @param headers by their names in lower case
@@ -22,6 +22,9 @@ record HttpRequest(String method, String path, Map<String, String> headers, bool
       Pattern.compile("([-!#$%&'*+.^_`|~0-9A-Za-z]++):([ -~\\t\\x80-\\xff]*+)");
 
   private static final int HEADERS_MAX = 100;
+
+  /// Begins the path of a webhook; its secret follows.
+  private static final String WEBHOOKS = "/hooks/";
 
   /// The request is refused with this status and sentence.
   static final class RefusedException extends Exception {
@@ -40,7 +43,7 @@ record HttpRequest(String method, String path, Map<String, String> headers, bool
 
   /// Reads a head without its last, empty line.
   ///
-  /// @throws RefusedException if it is not valid, or announces a body
+  /// @throws RefusedException if it is not valid, or announces a body for anything but a webhook
   static HttpRequest parse(byte[] head) throws RefusedException {
     String[] lines = new String(head, StandardCharsets.ISO_8859_1).split("\r\n", -1);
     Matcher first = LINE.matcher(lines[0]);
@@ -66,15 +69,17 @@ record HttpRequest(String method, String path, Map<String, String> headers, bool
         headers.put(name, before + ", " + header.group(2).strip());
       }
     }
-    if (headers.containsKey("transfer-encoding")
-        || !headers.getOrDefault("content-length", "0").equals("0")) {
-      throw new RefusedException(413, "requests have no body here");
-    }
     boolean isNew = first.group(3).equals("1");
     if (isNew && !headers.containsKey("host")) {
       throw new RefusedException(400, "the header host is missing");
     }
     HttpRequest request = new HttpRequest(first.group(1), first.group(2), headers, isNew);
+    boolean hasBody =
+        headers.containsKey("transfer-encoding")
+            || !headers.getOrDefault("content-length", "0").equals("0");
+    if (hasBody && request.webhookSecret().isEmpty()) {
+      throw new RefusedException(413, "requests have no body here");
+    }
     return request.has("connection", "close")
         ? new HttpRequest(request.method, request.path, headers, false)
         : request;
@@ -82,6 +87,13 @@ record HttpRequest(String method, String path, Map<String, String> headers, bool
 
   Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
+  }
+
+  /// The secret in the path, if this is a POST to a webhook.
+  Optional<String> webhookSecret() {
+    return method.equals("POST") && path.startsWith(WEBHOOKS)
+        ? Optional.of(path.substring(WEBHOOKS.length()))
+        : Optional.empty();
   }
 
   /// Whether it only reads: GET or HEAD.

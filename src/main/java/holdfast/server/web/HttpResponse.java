@@ -27,6 +27,7 @@ record HttpResponse(int status, Map<String, String> headers, byte[] body) {
           Map.entry(403, "Forbidden"),
           Map.entry(404, "Not Found"),
           Map.entry(405, "Method Not Allowed"),
+          Map.entry(408, "Request Timeout"),
           Map.entry(413, "Content Too Large"),
           Map.entry(421, "Misdirected Request"),
           Map.entry(426, "Upgrade Required"),

@@ -1,7 +1,18 @@
 package holdfast.server.web;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.InvalidRequestException;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.Webhook;
 import holdfast.transport.LineHandler;
+import holdfast.wire.ErrorSentences;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -9,11 +20,15 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
-/// One connection of a browser. Answers HTTP requests; after the upgrade at `/ws` each text message
-/// is a frame of the JSON protocol.
+/// One connection of a browser or of a webhook's sender. Answers HTTP requests; after the upgrade
+/// at `/ws` each text message is a frame of the JSON protocol.
 public final class WebConnection implements LineHandler {
   /// A connection without a request for so long is closed.
   private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
@@ -29,6 +44,18 @@ public final class WebConnection implements LineHandler {
   /// Appended to the client's key (RFC 6455, section 1.3).
   private static final String PROTOCOL_ID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
+  /// Headers with which senders name a delivery, the same in each repeat. The first one counts.
+  private static final List<String> DELIVERY_IDS =
+      List.of("idempotency-key", "webhook-id", "x-github-delivery", "x-gitlab-event-uuid");
+
+  /// Exactly these bytes: Alertmanager and Grafana take anything else for a failure.
+  private static final HttpResponse POSTED =
+      new HttpResponse(
+          200, Map.of("Content-Type", "text/plain"), "ok".getBytes(StandardCharsets.US_ASCII));
+
+  private static final byte[] CONTINUE =
+      "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+
   private static final int KEY_BYTES = 16;
   private static final byte[] NOTHING = {};
 
@@ -36,6 +63,12 @@ public final class WebConnection implements LineHandler {
   private final WebInput input;
   private final WebSite site;
   private Optional<WebSocket> webSocket = Optional.empty();
+
+  /// The head of a POST to a webhook, which is the last request of its connection.
+  private Optional<HttpRequest> post = Optional.empty();
+
+  /// The session in which that is handled, once its body has arrived.
+  private Optional<ChatSession> posting = Optional.empty();
 
   private record WebSocket(WebSocketChannel channel, JsonConnection session) {}
 
@@ -61,7 +94,7 @@ public final class WebConnection implements LineHandler {
       return onMessage(webSocket.get(), frame);
     }
     try {
-      return onRequest(HttpRequest.parse(frame));
+      return post.isPresent() ? onBody(post.get(), frame) : onRequest(HttpRequest.parse(frame));
     } catch (HttpRequest.RefusedException e) {
       end(HttpResponse.text(e.status(), e.getMessage()));
       return false;
@@ -70,13 +103,16 @@ public final class WebConnection implements LineHandler {
 
   // ---- HTTP
 
-  private boolean onRequest(HttpRequest request) {
+  private boolean onRequest(HttpRequest request) throws HttpRequest.RefusedException {
     if (!channel.isEncrypted() && !site.hosts().accepts(request.host())) {
       end(HttpResponse.text(421, HostCheck.refusal(request.host())));
       return false;
     }
     if (request.path().equals("/ws")) {
       return upgrade(request);
+    }
+    if (request.webhookSecret().isPresent()) {
+      return awaitBody(request);
     }
     if (!request.isRead()) {
       return answer(request, HttpResponse.ONLY_READ);
@@ -138,6 +174,76 @@ public final class WebConnection implements LineHandler {
     return response
         .with("X-Content-Type-Options", "nosniff")
         .with("Referrer-Policy", "no-referrer");
+  }
+
+  // ---- webhooks
+
+  private boolean awaitBody(HttpRequest request) throws HttpRequest.RefusedException {
+    input.startBody(request);
+    post = Optional.of(request);
+    channel.closeAfterSilence(WebInput.BODY_TIME_MAX);
+    if (request.has("expect", "100-continue")) {
+      channel.send(CONTINUE);
+      channel.flush();
+    }
+    return true;
+  }
+
+  /// Submits the post. Reading goes on, so that it is noticed if the sender gives up.
+  private boolean onBody(HttpRequest request, byte[] body) throws HttpRequest.RefusedException {
+    String text = WebhookText.of(body);
+    RequestHeader header =
+        DELIVERY_IDS.stream()
+            .flatMap(name -> request.header(name).stream())
+            .filter(id -> !id.isEmpty())
+            .map(id -> HexFormat.of().formatHex(Digest.of(Digest.bytesOf(id)).toBytes()))
+            .map(RequestHeader::of)
+            .findFirst()
+            .orElse(RequestHeader.PLAIN);
+    ClientRequest.PostWebhook posted;
+    try {
+      posted = new ClientRequest.PostWebhook(header, request.webhookSecret().orElseThrow(), text);
+    } catch (InvalidRequestException e) {
+      throw new HttpRequest.RefusedException(400, ErrorSentences.of(e));
+    }
+    channel.closeAfterSilence(HTTP_IDLE_MAX);
+    posting = Optional.of(site.chat().open(channel, new WithoutEvents()));
+    posting
+        .get()
+        .submit(
+            posted,
+            Character.BYTES * text.length(),
+            answer -> {
+              end(answer instanceof Answer.Refused refused ? notPosted(refused) : POSTED);
+              return NOTHING;
+            });
+    return true;
+  }
+
+  /// Never 429, after which Alertmanager gives up until its next interval.
+  private static HttpResponse notPosted(Answer.Refused refused) {
+    if (refused.code() == ErrorCode.BAD_CREDENTIALS) {
+      return HttpResponse.text(404, Webhook.NOT_VALID);
+    }
+    long seconds = TimeUnit.MILLISECONDS.toSeconds(refused.retryAfterMs().orElse(0)) + 1;
+    return HttpResponse.text(503, ErrorSentences.of(refused))
+        .with("Retry-After", Long.toString(seconds));
+  }
+
+  /// The protocol of a session that has one request and no login.
+  private static final class WithoutEvents implements ClientProtocol {
+    @Override
+    public byte[] event(SharedEvent event) {
+      return NOTHING;
+    }
+
+    @Override
+    public byte[] notice(Answer.Refused notice) {
+      return NOTHING;
+    }
+
+    @Override
+    public void resume() {}
   }
 
   // ---- WebSocket
@@ -246,7 +352,7 @@ public final class WebConnection implements LineHandler {
   @Override
   public void onTooLarge() {
     if (webSocket.isEmpty()) {
-      end(HttpResponse.HEAD_TOO_LONG);
+      end(input.refusal().orElseThrow());
       return;
     }
     WebSocketReader.Fault fault = input.fault().orElseThrow();
@@ -295,5 +401,6 @@ public final class WebConnection implements LineHandler {
   @Override
   public void onClosed(String why) {
     webSocket.ifPresent(open -> open.session().onClosed(why));
+    posting.ifPresent(session -> session.onClosed(why));
   }
 }

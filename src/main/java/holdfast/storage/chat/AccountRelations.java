@@ -6,6 +6,7 @@ import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room.RoomBan;
+import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
@@ -50,6 +51,11 @@ abstract class AccountRelations implements ChatState {
   private final PreparedQuery removeBan;
   private final PreparedQuery removeBansFrom;
   private final PreparedQuery removeBansOf;
+  private final PreparedQuery webhook;
+  private final PreparedQuery webhooks;
+  private final PreparedQuery putWebhook;
+  private final PreparedQuery removeWebhook;
+  private final PreparedQuery removeWebhooksOf;
   private final PreparedQuery inviteCode;
   private final PreparedQuery inviteCodeWithId;
   private final PreparedQuery inviteCodeCount;
@@ -107,6 +113,11 @@ abstract class AccountRelations implements ChatState {
     removeBan = main.prepare("DELETE FROM ban WHERE room = ? AND account = ?");
     removeBansFrom = main.prepare("DELETE FROM ban WHERE room = ?");
     removeBansOf = main.prepare("DELETE FROM ban WHERE account = ?");
+    webhook = main.prepare(ChatRows.WEBHOOK);
+    webhooks = main.prepare(ChatRows.WEBHOOKS_OF_ROOM);
+    putWebhook = main.prepare("INSERT OR REPLACE INTO webhook VALUES (?, ?, ?, ?, ?, ?)");
+    removeWebhook = main.prepare("DELETE FROM webhook WHERE high = ? AND low = ?");
+    removeWebhooksOf = main.prepare("DELETE FROM webhook WHERE room = ?");
     inviteCode = ChatRows.inviteCodeQuery(main);
     inviteCodeWithId = main.prepare(ChatRows.INVITE_CODES + " WHERE high = ?");
     inviteCodeCount = main.prepare("SELECT count(*) FROM invite_code WHERE room = ?");
@@ -311,9 +322,33 @@ abstract class AccountRelations implements ChatState {
     removeInviteCodesUntil.with(time).update();
   }
 
-  /// Removes the invitations to a closed room, its invite codes and the bans.
+  @Override
+  public Optional<Webhook> webhook(Digest secret) {
+    return webhook.with(secret.high(), secret.low()).first(ChatRows::readWebhook);
+  }
+
+  @Override
+  public List<Webhook> webhooks(long room) {
+    return webhooks.with(room).list(ChatRows::readWebhook);
+  }
+
+  @Override
+  public void putWebhook(Webhook row) {
+    Digest secret = row.secret();
+    putWebhook
+        .with(secret.high(), secret.low(), row.room(), row.account(), row.by(), row.used())
+        .update();
+  }
+
+  @Override
+  public void removeWebhook(Digest secret) {
+    removeWebhook.with(secret.high(), secret.low()).update();
+  }
+
+  /// Removes the invitations to a closed room, its invite codes, webhooks and bans.
   final void removeAllFrom(long room) {
     removeInviteCodesTo.with(room).update();
+    removeWebhooksOf.with(room).update();
     removeInvitationsTo.with(room).update();
     removeBansFrom.with(room).update();
   }

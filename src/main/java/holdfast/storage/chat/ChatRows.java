@@ -10,6 +10,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
 import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
@@ -34,6 +35,10 @@ public final class ChatRows {
 
   static final String SESSIONS =
       "SELECT account, id, client, begin, last_seen, ended, asker FROM login_session WHERE account = ?";
+
+  private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
+  static final String WEBHOOK = WEBHOOKS + " WHERE high = ? AND low = ?";
+  static final String WEBHOOKS_OF_ROOM = WEBHOOKS + " WHERE room = ? ORDER BY high, low";
 
   /// The columns that `readMessage` reads: those that SEND writes, and those that it leaves at
   /// their defaults.
@@ -62,6 +67,8 @@ public final class ChatRows {
   private final PreparedQuery message;
   private final PreparedQuery sessions;
   private final PreparedQuery inviteCode;
+  private final PreparedQuery webhook;
+  private final PreparedQuery webhooks;
 
   public ChatRows(Sqlite main) {
     account = main.prepare("SELECT " + ACCOUNT_COLUMNS + " FROM account WHERE id = ?");
@@ -82,6 +89,8 @@ public final class ChatRows {
     sessions = main.prepare(SESSIONS + " AND ended = 0 ORDER BY last_seen DESC, id");
     message = main.prepare("SELECT " + MESSAGE_NOW + " FROM message WHERE id = ?");
     inviteCode = inviteCodeQuery(main);
+    webhook = main.prepare(WEBHOOK);
+    webhooks = main.prepare(WEBHOOKS_OF_ROOM);
   }
 
   /// Finds a code by the two halves of its digest.
@@ -160,6 +169,19 @@ public final class ChatRows {
 
   public Optional<InviteCode> inviteCode(Digest code) {
     return inviteCode.with(code.high(), code.low()).first(ChatRows::readInviteCode);
+  }
+
+  public Optional<Webhook> webhook(Digest secret) {
+    return webhook.with(secret.high(), secret.low()).first(ChatRows::readWebhook);
+  }
+
+  public List<Webhook> webhooks(long roomId) {
+    return webhooks.with(roomId).list(ChatRows::readWebhook);
+  }
+
+  static Webhook readWebhook(ResultSet row) throws SQLException {
+    Digest secret = new Digest(row.getLong(1), row.getLong(2));
+    return new Webhook(secret, row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6));
   }
 
   public Optional<Message> message(long id) {

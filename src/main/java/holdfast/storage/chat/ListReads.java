@@ -5,6 +5,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
@@ -130,7 +131,9 @@ public final class ListReads {
                 + " FROM account WHERE username > ?1 AND username >= ?2 AND username < ?3"
                 + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR disabled = 0"
                 + " AND id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0))"
-                + " ORDER BY username LIMIT ?5");
+                + " AND password_hash <> '"
+                + Webhook.NO_PASSWORD
+                + "' ORDER BY username LIMIT ?5");
     setNames(users, pattern, after, limit);
     users.set(6, folded);
     return Page.cut(users.list(ChatRows::readAccount), limit);

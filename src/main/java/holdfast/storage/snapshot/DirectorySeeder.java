@@ -40,7 +40,8 @@ public final class DirectorySeeder {
           "room.closed",
           "state.time",
           "state.held_since",
-          "state.held_until");
+          "state.held_until",
+          "webhook.used");
 
   /// Columns that say when something ends.
   private static final List<String> ENDS = List.of("announcement.until", "invite_code.until");

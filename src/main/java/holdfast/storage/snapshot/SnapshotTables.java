@@ -26,6 +26,7 @@ public final class SnapshotTables {
           "preference",
           "profile",
           "saved",
+          "webhook",
           "timeline",
           "state");
 

@@ -254,7 +254,7 @@ final class SchemaSteps {
     return List.of("ALTER TABLE rescued ADD COLUMN since INTEGER NOT NULL DEFAULT 0");
   }
 
-  /// Real names and faces.
+  /// Real names, faces and webhooks.
   private static List<String> main12() {
     return List.of(
         // See Profile. The face comes last, so that reading a name does not load it.
@@ -264,7 +264,14 @@ final class SchemaSteps {
           face_id INTEGER NOT NULL, face TEXT NOT NULL) STRICT
         """,
         // A search scans this index instead of the rows with their faces.
-        "CREATE INDEX profile_by_name ON profile(folded)");
+        "CREATE INDEX profile_by_name ON profile(folded)",
+        // See Webhook. high, low: the digest of the secret.
+        """
+        CREATE TABLE webhook(high INTEGER NOT NULL, low INTEGER NOT NULL, room INTEGER NOT NULL,
+          account INTEGER NOT NULL, by INTEGER NOT NULL, used INTEGER NOT NULL,
+          PRIMARY KEY (high, low)) STRICT, WITHOUT ROWID
+        """,
+        "CREATE INDEX webhook_of_room ON webhook(room)");
   }
 
   /// Saved messages.

@@ -8,6 +8,7 @@ import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
 import { moment } from './time.js';
+import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
 
@@ -31,6 +32,7 @@ function AboutRoom({ open }) {
     ${canModerate(room) && html`
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
+    ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
     <section><${Confirmed} label="Leave ${name}" question=${room?.private ? 'You need a new invitation to come back.' :
       'You can join again at any time.'} run=${leave} /></section>`;
 }

@@ -14,7 +14,7 @@ function people() {
   const { open, conversations, me } = client.state;
   const known = [...(open?.messages ?? []).map(one => one.sender).reverse(), ...(open?.members ?? []).map(one => one.username),
     ...conversations.filter(one => !isRoom(one.name)).map(one => one.name.slice(1))];
-  return [...new Set(known), ...(open && isRoom(open.name) ? ['all'] : [])].filter(name => name !== me);
+  return [...new Set(known), ...(open && isRoom(open.name) ? ['all'] : [])].filter(name => name !== me && !name.endsWith('[bot]'));
 }
 
 /** People whose account's name begins with the word, then those with such a word in their real name. */

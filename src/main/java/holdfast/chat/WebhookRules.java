@@ -1,0 +1,120 @@
+package holdfast.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
+import java.util.List;
+import java.util.Optional;
+
+/// The rules for webhooks. A webhook's account is no member of its room: it reads nothing, never
+/// becomes an owner, and does not keep the room open.
+final class WebhookRules {
+  /// Webhooks of one room.
+  static final int WEBHOOKS_MAX = 20;
+
+  private final ChatState state;
+  private final RoomRules rooms;
+  private final MessageRules messages;
+
+  WebhookRules(ChatState state, RoomRules rooms, MessageRules messages) {
+    this.state = state;
+    this.rooms = rooms;
+    this.messages = messages;
+  }
+
+  Outcome write(ChatChange change, long actor, Command.WebhookWrite write) {
+    return switch (write) {
+      case Command.CreateWebhook create -> create(change, actor, create);
+      case Command.EndWebhook end -> end(change, actor, end);
+      case Command.PostWebhook post -> post(change, actor, post);
+    };
+  }
+
+  private Outcome create(ChatChange change, long actor, Command.CreateWebhook create) {
+    Optional<Outcome> refused = ownerRefusal(change, actor, create.room());
+    if (refused.isPresent()) {
+      return refused.get();
+    }
+    if (state.account(actor).orElseThrow().isGuest()) {
+      return change.refused(
+          Refusal.FORBIDDEN, "guests cannot make webhooks; choose a password first");
+    }
+    if (state.webhook(create.secret()).isPresent()) {
+      return change.refused(Refusal.BAD_REQUEST, "that secret is in use; make another one");
+    }
+    if (state.webhooks(create.room()).size() >= WEBHOOKS_MAX) {
+      return change.refused(
+          Refusal.LIMIT,
+          "the room has %d webhooks, which is the limit; end one first".formatted(WEBHOOKS_MAX));
+    }
+    String username = create.name() + Webhook.SUFFIX;
+    if (state.accountNamed(username).isEmpty()) {
+      state.addAccount(
+          new Account(change.id(), username, Webhook.NO_PASSWORD, 0, change.time(), change.time()));
+    }
+    long account = state.accountNamed(username).orElseThrow().id();
+    state.putWebhook(new Webhook(create.secret(), create.room(), account, actor, 0));
+    return change.done();
+  }
+
+  /// Removes a webhook, whichever owner made it.
+  private Outcome end(ChatChange change, long actor, Command.EndWebhook end) {
+    Optional<Outcome> refused = ownerRefusal(change, actor, end.room());
+    if (refused.isPresent()) {
+      return refused.get();
+    }
+    state.webhooks(end.room()).stream()
+        .filter(webhook -> webhook.id().equals(end.webhook()))
+        .forEach(webhook -> state.removeWebhook(webhook.secret()));
+    return change.done();
+  }
+
+  private Optional<Outcome> ownerRefusal(ChatChange change, long actor, long room) {
+    return rooms
+        .accessRefusal(change, actor, room)
+        .or(() ->
+            state
+                .member(room, actor)
+                .filter(member -> member.role() != RoomRole.OWNER)
+                .map(_ ->
+                    change.refused(
+                        Refusal.FORBIDDEN, "only an owner of the room can make or end webhooks")));
+  }
+
+  private Outcome post(ChatChange change, long sender, Command.PostWebhook post) {
+    Optional<Webhook> webhook =
+        state
+            .webhook(post.secret())
+            .filter(found -> found.account() == sender)
+            .filter(found ->
+                Webhook.work(state.account(found.by()), state.member(found.room(), found.by())));
+    if (webhook.isEmpty()) {
+      return change.refused(Refusal.BAD_CREDENTIALS, Webhook.NOT_VALID);
+    }
+    state.putWebhook(webhook.get().usedAt(change.time()));
+    ConversationId room = ConversationId.room(webhook.get().room());
+    Message message =
+        new Message(
+            change.id(),
+            room,
+            state.lastSeq(room) + 1,
+            sender,
+            change.time(),
+            post.text(),
+            Optional.empty(),
+            Optional.empty(),
+            post.request().stored(),
+            0,
+            false,
+            Message.Kind.NOTICE,
+            List.of());
+    state.addMessage(message);
+    messages.addMentions(message);
+    change.emit(_ -> ChatEvent.MessageSent.of(message));
+    return new Outcome.Sent(change.id(), room, message.seq(), change.time());
+  }
+}

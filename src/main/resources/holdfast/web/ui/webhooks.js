@@ -1,0 +1,69 @@
+// A room's webhooks, for its owners.
+
+import { html, useState } from '/lib/preact.js';
+import { client } from './client.js';
+import { isOnlyHere } from './address.js';
+import { toast } from './layers.js';
+import { attempt } from './message.js';
+import { useRequest } from './panel.js';
+import { moment } from './time.js';
+
+const SECRET_BYTES = 16;
+const NAME_MAX = 24;
+
+const newSecret = () => Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte =>
+  byte.toString(16).padStart(2, '0')).join('');
+
+export function Webhooks({ room }) {
+  const [found, , again] = useRequest('WEBHOOKS', { room });
+  const [address, setAddress] = useState(null);
+  const create = event => {
+    event.preventDefault();
+    const secret = newSecret();
+    const name = String(new FormData(event.target).get('name')).trim();
+    attempt(client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(() => {
+      setAddress(`${location.origin}/hooks/${secret}`);
+      again();
+    }));
+  };
+  const end = webhook => attempt(client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
+    setAddress(null);
+    again();
+  }));
+  return html`
+    <section>
+      <h3>Webhooks</h3>
+      ${address ? html`<${Instructions} address=${address} />` : html`
+        <p class="hint">A webhook is an address at which monitoring, CI or a script posts to this room.</p>
+        <form class="with-button" onSubmit=${create}>
+          <input class="input" name="name" aria-label="Name of the webhook" placeholder="alerts" required maxlength=${NAME_MAX}
+            autocapitalize="none" autocomplete="off" spellcheck=${false} />
+          <button class="button">Add a webhook</button>
+        </form>`}
+      ${found?.webhooks.length > 0 && html`
+        <ul class="people">
+          ${found.webhooks.map(({ id, sender, by, used, stopped }) => html`
+            <li key=${id}>
+              <span class="person">${sender}<small>${stopped ? `Stopped: ${by} is no active owner` :
+                `By ${by}, ${used ? `last used ${moment(used)}` : 'never used'}`}</small></span>
+              <button type="button" class="link-button" aria-label="End the webhook ${sender}" onClick=${() => end(id)}>End</button>
+            </li>`)}
+        </ul>`}
+    </section>`;
+}
+
+/** Servers keep only a digest of the secret, so the address is shown once. */
+function Instructions({ address }) {
+  const copy = () => attempt(navigator.clipboard.writeText(address).then(() => toast('The address is copied.')));
+  return html`
+    <div class="with-button">
+      <input class="input" readonly aria-label="Address of the webhook" value=${address} onFocus=${event => event.target.select()} />
+      <button type="button" class="button" aria-label="Copy the address" onClick=${copy}>Copy</button>
+    </div>
+    <p class="hint">It is shown only now. Anyone who has it can post here, for as long as you own this room.</p>
+    ${isOnlyHere() && html`<p class="notice warn">It works on this computer only.</p>`}
+    <pre class="card example">${`curl -d 'backup done' ${address}`}</pre>
+    <p class="hint">In a receiver of Alertmanager:</p>
+    <pre class="card example">${`webhook_configs:\n  - url: ${address}`}</pre>
+    <p class="hint">In Grafana or GitLab, enter it as the URL of a webhook, or of a Slack integration.</p>`;
+}

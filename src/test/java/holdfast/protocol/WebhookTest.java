@@ -1,0 +1,175 @@
+package holdfast.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.protocol.TestServers.Person;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// Incoming webhooks over HTTP, at three servers.
+final class WebhookTest {
+  private static final String LINEARIZABLE = "'read':'linearizable'";
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  @TempDir private static Path folder;
+  private static TestServers servers;
+
+  private final String room = "#" + TestServers.freshName("ops");
+  private final String inRoom = "{'room':'%s'}".formatted(room);
+  private final String secret = UUID.randomUUID().toString();
+  private Person owner;
+
+  @BeforeAll
+  static void start() throws Exception {
+    servers = TestServers.start(folder, 3, "web.address=127.0.0.1:0");
+  }
+
+  @AfterAll
+  static void stop() {
+    servers.close();
+  }
+
+  @BeforeEach
+  void createWebhook() throws IOException {
+    owner = servers.person("owner");
+    try (RawClient client = servers.as(owner, 1)) {
+      client.ok("CREATE_ROOM", inRoom);
+      client.ok(
+          "CREATE_WEBHOOK", "{'room':'%s','secret':'%s','name':'ci'}".formatted(room, secret));
+    }
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + Duration.ofMillis(RawClient.PATIENCE_MS).toNanos();
+    while (!condition.call()) {
+      assertTrue(System.nanoTime() - deadline < 0, "waited in vain");
+      Thread.sleep(POLL);
+    }
+  }
+
+  /// Posts once; returns the whole answer.
+  private String postOnce(int server, String body, String... headers) throws IOException {
+    int port = URI.create(servers.server(server).web().orElseThrow()).getPort();
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(RawClient.PATIENCE_MS);
+      String request =
+          "POST /hooks/%s HTTP/1.1\r\nHost: localhost\r\n%sContent-Length: %d\r\n\r\n%s"
+              .formatted(secret, String.join("", headers), body.length(), body);
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  /// Posts as Alertmanager does: again after 503.
+  private String post(int server, String body, String... headers) throws Exception {
+    String[] answer = new String[1];
+    await(() -> {
+      answer[0] = postOnce(server, body, headers);
+      return !answer[0].contains("HTTP/1.1 503 ");
+    });
+    return answer[0];
+  }
+
+  private static void assertOk(String answer) {
+    assertTrue(answer.contains("HTTP/1.1 200 ") && answer.endsWith("\r\n\r\nok"), answer);
+  }
+
+  private JsonNode messages(int server) throws IOException {
+    try (RawClient client = servers.as(owner, server)) {
+      return client
+          .ok("HISTORY", "{'conversation':'%s'}".formatted(room), LINEARIZABLE)
+          .path("messages");
+    }
+  }
+
+  private static boolean isOnline(RawClient asker, Person person) throws IOException {
+    JsonNode users = asker.ok("USERS", "{'pattern':'%s'}".formatted(person.name())).path("users");
+    return users.path(0).path("online").asBoolean(false);
+  }
+
+  @Test
+  void aDeliveryWithAnIdIsOneNoticeAtWhicheverServers() throws Exception {
+    for (int server = 1; server <= 3; server++) {
+      assertOk(post(server, "{\"text\":\"deployed\"}", "Idempotency-Key: 17\r\n"));
+    }
+    String next = post(1, "deployed", "Idempotency-Key: 18\r\n", "Expect: 100-continue\r\n");
+    assertTrue(next.startsWith("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 "), next);
+    JsonNode messages = messages(2);
+    assertEquals(List.of("deployed", "deployed"), messages.findValuesAsString("text"));
+    assertEquals("ci[bot]", messages.path(0).path("sender").asString());
+    assertTrue(messages.path(0).path("notice").asBoolean());
+    assertFalse(messages.path(0).has("guest"));
+    try (RawClient client = servers.as(owner, 1)) {
+      assertEquals(0, client.ok("USERS", "{'pattern':'ci*'}").path("users").size());
+    }
+  }
+
+  @Test
+  void anEqualTextIsARepeatOnlyOnceAndOnlyIfItsServerIsGone() throws Exception {
+    int dying = servers.backup();
+    int living = dying % 3 + 1;
+    Person witness = servers.person("witness");
+    try (RawClient asker = servers.as(owner, living);
+        RawClient _ = servers.as(witness, dying)) {
+      // Presence shows whether the two servers are linked.
+      await(() -> isOnline(asker, witness));
+      assertOk(post(dying, "backup done"));
+      assertOk(post(dying, "backup done"));
+      assertOk(post(living, "backup done"));
+      assertEquals(3, messages(living).size());
+
+      assertOk(post(dying, "disk full"));
+      servers.server(dying).close();
+      try {
+        await(() -> !isOnline(asker, witness));
+        assertOk(post(living, "disk full"));
+        assertEquals(4, messages(living).size());
+        assertOk(post(living, "disk full"));
+        assertEquals(5, messages(living).size());
+      } finally {
+        servers.restart(dying);
+        servers.awaitPrimary();
+      }
+    }
+  }
+
+  @Test
+  void aWebhookStopsWhenItsMakerIsNoOwnerAndEndsWhenAnOwnerSaysSo() throws Exception {
+    Person next = servers.person("next");
+    try (RawClient maker = servers.as(owner, 1);
+        RawClient other = servers.as(next, 2)) {
+      String role = "{'room':'%s','username':'%s','role':'%s'}";
+      other.ok("JOIN_ROOM", inRoom);
+      maker.ok("SET_ROLE", role.formatted(room, next.name(), "owner"));
+      other.ok("SET_ROLE", role.formatted(room, owner.name(), "member"));
+      assertTrue(post(3, "x").startsWith("HTTP/1.1 404 "));
+      JsonNode listed = other.ok("WEBHOOKS", inRoom).path("webhooks").path(0);
+      assertTrue(listed.path("stopped").asBoolean());
+      assertFalse(listed.has("used"));
+
+      other.ok("SET_ROLE", role.formatted(room, owner.name(), "owner"));
+      assertOk(post(3, "x"));
+      assertTrue(other.ok("WEBHOOKS", inRoom, LINEARIZABLE).path("webhooks").path(0).has("used"));
+      other.ok(
+          "END_WEBHOOK",
+          "{'room':'%s','webhook':'%s'}".formatted(room, listed.path("id").asString()));
+      assertTrue(post(3, "x").startsWith("HTTP/1.1 404 "));
+    }
+  }
+}
