@@ -1,7 +1,7 @@
 package holdfast.chat;
 
-import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.dedup.RequestTable.DedupFreeze;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;

@@ -7,7 +7,7 @@ import holdfast.api.ServerAddress;
 import holdfast.client.KnownServers.KnownServer;
 import holdfast.transport.Connection;
 import holdfast.transport.LineReader;
-import holdfast.transport.tls.SecuredSocket;
+import holdfast.transport.tls.ServerTrust.SecuredSocket;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;

@@ -2,8 +2,8 @@ package holdfast.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.transport.tls.SecuredSocket;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.transport.tls.ServerTrust.SecuredSocket;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.RoomEvents;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;

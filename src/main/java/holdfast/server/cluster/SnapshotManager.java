@@ -9,7 +9,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.server.cluster.Condition.SnapshotNeeded.Cause;
 import holdfast.storage.Store;
-import holdfast.storage.snapshot.SnapshotCursor;
+import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerFrame.SnapshotAck.State;
 import java.time.Duration;

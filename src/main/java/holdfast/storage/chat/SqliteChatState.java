@@ -1,8 +1,8 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
-import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.dedup.RequestTable.DedupFreeze;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;

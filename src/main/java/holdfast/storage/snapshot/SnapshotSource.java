@@ -5,6 +5,7 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.log.LogTable.LogRow;
+import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;

@@ -2,7 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;

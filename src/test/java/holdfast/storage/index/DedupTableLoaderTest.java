@@ -3,7 +3,7 @@ package holdfast.storage.index;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.check.Cases;
 import holdfast.storage.index.RequestBlock.RequestPacker;
 import holdfast.storage.sqlite.RequestTables;

@@ -17,6 +17,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
+import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;

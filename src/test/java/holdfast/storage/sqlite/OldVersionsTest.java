@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatEvent;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Outcome;

@@ -1,6 +1,6 @@
 package holdfast.storage.sqlite;
 
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RequestKey;
