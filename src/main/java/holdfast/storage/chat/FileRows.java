@@ -3,7 +3,6 @@ package holdfast.storage.chat;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.StoredFile;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,15 +16,7 @@ public final class FileRows {
   /// Between the fields of an attachment in the column. Attachments are separated by newlines.
   private static final String TAB = "\t";
 
-  private final PreparedQuery add;
-
-  private final PreparedQuery isSent;
-  private final PreparedQuery message;
-  private final PreparedQuery page;
-  private final PreparedQuery prefixes;
-  private final PreparedQuery changedPrefixes;
-  private final PreparedQuery usage;
-  private final PreparedQuery mayReplay;
+  private final Sqlite main;
 
   /// A file that was sent.
   ///
@@ -40,45 +31,7 @@ public final class FileRows {
   public record Usage(long stored, long recent) {}
 
   public FileRows(Sqlite main) {
-    add =
-        main.prepare(
-            "INSERT INTO file(id, part, account, size, time, file) VALUES (?, ?, ?, ?, ?, ?)");
-
-    isSent = main.prepare("SELECT EXISTS (SELECT 1 FROM file WHERE file = ?)");
-    message =
-        main.prepare(
-            "SELECT "
-                + ChatRows.MESSAGE_NOW
-                + " FROM message WHERE id = (SELECT id FROM file WHERE file = ?)");
-    page =
-        main.prepare(
-            """
-            SELECT file, file.id, coalesce(files, '') FROM file LEFT JOIN message USING (id)
-              WHERE file > ? AND file < ? ORDER BY file LIMIT ?
-            """);
-    prefixes = main.prepare("SELECT DISTINCT substr(file, 1, 2) FROM file");
-    // kind 1: DELETED, see MessageRows.
-    changedPrefixes =
-        main.prepare(
-            """
-            SELECT substr(file, 1, 2) FROM file WHERE id > ?1
-            UNION SELECT substr(file, 1, 2) FROM file
-              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind = 1)
-            """);
-    usage =
-        main.prepare(
-            """
-            SELECT
-              total(max(size, ?3) * EXISTS (SELECT 1 FROM message WHERE id = file.id AND deleted = 0)),
-              total(max(size, ?3) * (time > ?2))
-              FROM file WHERE account = ?1
-            """);
-    mayReplay =
-        main.prepare(
-            """
-            SELECT held_id <> 0 OR held_until > ? OR EXISTS (SELECT 1 FROM rescued WHERE done = 0)
-              FROM state
-            """);
+    this.main = main;
   }
 
   /// Adds the rows for the files of a new message.
@@ -86,7 +39,8 @@ public final class FileRows {
 
     int part = 0;
     for (StoredFile file : Attachment.stored(sent.files())) {
-      add.with(sent.id(), part++, sent.sender(), file.size(), sent.time())
+      main.query("INSERT INTO file(id, part, account, size, time, file) VALUES (?, ?, ?, ?, ?, ?)")
+          .with(sent.id(), part++, sent.sender(), file.size(), sent.time())
           .set(6, file.id())
           .update();
     }
@@ -94,17 +48,27 @@ public final class FileRows {
 
   /// Whether a message has or had the file.
   public boolean isSent(String id) {
-    return isSent.set(1, id).number() != 0;
+    return main.query("SELECT EXISTS (SELECT 1 FROM file WHERE file = ?)").set(1, id).number() != 0;
   }
 
   /// The message that the file was sent with; a tombstone if it is deleted.
   public Optional<Message> message(String id) {
-    return message.set(1, id).first(ChatRows::readMessage);
+    return main.query(
+            "SELECT "
+                + ChatRows.MESSAGE_NOW
+                + " FROM message WHERE id = (SELECT id FROM file WHERE file = ?)")
+        .set(1, id)
+        .first(ChatRows::readMessage);
   }
 
   /// Up to `limit` files whose ids begin with `prefix` and follow `after`, ordered by id.
   public List<SentFile> page(String prefix, String after, int limit) {
-    return page.set(1, after.isEmpty() ? prefix : after)
+    return main.query(
+            """
+            SELECT file, file.id, coalesce(files, '') FROM file LEFT JOIN message USING (id)
+              WHERE file > ? AND file < ? ORDER BY file LIMIT ?
+            """)
+        .set(1, after.isEmpty() ? prefix : after)
         .set(2, prefix + "g")
         .set(3, limit)
         .list(row -> {
@@ -120,16 +84,30 @@ public final class FileRows {
 
   /// The first two characters of the ids of all files.
   public List<String> prefixes() {
-    return prefixes.list(row -> row.getString(1));
+    return main.query("SELECT DISTINCT substr(file, 1, 2) FROM file").list(row -> row.getString(1));
   }
 
   /// The first two characters of the ids of files that were sent or deleted after the command `id`.
   public List<String> prefixesChangedAfter(long id) {
-    return changedPrefixes.with(id).list(row -> row.getString(1));
+    // kind 1: DELETED, see MessageRows.
+    return main.query(
+            """
+            SELECT substr(file, 1, 2) FROM file WHERE id > ?1
+            UNION SELECT substr(file, 1, 2) FROM file
+              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind = 1)
+            """)
+        .with(id)
+        .list(row -> row.getString(1));
   }
 
   public Usage usage(long account, long recentSince) {
-    return usage
+    return main.query(
+            """
+            SELECT
+              total(max(size, ?3) * EXISTS (SELECT 1 FROM message WHERE id = file.id AND deleted = 0)),
+              total(max(size, ?3) * (time > ?2))
+              FROM file WHERE account = ?1
+            """)
         .with(account, recentSince, StoredFile.CHARGE_BYTES_MIN)
         .first(row -> new Usage(row.getLong(1), row.getLong(2)))
         .orElseThrow();
@@ -138,7 +116,14 @@ public final class FileRows {
   /// Whether writes of another timeline may still be logged again at the time `now`, or were only
   /// recently (survivor rule 8). Their files have no row yet.
   public boolean mayReplay(long now) {
-    return mayReplay.with(now).number() != 0;
+    return main.query(
+                """
+                SELECT held_id <> 0 OR held_until > ? OR EXISTS (SELECT 1 FROM rescued WHERE done = 0)
+                  FROM state
+                """)
+            .with(now)
+            .number()
+        != 0;
   }
 
   /// The value of the column `message.files`.

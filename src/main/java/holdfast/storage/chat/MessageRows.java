@@ -35,10 +35,7 @@ final class MessageRows {
           MessageChange.Kind.REACTED,
           MessageChange.Kind.UNREACTED);
 
-  private final PreparedQuery edit;
-  private final PreparedQuery delete;
-  private final PreparedQuery purge;
-  private final PreparedQuery addChange;
+  private final Sqlite main;
   private final PreparedQuery isHidden;
   private final PreparedQuery hidesAny;
   private final PreparedQuery hiddenCount;
@@ -46,24 +43,10 @@ final class MessageRows {
   private final PreparedQuery hiddenDown;
   private final PreparedQuery reactions;
   private final PreparedQuery reactionsOfMany;
-  private final PreparedQuery addReaction;
-  private final PreparedQuery removeReaction;
   private final PreparedQuery removeReactions;
-  private final PreparedQuery addMention;
-  private final PreparedQuery mentionsAfter;
-  private final PreparedQuery lastMention;
 
   MessageRows(Sqlite main) {
-    edit = main.prepare("UPDATE message SET text = ?, edited = ? WHERE id = ?");
-    delete =
-        main.prepare(
-            "UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?");
-    purge = main.prepare("DELETE FROM message WHERE id = ?");
-    addChange =
-        main.prepare(
-            "INSERT INTO message_change("
-                + CHANGE_COLUMNS
-                + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
+    this.main = main;
     String hidden = " FROM message_change WHERE kind = 2 AND account = ?1";
     String there = hidden + " AND low = ?2 AND high = ?3";
     isHidden = main.prepare("SELECT EXISTS (SELECT 1" + there + " AND seq = ?4)");
@@ -75,44 +58,38 @@ final class MessageRows {
     reactions = main.prepare(reaction + "= ? ORDER BY id");
     reactionsOfMany =
         main.prepare(reaction + "IN (SELECT value FROM json_each(?)) ORDER BY message, id");
-    addReaction =
-        main.prepare("INSERT INTO reaction(id, message, account, emoji) VALUES (?, ?, ?, ?)");
-    removeReaction = main.prepare("DELETE FROM reaction WHERE message = ? AND id = ?");
     removeReactions = main.prepare("DELETE FROM reaction WHERE message = ?");
-    addMention = main.prepare("INSERT INTO mention(id, account, room, seq) VALUES (?, ?, ?, ?)");
-    lastMention =
-        main.prepare(
-            "SELECT id FROM mention WHERE account = ? AND room = ? ORDER BY seq DESC LIMIT 1");
-    mentionsAfter =
-        main.prepare(
-            "SELECT count(*) FROM (SELECT id, seq FROM mention WHERE account IN (?1, "
-                + ChatState.ALL_MEMBERS
-                + ") AND room = ?2"
-                + " AND seq > ?3 LIMIT "
-                + MENTIONS_MAX
-                + ") AS found WHERE (SELECT deleted = 0 FROM message WHERE id = found.id)"
-                + " AND NOT EXISTS (SELECT 1 FROM message_change WHERE kind = 2 AND account = ?1"
-                + " AND low = 0 AND high = ?2 AND seq = found.seq)");
   }
 
   void edit(long message, String text, long edited) {
     SqliteChatState.mustChange(
-        edit.set(1, text).set(2, edited).set(3, message), "message", message);
+        main.query("UPDATE message SET text = ?, edited = ? WHERE id = ?")
+            .set(1, text)
+            .set(2, edited)
+            .set(3, message),
+        "message",
+        message);
   }
 
   void delete(long message) {
-    SqliteChatState.mustChange(delete.with(message), "message", message);
+    SqliteChatState.mustChange(
+        main.query("UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?")
+            .with(message),
+        "message",
+        message);
     removeReactions.with(message).update();
   }
 
   /// Deletes the row. The caller appends a change of the kind DELETED.
   void purge(long message) {
-    SqliteChatState.mustChange(purge.with(message), "message", message);
+    SqliteChatState.mustChange(
+        main.query("DELETE FROM message WHERE id = ?").with(message), "message", message);
     removeReactions.with(message).update();
   }
 
   void addChange(MessageChange change) {
-    addChange
+    main.query(
+            "INSERT INTO message_change(" + CHANGE_COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")
         .with(
             change.id(),
             change.part(),
@@ -228,7 +205,7 @@ final class MessageRows {
   }
 
   void addReaction(Reaction reaction) {
-    addReaction
+    main.query("INSERT INTO reaction(id, message, account, emoji) VALUES (?, ?, ?, ?)")
         .with(reaction.id(), reaction.message(), reaction.account())
         .set(4, reaction.emoji())
         .update();
@@ -236,21 +213,39 @@ final class MessageRows {
 
   void removeReaction(Reaction reaction) {
     SqliteChatState.mustChange(
-        removeReaction.with(reaction.message(), reaction.id()), "reaction", reaction.id());
+        main.query("DELETE FROM reaction WHERE message = ? AND id = ?")
+            .with(reaction.message(), reaction.id()),
+        "reaction",
+        reaction.id());
   }
 
   void addMention(long message, long account, ConversationId room, long seq) {
-    addMention.with(message, account, room.roomId(), seq).update();
+    main.query("INSERT INTO mention(id, account, room, seq) VALUES (?, ?, ?, ?)")
+        .with(message, account, room.roomId(), seq)
+        .update();
   }
 
   Optional<Long> lastMention(long account, ConversationId room) {
-    return lastMention.with(account, room.roomId()).first(row -> row.getLong(1));
+    return main.query(
+            "SELECT id FROM mention WHERE account = ? AND room = ? ORDER BY seq DESC LIMIT 1")
+        .with(account, room.roomId())
+        .first(row -> row.getLong(1));
   }
 
   /// The number of messages of the room after `seq` that mention the account, without deleted and
   /// hidden ones, counted up to a limit.
   long mentionsAfter(long account, ConversationId room, long seq) {
     Check.that(room.isRoom(), "mentions are of rooms");
-    return mentionsAfter.with(account, room.roomId(), seq).number();
+    return main.query(
+            "SELECT count(*) FROM (SELECT id, seq FROM mention WHERE account IN (?1, "
+                + ChatState.ALL_MEMBERS
+                + ") AND room = ?2"
+                + " AND seq > ?3 LIMIT "
+                + MENTIONS_MAX
+                + ") AS found WHERE (SELECT deleted = 0 FROM message WHERE id = found.id)"
+                + " AND NOT EXISTS (SELECT 1 FROM message_change WHERE kind = 2 AND account = ?1"
+                + " AND low = 0 AND high = ?2 AND seq = found.seq)")
+        .with(account, room.roomId(), seq)
+        .number();
   }
 }

@@ -53,6 +53,7 @@ public final class SqliteChatState extends AccountRelations {
   /// The maximum number of accounts for which it is cached whether they block anybody.
   private static final int BLOCKERS_MAX = 16_384;
 
+  private final Sqlite main;
   private final AppliedState state;
   private final MemtableList memtableList;
   private final ChatRows rows;
@@ -61,33 +62,7 @@ public final class SqliteChatState extends AccountRelations {
   private final FileRows files;
   private final RequestPacker packer;
   private final DedupTableLoader newestRequests;
-  private final PreparedQuery addAccount;
-  private final PreparedQuery guests;
-  private final PreparedQuery hasPasswords;
-  private final PreparedQuery setUsername;
-  private final PreparedQuery setGeneration;
-  private final PreparedQuery setLastSeen;
-  private final PreparedQuery setPassword;
-  private final PreparedQuery setDisabled;
-  private final PreparedQuery setInvited;
-  private final PreparedQuery addAnnouncement;
-  private final PreparedQuery addRoom;
-  private final PreparedQuery closeRoom;
-  private final PreparedQuery closedAt;
-  private final PreparedQuery setTopic;
-  private final PreparedQuery setPrivate;
-  private final PreparedQuery setPins;
-  private final PreparedQuery addMember;
-  private final PreparedQuery removeMember;
   private final PreparedQuery countMembers;
-  private final PreparedQuery setRole;
-  private final PreparedQuery memberCount;
-  private final PreparedQuery ownerCount;
-  private final PreparedQuery successor;
-  private final PreparedQuery addMessage;
-  private final PreparedQuery addMark;
-  private final PreparedQuery addRoomEvent;
-  private final PreparedQuery kicksSince;
   private final RequestOutcomes requests;
 
   private final RowCache<Long, Account> accounts;
@@ -116,6 +91,7 @@ public final class SqliteChatState extends AccountRelations {
       AppliedState state,
       MemtableList memtableList,
       RequestPacker packer) {
+    this.main = main;
     super(main);
     this.state = state;
     this.memtableList = memtableList;
@@ -131,57 +107,7 @@ public final class SqliteChatState extends AccountRelations {
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
     rooms = new RowCache<>(ROOMS_MAX, rows::room);
     members = new RowCache<>(MEMBERS_MAX, key -> rows.member(key.room(), key.account()));
-    addAccount =
-        main.prepare(
-            "INSERT INTO account("
-                + ChatRows.ACCOUNT_COLUMNS
-                + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
-    guests = main.prepare(GUESTS + " ORDER BY id");
-    hasPasswords = main.prepare("SELECT EXISTS (SELECT 1 FROM account WHERE password_hash <> '')");
-    setUsername = main.prepare("UPDATE account SET username = ? WHERE id = ?");
-    setGeneration = main.prepare("UPDATE account SET generation = ? WHERE id = ?");
-    setLastSeen = main.prepare("UPDATE account SET last_seen = ? WHERE id = ?");
-    setPassword =
-        main.prepare("UPDATE account SET password_hash = ?, deleted = ?, reset = ? WHERE id = ?");
-    setDisabled = main.prepare("UPDATE account SET disabled = ? WHERE id = ?");
-    setInvited = main.prepare("UPDATE account SET uninvited = 0 WHERE id = ?");
-    addAnnouncement =
-        main.prepare("INSERT INTO announcement(id, time, text, until) VALUES (?, ?, ?, ?)");
-    addRoom =
-        main.prepare(
-            "INSERT INTO room(id, name, topic, private, closed, members) VALUES (?, ?, ?, ?, ?, 0)");
-    closeRoom = main.prepare("UPDATE room SET closed = ? WHERE id = ?");
-    closedAt = main.prepare("SELECT closed FROM room WHERE id = ?");
-    setTopic = main.prepare("UPDATE room SET topic = ? WHERE id = ?");
-    setPrivate = main.prepare("UPDATE room SET private = ? WHERE id = ?");
-    setPins = main.prepare("UPDATE room SET pins = ? WHERE id = ?");
-    addMember =
-        main.prepare("INSERT INTO room_member(room, account, role, joined) VALUES (?, ?, ?, ?)");
-    removeMember = main.prepare("DELETE FROM room_member WHERE room = ? AND account = ?");
     countMembers = main.prepare("UPDATE room SET members = members + ? WHERE id = ?");
-    setRole = main.prepare("UPDATE room_member SET role = ? WHERE room = ? AND account = ?");
-    memberCount = main.prepare("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)");
-    ownerCount = main.prepare("SELECT count(*) FROM room_member WHERE room = ? AND role = ?");
-    successor =
-        main.prepare(
-            "SELECT room, account, role, joined FROM room_member WHERE room = ? AND account <> ?"
-                + " ORDER BY account IN ("
-                + GUESTS
-                + "), role DESC, joined LIMIT 1");
-    addMessage =
-        main.prepare(
-            "INSERT INTO message("
-                + ChatRows.MESSAGE_COLUMNS
-                + ", files) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
-    addMark = main.prepare("INSERT INTO mark(id, account, low, high, seq) VALUES (?, ?, ?, ?, ?)");
-    addRoomEvent =
-        main.prepare(
-            "INSERT INTO room_event(id, part, room, account, by, change, detail)"
-                + " VALUES (?, ?, ?, ?, ?, ?, ?)");
-    kicksSince =
-        main.prepare(
-            "SELECT count(*) FROM room_event"
-                + " WHERE account = ? AND id > ? AND room = ? AND change = 'KICKED'");
     requests = new RequestOutcomes(main);
   }
 
@@ -244,7 +170,10 @@ public final class SqliteChatState extends AccountRelations {
   public void addAccount(Account account) {
     names.forget(account.username());
     accounts.forget(account.id());
-    addAccount
+    main.query(
+            "INSERT INTO account("
+                + ChatRows.ACCOUNT_COLUMNS
+                + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
         .set(1, account.id())
         .set(2, account.username())
         .set(3, account.passwordHash())
@@ -260,12 +189,13 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public boolean hasPasswords() {
-    return hasPasswords.number() != 0;
+    return main.query("SELECT EXISTS (SELECT 1 FROM account WHERE password_hash <> '')").number()
+        != 0;
   }
 
   @Override
   public List<Long> guests() {
-    return guests.list(row -> row.getLong(1));
+    return main.query(GUESTS + " ORDER BY id").list(row -> row.getLong(1));
   }
 
   @Override
@@ -273,20 +203,29 @@ public final class SqliteChatState extends AccountRelations {
     names.forget(account(account).orElseThrow().username());
     names.forget(newName);
     accounts.forget(account);
-    mustChange(setUsername.set(1, newName).set(2, account), "account", account);
+    mustChange(
+        main.query("UPDATE account SET username = ? WHERE id = ?").set(1, newName).set(2, account),
+        "account",
+        account);
     removeBlocksAgainst(account);
   }
 
   @Override
   public void setGeneration(long account, long generation) {
     accounts.forget(account);
-    mustChange(setGeneration.with(generation, account), "account", account);
+    mustChange(
+        main.query("UPDATE account SET generation = ? WHERE id = ?").with(generation, account),
+        "account",
+        account);
   }
 
   @Override
   public void setLastSeen(long account, long time) {
     accounts.forget(account);
-    mustChange(setLastSeen.with(time, account), "account", account);
+    mustChange(
+        main.query("UPDATE account SET last_seen = ? WHERE id = ?").with(time, account),
+        "account",
+        account);
   }
 
   @Override
@@ -302,18 +241,24 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void setDisabled(long account, long time) {
     accounts.forget(account);
-    mustChange(setDisabled.with(time, account), "account", account);
+    mustChange(
+        main.query("UPDATE account SET disabled = ? WHERE id = ?").with(time, account),
+        "account",
+        account);
   }
 
   @Override
   public void setInvited(long account) {
     accounts.forget(account);
-    mustChange(setInvited.with(account), "account", account);
+    mustChange(
+        main.query("UPDATE account SET uninvited = 0 WHERE id = ?").with(account),
+        "account",
+        account);
   }
 
   @Override
   public void addAnnouncement(ChatEvent.Announced announcement, long until) {
-    addAnnouncement
+    main.query("INSERT INTO announcement(id, time, text, until) VALUES (?, ?, ?, ?)")
         .with(announcement.id(), announcement.time())
         .set(3, announcement.text())
         .set(4, until)
@@ -330,7 +275,11 @@ public final class SqliteChatState extends AccountRelations {
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
     accounts.forget(account);
     mustChange(
-        setPassword.set(1, passwordHash).set(2, deleted).set(3, reset).set(4, account),
+        main.query("UPDATE account SET password_hash = ?, deleted = ?, reset = ? WHERE id = ?")
+            .set(1, passwordHash)
+            .set(2, deleted)
+            .set(3, reset)
+            .set(4, account),
         "account",
         account);
   }
@@ -365,7 +314,8 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void addRoom(Room room) {
     rooms.forget(room.id());
-    addRoom
+    main.query(
+            "INSERT INTO room(id, name, topic, private, closed, members) VALUES (?, ?, ?, ?, ?, 0)")
         .set(1, room.id())
         .set(2, room.name())
         .set(3, room.topic())
@@ -377,32 +327,45 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void closeRoom(long room, long time) {
     rooms.forget(room);
-    mustChange(closeRoom.with(time, room), "room", room);
+    mustChange(
+        main.query("UPDATE room SET closed = ? WHERE id = ?").with(time, room), "room", room);
     removeAllFrom(room);
   }
 
   @Override
   public long closedAt(long room) {
-    return closedAt.with(room).first(row -> row.getLong(1)).orElse(0L);
+    return main.query("SELECT closed FROM room WHERE id = ?")
+        .with(room)
+        .first(row -> row.getLong(1))
+        .orElse(0L);
   }
 
   @Override
   public void setTopic(long room, String topic) {
     rooms.forget(room);
-    mustChange(setTopic.set(1, topic).set(2, room), "room", room);
+    mustChange(
+        main.query("UPDATE room SET topic = ? WHERE id = ?").set(1, topic).set(2, room),
+        "room",
+        room);
   }
 
   @Override
   public void setPrivate(long room, boolean isPrivate) {
     rooms.forget(room);
-    mustChange(setPrivate.with(isPrivate ? 1 : 0, room), "room", room);
+    mustChange(
+        main.query("UPDATE room SET private = ? WHERE id = ?").with(isPrivate ? 1 : 0, room),
+        "room",
+        room);
   }
 
   @Override
   public void setPins(long room, List<Long> seqs) {
     rooms.forget(room);
     String text = seqs.stream().map(Object::toString).collect(Collectors.joining(" "));
-    mustChange(setPins.set(1, text).set(2, room), "room", room);
+    mustChange(
+        main.query("UPDATE room SET pins = ? WHERE id = ?").set(1, text).set(2, room),
+        "room",
+        room);
   }
 
   @Override
@@ -413,7 +376,7 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void addMember(RoomMember member) {
     members.forget(new MemberKey(member.room(), member.account()));
-    addMember
+    main.query("INSERT INTO room_member(room, account, role, joined) VALUES (?, ?, ?, ?)")
         .with(member.room(), member.account(), ChatRows.codeOf(member.role()), member.joined())
         .update();
     mustChange(countMembers.with(1, member.room()), "room", member.room());
@@ -422,29 +385,48 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void removeMember(long room, long account) {
     members.forget(new MemberKey(room, account));
-    mustChange(removeMember.with(room, account), "member", account);
+    mustChange(
+        main.query("DELETE FROM room_member WHERE room = ? AND account = ?").with(room, account),
+        "member",
+        account);
     mustChange(countMembers.with(-1, room), "room", room);
   }
 
   @Override
   public void setRole(long room, long account, RoomRole role) {
     members.forget(new MemberKey(room, account));
-    mustChange(setRole.with(ChatRows.codeOf(role), room, account), "member", account);
+    mustChange(
+        main.query("UPDATE room_member SET role = ? WHERE room = ? AND account = ?")
+            .with(ChatRows.codeOf(role), room, account),
+        "member",
+        account);
   }
 
   @Override
   public int memberCount(long room) {
-    return Math.toIntExact(memberCount.with(room).number());
+    return Math.toIntExact(
+        main.query("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)")
+            .with(room)
+            .number());
   }
 
   @Override
   public int ownerCount(long room) {
-    return Math.toIntExact(ownerCount.with(room, ChatRows.codeOf(RoomRole.OWNER)).number());
+    return Math.toIntExact(
+        main.query("SELECT count(*) FROM room_member WHERE room = ? AND role = ?")
+            .with(room, ChatRows.codeOf(RoomRole.OWNER))
+            .number());
   }
 
   @Override
   public Optional<RoomMember> successor(long room, long leaving) {
-    return successor.with(room, leaving).first(ChatRows::readMember);
+    return main.query(
+            "SELECT room, account, role, joined FROM room_member WHERE room = ? AND account <> ?"
+                + " ORDER BY account IN ("
+                + GUESTS
+                + "), role DESC, joined LIMIT 1")
+        .with(room, leaving)
+        .first(ChatRows::readMember);
   }
 
   @Override
@@ -472,6 +454,11 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void addMessage(Message message) {
     ConversationId conversation = message.conversation();
+    PreparedQuery addMessage =
+        main.query(
+            "INSERT INTO message("
+                + ChatRows.MESSAGE_COLUMNS
+                + ", files) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     addMessage
         .with(
             message.id(),
@@ -570,7 +557,9 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addMark(long id, long account, ConversationId conversation, long seq) {
-    addMark.with(id, account, conversation.low(), conversation.high(), seq).update();
+    main.query("INSERT INTO mark(id, account, low, high, seq) VALUES (?, ?, ?, ?, ?)")
+        .with(id, account, conversation.low(), conversation.high(), seq)
+        .update();
     addPending(new MemtableRow.Read(id, conversation, seq, account));
   }
 
@@ -582,7 +571,9 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addRoomEvent(ChatEvent.RoomChanged event) {
-    addRoomEvent
+    main.query(
+            "INSERT INTO room_event(id, part, room, account, by, change, detail)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?)")
         .with(event.id(), event.part(), event.room(), event.account(), event.by())
         .set(6, event.change().name())
         .set(7, event.detail())
@@ -591,7 +582,12 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public boolean wasKickedSince(long id, long room, long account) {
-    return kicksSince.with(account, id, room).number() > 0;
+    return main.query(
+                "SELECT count(*) FROM room_event"
+                    + " WHERE account = ? AND id > ? AND room = ? AND change = 'KICKED'")
+            .with(account, id, room)
+            .number()
+        > 0;
   }
 
   @Override
