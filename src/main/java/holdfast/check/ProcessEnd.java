@@ -27,6 +27,26 @@ public final class ProcessEnd implements Runnable {
     return Thread.ofPlatform().name(name).uncaughtExceptionHandler(ProcessEnd::onFailure);
   }
 
+  /// Runs `action` if the process is asked to end, for example by Ctrl-C, before the result is
+  /// closed.
+  public static Hook onShutdown(String name, Runnable action) {
+    Thread thread = new Thread(action, name);
+    Runtime.getRuntime().addShutdownHook(thread);
+    return new Hook(thread);
+  }
+
+  /// A registered shutdown hook.
+  public record Hook(Thread thread) implements AutoCloseable {
+    @Override
+    public void close() {
+      try {
+        Runtime.getRuntime().removeShutdownHook(thread);
+      } catch (IllegalStateException e) {
+        // The process is exiting, and the hook is running.
+      }
+    }
+  }
+
   /// Ends the process without running shutdown hooks. Never returns.
   public static void halt(int status) {
     try {
@@ -79,5 +99,11 @@ public final class ProcessEnd implements Runnable {
     } catch (RuntimeException | Error e) {
       failure.printStackTrace(System.err);
     }
+  }
+
+  /// A failure after which a server must not go on with its data, however often it is started.
+  public interface LostData {
+    /// What happened and what the operator must do, as a sentence; empty if another start may help.
+    Optional<String> remedy();
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.check;
 
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -42,6 +43,11 @@ public final class StandardOutput extends OutputStream {
   public static void install(IntConsumer exit) {
     INSTANCE.exit = exit;
     System.setOut(new PrintStream(INSTANCE, true, System.out.charset()));
+  }
+
+  /// Whether a user works at a terminal: neither input nor output is redirected.
+  public static boolean isTerminal() {
+    return Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
   }
 
   /// From now on the process ends with status 1 when its output is cut, also while it has nothing

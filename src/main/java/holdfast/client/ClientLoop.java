@@ -6,6 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.client.KnownServers.KnownServer;
+import holdfast.client.PendingRequests.PendingRequest;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;

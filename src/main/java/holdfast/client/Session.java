@@ -4,6 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
+import holdfast.client.PendingRequests.PendingRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,20 +4,22 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
 import holdfast.chat.model.StoredFile;
+import holdfast.check.StandardOutput;
 import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalWriter;
-import holdfast.operate.BackupFetch;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
+import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.StateFile;
-import java.io.Console;
+import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -42,8 +44,10 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class BackupCommand extends ConfiguredCommand {
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
-  private static final Duration PIECE_MAX = Duration.ofMinutes(2);
+  /// How long a server may take for a part, which may have to wait for a check.
+  private static final Duration PART_MAX = Duration.ofMinutes(2);
+
+  private static final int PERCENT = 100;
 
   @Parameters(paramLabel = "FILE", description = "File to create; it must not exist.")
   private Path file = Path.of("holdfast.backup");
@@ -51,7 +55,6 @@ final class BackupCommand extends ConfiguredCommand {
   @Option(
       names = "--server",
       paramLabel = "N",
-      converter = ServerIdConverter.class,
       description = "The server to copy from (default: the backup server with the lowest lag).")
   private Optional<ServerId> server = Optional.empty();
 
@@ -79,7 +82,7 @@ final class BackupCommand extends ConfiguredCommand {
       out.println("copying the database of server " + from.get().id());
       out.flush();
       StateFile stateFile =
-          BackupFetch.run(
+          downloadDatabase(
               link, file, progress(TerminalWriter.unfiltered(spec.commandLine().getErr())));
       out.println(
           "%s: %d accounts and %d messages, up to log index %d (%s) of cluster %s"
@@ -123,7 +126,7 @@ final class BackupCommand extends ConfiguredCommand {
             new ServerAdmin.BackupFile(RequestHeader.PLAIN, stored.key(), draft.length());
         byte[] piece =
             Base64.getDecoder()
-                .decode(link.ask(request, OkPayload.BackupPiece.class, PIECE_MAX).data());
+                .decode(link.ask(request, OkPayload.BackupPiece.class, PART_MAX).data());
         if (piece.length == 0) {
           return false;
         }
@@ -138,7 +141,7 @@ final class BackupCommand extends ConfiguredCommand {
   /// The chosen server, also one that the file does not have. Without a choice the backup server
   /// with the lowest lag, to keep the load off the primary, which is used only if it is alone.
   private Optional<Member> choose(ServerConfig config) throws InterruptedException {
-    ClusterStatus status = ClusterStatus.askCluster(config, STATUS_MAX);
+    ClusterStatus status = ClusterStatus.askCluster(config);
     return status.answers().stream()
         .filter(answer -> answer.own().isPresent())
         .filter(answer -> server.isEmpty() || server.get().equals(answer.member().id()))
@@ -149,7 +152,7 @@ final class BackupCommand extends ConfiguredCommand {
   }
 
   private static LongConsumer progress(PrintWriter err) {
-    boolean watched = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
+    boolean watched = StandardOutput.isTerminal();
     long[] printed = {-1};
     return percent -> {
       if (watched && percent != printed[0]) {
@@ -158,5 +161,28 @@ final class BackupCommand extends ConfiguredCommand {
         err.flush();
       }
     };
+  }
+
+  /// Copies the database to `target`, which must not exist.
+  ///
+  /// @param progress receives the percentage
+  private static StateFile downloadDatabase(DirectClient link, Path target, LongConsumer progress)
+      throws IOException, StoreException {
+    if (Files.exists(target)) {
+      throw new IOException(target + " already exists: choose another name");
+    }
+    return BackupFile.<IOException>write(
+        target.resolveSibling(target.getFileName() + ".part"),
+        target,
+        reached -> part(link, Optional.of(reached).filter(text -> !text.isEmpty())).part(),
+        (bytes, total) -> progress.accept(Math.min(PERCENT, PERCENT * bytes / Math.max(1, total))));
+  }
+
+  private static OkPayload.BackupPart part(DirectClient link, Optional<String> after)
+      throws IOException {
+    return link.ask(
+        new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after),
+        OkPayload.BackupPart.class,
+        PART_MAX);
   }
 }

@@ -7,7 +7,6 @@ import holdfast.demo.DrillException;
 import holdfast.demo.Narrator;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -91,7 +90,7 @@ final class BenchCommand implements Callable<Integer> {
     }
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
     try (ClusterDrill drill = ClusterDrill.in(directory, SERVERS, sets);
-        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
+        var _ = drill.cluster().closeOnSignal(narrator)) {
       drill.startAll();
       drill.awaitAllUp();
       measure(drill.cluster().members());

@@ -4,7 +4,6 @@ import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
-import holdfast.console.ConsoleOptions;
 import holdfast.console.ConsoleStart;
 import holdfast.operate.OperatorClient;
 import holdfast.transport.tls.ServerTrust;
@@ -12,13 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `chat` command: starts the console client.
 @Command(
@@ -35,7 +30,7 @@ import picocli.CommandLine.Spec;
       "  echo '#plans backup is done' | chat --batch --user robot --password-file secret"
     },
     mixinStandardHelpOptions = true)
-final class ChatCommand implements Callable<Integer> {
+final class ChatCommand extends ConfiguredCommand {
   @Option(
       names = "--server",
       paramLabel = "HOST:PORT",
@@ -85,18 +80,14 @@ final class ChatCommand implements Callable<Integer> {
       })
   private Optional<Path> passwordFile = Optional.empty();
 
-  @Mixin private CommonOptions common = new CommonOptions();
-
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws ConfigException {
     return ConsoleStart.run(settings(), options(), System.getenv());
   }
 
   /// Returns the console's options.
-  ConsoleOptions options() {
-    return new ConsoleOptions(user, plain, batch, json, passwordFile);
+  ConsoleStart.Options options() {
+    return new ConsoleStart.Options(user, plain, batch, json, passwordFile);
   }
 
   /// Returns the client's settings. Servers are authenticated by the given fingerprint, otherwise
@@ -112,7 +103,7 @@ final class ChatCommand implements Callable<Integer> {
     if (!servers.isEmpty()) {
       return remembering;
     }
-    ServerConfig config = common.loadForClient();
+    ServerConfig config = options.loadForClient();
     return config.secret().isPresent()
         ? remembering.trusting(OperatorClient.trust(config))
         : remembering;
@@ -121,7 +112,7 @@ final class ChatCommand implements Callable<Integer> {
   /// Returns the servers given as arguments, or those of the configuration file.
   List<HostPort> addresses() throws ConfigException {
     if (servers.isEmpty()) {
-      return common.loadForClient().servers().stream()
+      return options.loadForClient().servers().stream()
           .map(member -> new HostPort(member.host(), member.clientPort()))
           .toList();
     }

@@ -1,5 +1,8 @@
 package holdfast.command;
 
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAdmin;
 import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
@@ -7,15 +10,18 @@ import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.RestoreTrial;
-import holdfast.operate.TableComparison;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +39,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class CheckCommand extends ConfiguredCommand {
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
 
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "A backup.")
   private Optional<Path> file = Optional.empty();
@@ -57,7 +62,7 @@ final class CheckCommand extends ConfiguredCommand {
 
   private int compare() throws Exception {
     ServerConfig config = options.load();
-    ClusterStatus status = ClusterStatus.askCluster(config, STATUS_MAX);
+    ClusterStatus status = ClusterStatus.askCluster(config);
     List<Member> answering = status.answers().stream().map(ClusterStatus.Answer::member).toList();
     if (answering.isEmpty()) {
       say("no server answers");
@@ -101,6 +106,86 @@ final class CheckCommand extends ConfiguredCommand {
     } catch (ChatException.Refused | IOException e) {
       failures.add(e.getMessage());
       say("server " + member.id() + ": check failed: " + e.getMessage());
+    }
+  }
+
+  /// Compares the results of table checks on several servers.
+  static final class TableComparison {
+    /// How long a check may take. It is slow on purpose, so that the server is not disturbed.
+    private static final Duration WALK_MAX = Duration.ofHours(6);
+
+    private final Map<ServerId, OkPayload.Checked> found = new TreeMap<>();
+
+    /// Lets the server at the other end of `link` check its tables up to `logIndex`. Returns lines
+    /// that report the result.
+    List<String> ask(DirectClient link, ServerId id, long logIndex) throws IOException {
+      OkPayload.Checked checked =
+          link.ask(
+              new ServerAdmin.Check(RequestHeader.PLAIN, Optional.of(logIndex)),
+              OkPayload.Checked.class,
+              WALK_MAX);
+      return add(id, checked);
+    }
+
+    List<String> add(ServerId id, OkPayload.Checked checked) {
+      found.put(id, checked);
+      long rows = checked.tables().stream().mapToLong(OkPayload.TableCheck::rows).sum();
+      List<String> lines = new ArrayList<>();
+      lines.add(
+          "server %s: %d rows in %d tables, %s"
+              .formatted(
+                  id,
+                  rows,
+                  checked.tables().size(),
+                  checked.faults().isEmpty() ? "sound" : "with faults:"));
+      checked.faults().forEach(fault -> lines.add("  " + fault));
+      return lines;
+    }
+
+    /// Returns the number of faults that servers found in their own tables.
+    int faults() {
+      return found.values().stream().mapToInt(checked -> checked.faults().size()).sum();
+    }
+
+    /// Returns the differences between servers; empty if they are equal.
+    List<String> differences() {
+      List<String> differences = new ArrayList<>();
+      Map<String, Map<String, List<ServerId>>> byPlace = new TreeMap<>();
+      found.forEach((id, checked) -> {
+        checked
+            .digest()
+            .ifPresent(digest ->
+                note(byPlace, "everything up to log index " + checked.digestIndex(), digest, id));
+        for (OkPayload.TableCheck table : checked.tables()) {
+          note(
+              byPlace,
+              "table %s up to log index %d".formatted(table.table(), table.logIndex()),
+              table.rows() + " rows, " + table.digest(),
+              id);
+        }
+      });
+      byPlace.forEach((place, digests) -> {
+        if (digests.size() > 1) {
+          differences.add(place + " differs: " + groups(digests));
+        }
+      });
+      return differences;
+    }
+
+    private static void note(
+        Map<String, Map<String, List<ServerId>>> byPlace, String place, String what, ServerId id) {
+      byPlace
+          .computeIfAbsent(place, p -> new TreeMap<>())
+          .computeIfAbsent(what, w -> new ArrayList<>())
+          .add(id);
+    }
+
+    private static String groups(Map<String, List<ServerId>> digests) {
+      List<String> groups = new ArrayList<>();
+      for (List<ServerId> ids : digests.values()) {
+        groups.add(ids.stream().map(ServerId::toString).collect(Collectors.joining(" and ")));
+      }
+      return "server " + String.join(", unlike server ", groups);
     }
   }
 }

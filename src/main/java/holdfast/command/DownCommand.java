@@ -2,16 +2,15 @@ package holdfast.command;
 
 import holdfast.check.FileOwner;
 import holdfast.config.ServerConfig;
+import holdfast.operate.BackgroundProcess;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
-import holdfast.operate.ServerStop;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ final class DownCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      converter = ServerIdConverter.class,
       description = "Only these servers (default: all that are running).")
   private List<ServerId> ids = new ArrayList<>();
 
@@ -61,10 +59,7 @@ final class DownCommand extends ConfiguredCommand {
       try {
         running(config, member.id()).ifPresent(process -> running.put(member.id(), process));
       } catch (IOException e) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(
-            "holdfast: server " + member.id() + " is not stopped: " + FileOwner.sentence(e));
-        err.flush();
+        complain("server " + member.id() + " is not stopped: " + FileOwner.sentence(e));
         worst = ExitStatus.FAILED;
       }
     }
@@ -92,7 +87,7 @@ final class DownCommand extends ConfiguredCommand {
     if (running.isEmpty()) {
       say("no server started by up is running");
     }
-    if (!ServerStop.stop(config, running, this::say)) {
+    if (!BackgroundProcess.stop(config, running, this::say)) {
       worst = ExitStatus.FAILED;
     }
   }

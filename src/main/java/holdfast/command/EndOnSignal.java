@@ -11,12 +11,13 @@ final class EndOnSignal implements AutoCloseable {
   static final int HUNG_UP = 129;
 
   private final AtomicInteger status = new AtomicInteger();
-  private final Thread hook;
+  private final ProcessEnd.Hook hook;
 
   /// @param end shuts down and returns when done
   public EndOnSignal(Runnable end) {
     hook =
-        new Thread(
+        ProcessEnd.onShutdown(
+            "stop",
             () -> {
               try {
                 end.run();
@@ -24,9 +25,7 @@ final class EndOnSignal implements AutoCloseable {
                 // The JVM's own exit status would be 143.
                 ProcessEnd.halt(status.get());
               }
-            },
-            "stop");
-    Runtime.getRuntime().addShutdownHook(hook);
+            });
     Signals.register("HUP", this::onHangUp);
   }
 
@@ -38,10 +37,6 @@ final class EndOnSignal implements AutoCloseable {
   /// Removes the handler after the command has ended by itself.
   @Override
   public void close() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException e) {
-      // A signal has arrived at the same time. The hook is running and finds nothing to end.
-    }
+    hook.close();
   }
 }

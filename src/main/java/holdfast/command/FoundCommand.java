@@ -30,7 +30,6 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class FoundCommand extends ConfiguredCommand {
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
 
   /// Longer than the server takes to refuse.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
@@ -41,7 +40,7 @@ final class FoundCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    ClusterStatus status = ClusterStatus.askCluster(config, STATUS_MAX);
+    ClusterStatus status = ClusterStatus.askCluster(config);
     if (status.answers().isEmpty()) {
       say("no server answers: start the servers first (up)");
       return ExitStatus.FAILED;

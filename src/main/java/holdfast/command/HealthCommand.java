@@ -42,7 +42,6 @@ final class HealthCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..1",
-      converter = ServerIdConverter.class,
       description = "The server's number (default: the one on this machine).")
   private Optional<ServerId> id = Optional.empty();
 
@@ -52,7 +51,6 @@ final class HealthCommand extends ConfiguredCommand {
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
-      converter = DurationConverter.class,
       description = {
         "Wait up to this long, such as 2m, until it votes and has all that was committed, and a "
             + "cluster of three or more can lose another server."

@@ -3,21 +3,24 @@ package holdfast.command;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.check.FileOwner;
-import holdfast.check.JournalPriority;
 import holdfast.check.LogEncoder;
+import holdfast.check.LogEncoder.JournalPriority;
 import holdfast.check.StandardOutput;
 import holdfast.check.TextFile;
 import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
+import holdfast.config.ConfigParsers;
 import holdfast.console.TerminalWriter;
 import holdfast.operate.LogFile;
 import holdfast.operate.OperatorClient;
+import holdfast.replication.log.ServerId;
 import holdfast.server.StartException;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,18 +53,18 @@ public final class HoldfastCommand implements Runnable {
           ChatCommand.class,
           OpenCommand.class,
           DemoCommand.class,
-          AddCommand.class,
+          MemberCommands.Add.class,
           JoinCommand.class,
-          RemoveCommand.class,
-          ReplaceCommand.class,
-          MoveCommand.class,
-          TransferCommand.class,
+          MemberCommands.Remove.class,
+          MemberCommands.Replace.class,
+          MemberCommands.Move.class,
+          MemberCommands.Transfer.class,
           BackupCommand.class,
           RestoreCommand.class,
           CheckCommand.class,
           DumpCommand.class,
           UserCommand.class,
-          RegistrationCommand.class,
+          UserCommand.RegistrationCommand.class,
           FoundCommand.class,
           SurvivorCommand.class,
           ServerCommand.class,
@@ -77,6 +80,8 @@ public final class HoldfastCommand implements Runnable {
   /// Errors of requests that are understood and not allowed.
   private static final Set<ErrorCode> REFUSALS =
       Set.of(ErrorCode.BAD_REQUEST, ErrorCode.NO_SUCH_USER, ErrorCode.UNKNOWN_TYPE);
+
+  private static final Duration DURATION_MIN = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec;
 
@@ -106,7 +111,28 @@ public final class HoldfastCommand implements Runnable {
     line.setUsageHelpAutoWidth(true);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.registerConverter(Path.class, HoldfastCommand::path);
+    line.registerConverter(ServerId.class, HoldfastCommand::serverId);
+    line.registerConverter(Duration.class, HoldfastCommand::duration);
     return line;
+  }
+
+  private static ServerId serverId(String text) {
+    if (text.matches("[1-9]\\d{0,3}") && Integer.parseInt(text) <= ServerId.MAX) {
+      return new ServerId(Integer.parseInt(text));
+    }
+    throw new TypeConversionException(
+        "'" + text + "' is not a server number (1 to " + ServerId.MAX + ")");
+  }
+
+  /// Parses a duration like `10m`, as in the configuration file.
+  private static Duration duration(String text) {
+    return Optional.of(text)
+        .filter(_ -> text.matches("\\d{1,6}[smhd]"))
+        .flatMap(ConfigParsers::duration)
+        .filter(duration -> duration.compareTo(DURATION_MIN) >= 0)
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "'" + text + "' is not a duration of at least 10s, like 90s, 10m or 2h"));
   }
 
   private static Path path(String text) {

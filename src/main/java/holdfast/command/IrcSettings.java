@@ -29,8 +29,6 @@ import java.util.stream.Collectors;
 /// @param user the account in the settings
 /// @param certificate where to write the certificate by which clients know the servers
 record IrcSettings(ServerConfig config, String user, Path certificate, PrintWriter out) {
-  /// Time for servers to say where they listen.
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
@@ -38,7 +36,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
 
   /// Where the servers listen, as they say; of those that do not answer, as the file says.
   private List<Address> addresses() throws InterruptedException {
-    Optional<ClusterStatus.Answer> view = ClusterStatus.askCluster(config, TIMEOUT).view();
+    Optional<ClusterStatus.Answer> view = ClusterStatus.askCluster(config).view();
     List<Address> addresses = new ArrayList<>();
     for (Member server : config.servers()) {
       view.flatMap(answer -> answer.row(server))

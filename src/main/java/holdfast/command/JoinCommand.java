@@ -1,20 +1,20 @@
 package holdfast.command;
 
+import holdfast.check.StandardOutput;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
 import holdfast.config.Enrollment;
 import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
+import holdfast.operate.BackgroundProcess;
 import holdfast.operate.LocalAddresses;
-import holdfast.operate.ServerStop;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import java.io.BufferedReader;
-import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ final class JoinCommand extends ConfiguredCommand {
       }
     }
     if (!isMember) {
-      ServerStop.stop(before, LocalAddresses.here(before.servers()), this::say);
+      BackgroundProcess.stop(before, LocalAddresses.here(before.servers()), this::say);
     }
     for (Path directory : unused) {
       DirectorySeeder.checkAtRest(directory);
@@ -107,7 +107,7 @@ final class JoinCommand extends ConfiguredCommand {
   }
 
   private String read() throws IOException, ConfigException {
-    if (Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false)) {
+    if (StandardOutput.isTerminal()) {
       say("Paste the line that `add` printed (it begins with hf1.):");
     }
     String line =

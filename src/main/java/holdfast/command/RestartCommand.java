@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.check.ProcessEnd;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
@@ -9,7 +10,6 @@ import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
 import holdfast.operate.RestartOrder;
-import holdfast.operate.ServerStop;
 import holdfast.operate.SilentServers;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
@@ -42,7 +42,6 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class RestartCommand extends ConfiguredCommand {
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
 
   /// Time for the others to get in sync before a server stops, and for each to serve again.
   private static final Duration SYNC_MAX = Duration.ofMinutes(2);
@@ -53,7 +52,6 @@ final class RestartCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      converter = ServerIdConverter.class,
       description = "Only these servers (default: all that up has started).")
   private List<ServerId> ids = new ArrayList<>();
 
@@ -67,7 +65,7 @@ final class RestartCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
       while (!left.isEmpty()) {
-        ClusterStatus before = ClusterStatus.askCluster(config, STATUS_MAX);
+        ClusterStatus before = ClusterStatus.askCluster(config);
         Set<ServerId> lockedOut = RestartOrder.lockedOut(before);
         left.forEach(member -> lockedOut.remove(member.id()));
         if (!lockedOut.isEmpty() || (before.answers().isEmpty() && !before.strangers().isEmpty())) {
@@ -113,7 +111,7 @@ final class RestartCommand extends ConfiguredCommand {
     return Poll.until(
         SYNC_MAX,
         () -> {
-          ClusterStatus status = ClusterStatus.askCluster(config, STATUS_MAX);
+          ClusterStatus status = ClusterStatus.askCluster(config);
           Optional<Member> next = RestartOrder.next(left, config.servers(), status);
           String reason = RestartOrder.reason(status);
           if (next.isEmpty()
@@ -129,28 +127,15 @@ final class RestartCommand extends ConfiguredCommand {
     Optional<ProcessHandle> process = PidFile.of(config, member.id()).running();
     StartWatch watch =
         new StartWatch(config, this::say, status -> StatusCommand.text(spec, config, status), 0);
-    Thread onInterrupt =
-        new Thread(() ->
-            say(
-                "interrupted while server %s was stopped. Start it: %s"
-                    .formatted(member.id(), PrintedCommand.of(spec, "up " + member.id()))));
-    Runtime.getRuntime().addShutdownHook(onInterrupt);
-    try {
+    String interrupted =
+        "interrupted while server %s was stopped. Start it: %s"
+            .formatted(member.id(), PrintedCommand.of(spec, "up " + member.id()));
+    try (var _ = ProcessEnd.onShutdown("interruption", () -> say(interrupted))) {
       if (process.isPresent()) {
-        ServerStop.stop(config, Map.of(member.id(), process.get()), this::say);
+        BackgroundProcess.stop(config, Map.of(member.id(), process.get()), this::say);
       }
       watch.add(member, Optional.of(BackgroundProcess.start(config, member.id(), options.sets())));
-    } finally {
-      removeHook(onInterrupt);
     }
     return watch.await(SYNC_MAX);
-  }
-
-  private static void removeHook(Thread hook) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException e) {
-      // It is running.
-    }
   }
 }

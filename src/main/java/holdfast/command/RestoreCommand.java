@@ -2,11 +2,11 @@ package holdfast.command;
 
 import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig;
+import holdfast.operate.BackgroundProcess;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.NewCluster;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.Recovery;
-import holdfast.operate.ServerStop;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Timeline;
@@ -95,7 +95,7 @@ final class RestoreCommand extends ConfiguredCommand {
     if (sayLosses(config, here, backup) && !yes && !isConfirmed("replace this data")) {
       return ExitStatus.FAILED;
     }
-    ServerStop.stop(config, here, this::say);
+    BackgroundProcess.stop(config, here, this::say);
     report(config, NewCluster.here(config).begin(_ -> backup, Instant.now()));
     return 0;
   }

@@ -13,12 +13,10 @@ import holdfast.server.Server;
 import holdfast.server.StartException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "Example: server 3 --set election.timeout=1500ms-3000ms"
     },
     mixinStandardHelpOptions = true)
-final class ServerCommand implements Callable<Integer> {
+final class ServerCommand extends ConfiguredCommand {
   private static final Logger log = LoggerFactory.getLogger(ServerCommand.class);
 
   private final AtomicReference<Optional<Server>> running = new AtomicReference<>(Optional.empty());
@@ -43,7 +41,6 @@ final class ServerCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "N",
-      converter = ServerIdConverter.class,
       description = "Number of the server: the N of server.N in the file.")
   private Optional<ServerId> id = Optional.empty();
 
@@ -58,8 +55,6 @@ final class ServerCommand implements Callable<Integer> {
       paramLabel = "HOST:PEER_PORT",
       description = "Any other server of the cluster; needed with --address.")
   private String seed = "";
-
-  @Mixin private CommonOptions options = new CommonOptions();
 
   @Override
   public Integer call() throws Exception {

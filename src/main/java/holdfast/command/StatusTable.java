@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.ServerStatus.ServerStats;
+import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
@@ -19,10 +20,10 @@ import java.util.stream.Collectors;
 /// Formats the cluster's status: a row of at most 80 characters per server, and sentences that say
 /// what is wrong and what to do, one a line.
 final class StatusTable {
-  /// Prefix of the servers' explanations, which the summary already contains. Shorter round trips
-  /// are not shown: on a busy machine each takes as long.
+  /// Shorter round trips are not shown: on a busy machine each takes as long.
   private static final long DISTANT_MS = 30;
 
+  /// Prefix of the servers' explanations, which the summary already contains.
   private static final String NO_PRIMARY = "no primary: ";
 
   /// From here on a lag is shown in seconds.
@@ -230,7 +231,7 @@ final class StatusTable {
   }
 
   private static String address(String host, int port) {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    return new HostPort(host, port).toString();
   }
 
   /// Without a primary, servers know only themselves, so each row comes from that server's own

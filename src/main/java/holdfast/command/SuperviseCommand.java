@@ -34,14 +34,12 @@ final class SuperviseCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      converter = ServerIdConverter.class,
       description = "Only these servers (default: all of this machine).")
   private List<ServerId> ids = new ArrayList<>();
 
   @Option(
       names = "--replace-after",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
       description =
           "Replace a server that has been dead for this time, at least 10s (default: never).")
   private Optional<Duration> replaceAfter = Optional.empty();

@@ -35,7 +35,6 @@ import picocli.CommandLine.Unmatched;
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class SurvivorCommand extends ConfiguredCommand {
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
 
   /// Longer than the server takes to refuse.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
@@ -56,7 +55,7 @@ final class SurvivorCommand extends ConfiguredCommand {
             + "in the meantime."
       })
   int continueAlone(
-      @Parameters(paramLabel = "N", converter = ServerIdConverter.class) ServerId survivor,
+      @Parameters(paramLabel = "N") ServerId survivor,
       @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
     ServerConfig config = options.load();
@@ -82,7 +81,7 @@ final class SurvivorCommand extends ConfiguredCommand {
 
   private void printPossibleLosses(ServerConfig config, ServerId survivor)
       throws InterruptedException {
-    ClusterStatus status = ClusterStatus.askCluster(config, STATUS_MAX);
+    ClusterStatus status = ClusterStatus.askCluster(config);
     String silent =
         config.servers().stream()
             .filter(member -> status.of(member).isEmpty())
@@ -102,7 +101,7 @@ final class SurvivorCommand extends ConfiguredCommand {
             + "has such writes. They are kept on its disk until --forget."
       })
   int unreplayable(
-      @Parameters(paramLabel = "N", converter = ServerIdConverter.class) ServerId server,
+      @Parameters(paramLabel = "N") ServerId server,
       @Option(names = "--json", description = "Print the logged commands as JSON lines.")
           boolean json,
       @Option(

@@ -10,7 +10,6 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.BindException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +38,6 @@ final class UpCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      converter = ServerIdConverter.class,
       description = "Only these servers (default: all of this machine).")
   private List<ServerId> ids = new ArrayList<>();
 
@@ -83,10 +81,7 @@ final class UpCommand extends ConfiguredCommand {
           start(config, member).ifPresent(started -> servers.put(member, Optional.of(started)));
         }
       } catch (IOException e) {
-        PrintWriter err = spec.commandLine().getErr();
-        err.println(
-            "holdfast: server " + member.id() + " failed to start: " + FileOwner.sentence(e));
-        err.flush();
+        complain("server " + member.id() + " failed to start: " + FileOwner.sentence(e));
         worst = ExitStatus.FAILED;
       }
     }

@@ -4,6 +4,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.Registration;
 import holdfast.check.OwnerOnly;
 import holdfast.check.SpokenSecret;
 import holdfast.check.StandardOutput;
@@ -305,7 +306,6 @@ final class UserCommand extends ConfiguredCommand {
       @Option(
               names = "--for",
               paramLabel = "DURATION",
-              converter = DurationConverter.class,
               description = "Not to those who come later than this, as in 2h (default: 7 days).")
           Optional<Duration> shown)
       throws Exception {
@@ -389,5 +389,30 @@ final class UserCommand extends ConfiguredCommand {
     }
     out.flush();
     return 0;
+  }
+
+  /// The `registration` command: says who may sign up.
+  @Command(
+      name = "registration",
+      description = {
+        "Say who may sign up, from now on and on all servers.",
+        "open: everybody, as in a new cluster. guests: the same, and people may look around "
+            + "without an account; they are gone when they leave. invite: who has an invite code; "
+            + "see user invite. closed: nobody; user create makes accounts."
+      },
+      footer = {"", "Exit status: 0 done, 4 refused, 1 result unknown or no server answers."},
+      mixinStandardHelpOptions = true)
+  static final class RegistrationCommand extends ConfiguredCommand {
+    @Parameters(paramLabel = "guests|open|invite|closed", description = "Who may sign up.")
+    private String registration = "";
+
+    @Override
+    public Integer call() throws Exception {
+      ask(
+          new UserAdmin.SetRegistration(OperatorClient.repeatable(), registration),
+          OkPayload.Written.class);
+      say(Registration.of(registration).orElseThrow().sentence());
+      return 0;
+    }
   }
 }

@@ -17,7 +17,7 @@ public final class ConfigParsers {
 
   private ConfigParsers() {}
 
-  static Optional<Duration> duration(String text) {
+  public static Optional<Duration> duration(String text) {
     Matcher matcher = DURATION.matcher(text);
     if (!matcher.matches()) {
       return Optional.empty();

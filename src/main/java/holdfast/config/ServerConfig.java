@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -558,6 +559,57 @@ public record ServerConfig(
 
     private static boolean isAllowed(ConfigKey setting, long value) {
       return value >= setting.min() && value <= setting.max();
+    }
+  }
+
+  /// Backups by the clock.
+  ///
+  /// @param folder where they are written
+  /// @param hour the hour of the day, UTC
+  /// @param keep how many are kept
+  public record BackupConfig(Path folder, int hour, int keep) {}
+
+  /// What the file says about TLS. It is on wherever there is a `cluster.secret`.
+  ///
+  /// @param plainClients whether clients on other machines may connect without it
+  /// @param certificate the public certificate, for clients that are not Holdfast's own
+  public record EncryptionConfig(boolean plainClients, Optional<CertificateFiles> certificate) {
+    /// Two files in PEM, which may change while the server runs.
+    public record CertificateFiles(Path certificate, Path key) {}
+  }
+
+  /// The port for browsers.
+  ///
+  /// @param address where this server serves the page; empty: nowhere
+  /// @param url the one address that people are given: a name for all servers, or a proxy
+  /// @param servers how a page reaches a certain server, with `{N}` for its number
+  /// @param origins further addresses that the page may come from
+  public record WebConfig(
+      Optional<HttpAddress> address,
+      Optional<String> url,
+      Optional<String> servers,
+      List<String> origins) {
+    /// Stands for a server's number in `servers`.
+    static final String NUMBER = "{N}";
+
+    public WebConfig {
+      origins = List.copyOf(origins);
+    }
+
+    /// The addresses of the page that are not a certain server's.
+    public Stream<String> names() {
+      return Stream.concat(url.stream(), origins.stream());
+    }
+
+    /// Whether only browsers on the machine of `server` reach its port, while other machines have
+    /// servers, too: its address would mean another server there.
+    public boolean isHidden(Member server) {
+      return !isOpen() && !MemberReader.isLoopback(server.host());
+    }
+
+    /// Whether other machines reach the page.
+    public boolean isOpen() {
+      return address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent();
     }
   }
 }

@@ -5,10 +5,12 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
+import holdfast.check.ProcessEnd;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
+import holdfast.console.SavedSessions.SessionSaver;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -171,10 +173,10 @@ public final class Console {
         .flatMap(List::stream)
         .forEach(a -> listening.onEvent(new ServerEvent.Announcement(a.text(), a.time(), "")));
     // The terminal may be closed, or the process be ended, at any moment.
-    Thread lastSave = new Thread(chat::save, "console-last-save");
-    Runtime.getRuntime().addShutdownHook(lastSave);
-    Chat.End end = chat.read(false);
-    removeHook(lastSave);
+    Chat.End end;
+    try (var _ = ProcessEnd.onShutdown("console-last-save", chat::save)) {
+      end = chat.read(false);
+    }
     chat.outbox.named(saver.keeps() && end == Chat.End.QUIT).forEach(output::info);
     return switch (end) {
       case QUIT -> {
@@ -192,14 +194,6 @@ public final class Console {
         yield Optional.empty();
       }
     };
-  }
-
-  private static void removeHook(Thread hook) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException e) {
-      // The process is exiting, and the hook is running.
-    }
   }
 
   /// Welcomes the user, and opens the conversation that was open last; for a new account, its room.

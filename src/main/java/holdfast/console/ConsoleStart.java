@@ -33,8 +33,7 @@ public final class ConsoleStart {
   ///
   /// @param settings servers to connect to, and how
   /// @return the exit status, one of the constants of `Console`
-  public static int run(
-      ClientSettings settings, ConsoleOptions options, Map<String, String> environment) {
+  public static int run(ClientSettings settings, Options options, Map<String, String> environment) {
     if (options.isScript()) {
       return script(settings, options);
     }
@@ -66,7 +65,7 @@ public final class ConsoleStart {
   }
 
   /// Reads the first line of the file given with --password-file, if any.
-  private static Optional<String> passwordFrom(ConsoleOptions options, PrintWriter err)
+  private static Optional<String> passwordFrom(Options options, PrintWriter err)
       throws IOException {
     if (options.passwordFile().isEmpty()) {
       return Optional.empty();
@@ -76,7 +75,7 @@ public final class ConsoleStart {
     return TextFile.read(file).lines().findFirst();
   }
 
-  private static int script(ClientSettings settings, ConsoleOptions options) {
+  private static int script(ClientSettings settings, Options options) {
     PrintWriter err = TerminalWriter.of(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     LineNumberReader in = input();
     Optional<String> password;
@@ -115,18 +114,18 @@ public final class ConsoleStart {
     return new LineNumberReader(new InputStreamReader(System.in, charset));
   }
 
-  private static Screen screen(ConsoleOptions options, Map<String, String> environment) {
+  private static Screen screen(Options options, Map<String, String> environment) {
     Optional<java.io.Console> console =
         Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal);
     if (console.isEmpty()) {
-      return new PlainScreen(
+      return new Screen.Plain(
           input(),
           TerminalWriter.of(new PrintWriter(System.out, true, StandardCharsets.UTF_8)),
           Optional.empty());
     }
     if (options.plain() || isDumb(environment)) {
       java.io.Console typed = console.get();
-      return new PlainScreen(
+      return new Screen.Plain(
           new BufferedReader(typed.reader()),
           typed.writer(),
           Optional.of(
@@ -141,6 +140,22 @@ public final class ConsoleStart {
           colours(environment));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Options of the `chat` command.
+  ///
+  /// @param user name to log in with; empty: asks for it
+  /// @param plain prints lines without colours, even if the terminal could edit lines
+  /// @param batch reads commands and prints only their results
+  /// @param json prints events and replies as JSON lines
+  /// @param passwordFile file with the password in its first line, for `batch` and `json`; empty:
+  ///   the first line of the input is the password
+  public record Options(
+      String user, boolean plain, boolean batch, boolean json, Optional<Path> passwordFile) {
+    /// Returns true for the modes without prompts.
+    boolean isScript() {
+      return batch || json;
     }
   }
 }

@@ -1,10 +1,14 @@
 package holdfast.console;
 
 import holdfast.console.Output.PrintedMessage;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntSupplier;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
@@ -123,5 +127,82 @@ final class LineRenderer {
   private static AttributedStyle colour(String name) {
     return AttributedStyle.BOLD.foreground(
         SENDERS.get(Math.floorMod(name.hashCode(), SENDERS.size())));
+  }
+
+  /// Wraps text to a number of terminal columns, between words where possible.
+  public static final class Wrapping {
+    /// Minimum width; text is not wrapped below it.
+    public static final int COLUMNS_MIN = 10;
+
+    private Wrapping() {}
+
+    /// Splits a text into lines of at most `columns`. Below `COLUMNS_MIN`, only at its own
+    /// newlines.
+    public static List<String> lines(String text, int columns) {
+      List<String> lines = new ArrayList<>();
+      for (String paragraph : text.split("\n", -1)) {
+        if (columns < COLUMNS_MIN) {
+          lines.add(paragraph);
+        } else {
+          wrap(paragraph, columns, lines);
+        }
+      }
+      return lines;
+    }
+
+    private static void wrap(String paragraph, int columns, List<String> lines) {
+      int start = 0;
+      int lastSpace = -1;
+      int used = 0;
+      int i = 0;
+      while (i < paragraph.length()) {
+        boolean isSpace = paragraph.charAt(i) == ' ';
+        int end = Graphemes.end(paragraph, i);
+        int width = Graphemes.width(paragraph, i, end);
+        if (used + width > columns && i > start) {
+          int cut = isSpace ? i : lastSpace > start ? lastSpace : i;
+          lines.add(paragraph.substring(start, cut));
+          start = cut;
+          if (start < paragraph.length() && paragraph.charAt(start) == ' ') {
+            start++;
+          }
+          i = start;
+          used = 0;
+          lastSpace = -1;
+          continue;
+        }
+        if (isSpace) {
+          lastSpace = i;
+        }
+        used += width;
+        i = end;
+      }
+      lines.add(paragraph.substring(start));
+    }
+  }
+
+  /// Formats times relative to a current time and a time zone.
+  ///
+  /// @param now ms
+  public record Dates(ZoneId zone, long now) {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
+    private static final DateTimeFormatter DAY_AND_TIME =
+        DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH);
+    private static final DateTimeFormatter YEAR_AND_TIME =
+        DateTimeFormatter.ofPattern("d MMM yyyy HH:mm", Locale.ENGLISH);
+
+    private ZonedDateTime at(long millis) {
+      return Instant.ofEpochMilli(millis).atZone(zone);
+    }
+
+    /// Formats the time of day; adds the date unless it is today.
+    public String dayAndTime(long millis) {
+      ZonedDateTime then = at(millis);
+      ZonedDateTime present = at(now);
+      if (then.toLocalDate().equals(present.toLocalDate())) {
+        return then.format(TIME);
+      }
+      return then.format(then.getYear() == present.getYear() ? DAY_AND_TIME : YEAR_AND_TIME);
+    }
   }
 }

@@ -10,7 +10,6 @@ import holdfast.config.ConfigException;
 import holdfast.demo.ClusterDrill.Failover;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -57,7 +56,7 @@ public final class Demo {
   public static boolean run(List<String> sets, Narrator narrator, Cue cue)
       throws IOException, ConfigException, InterruptedException, SQLException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
-        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
+        var _ = drill.cluster().closeOnSignal(narrator)) {
       Demo demo = new Demo(drill, narrator, cue);
       try {
         return demo.play();

@@ -1,11 +1,11 @@
 package holdfast.demo;
 
+import holdfast.check.ProcessEnd;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.JavaCommand;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -179,27 +179,18 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Closes the cluster when this process gets Ctrl-C or SIGTERM, until the result is closed.
-  public Closeable closeOnSignal(Narrator narrator) {
-    Thread hook =
-        new Thread(
-            () -> {
-              narrator.say("interrupted: stopping the servers");
-              narrator.mute();
-              try {
-                close();
-              } catch (IOException e) {
-                // The servers have ended. A folder that remains does no harm.
-              }
-            },
-            "interruption");
-    Runtime.getRuntime().addShutdownHook(hook);
-    return () -> {
-      try {
-        Runtime.getRuntime().removeShutdownHook(hook);
-      } catch (IllegalStateException e) {
-        // The process is exiting, and the hook is running.
-      }
-    };
+  public ProcessEnd.Hook closeOnSignal(Narrator narrator) {
+    return ProcessEnd.onShutdown(
+        "interruption",
+        () -> {
+          narrator.say("interrupted: stopping the servers");
+          narrator.mute();
+          try {
+            close();
+          } catch (IOException e) {
+            // The servers have ended. A folder that remains does no harm.
+          }
+        });
   }
 
   /// Keeps the folder when the cluster is closed.

@@ -1,10 +1,9 @@
 package holdfast.demo;
 
-import java.io.Console;
+import holdfast.check.StandardOutput;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Optional;
 
 /// Prints the story of a drill, coloured on a terminal. Safe for any thread.
 public final class Narrator {
@@ -27,7 +26,7 @@ public final class Narrator {
   /// Creates a narrator with colours if the output is a terminal and NO_COLOR is not set
   /// (no-color.org).
   public static Narrator onTerminal(PrintWriter out) {
-    boolean terminal = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
+    boolean terminal = StandardOutput.isTerminal();
     String asked = System.getenv().getOrDefault("NO_COLOR", "");
     return new Narrator(out, terminal && asked.isEmpty());
   }

@@ -11,7 +11,6 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +80,7 @@ public final class WebDemo implements AutoCloseable {
   public static boolean run(List<String> sets, Narrator narrator, Consumer<URI> onReady)
       throws IOException, ConfigException, InterruptedException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
-        Closeable _ = drill.cluster().closeOnSignal(narrator);
+        var _ = drill.cluster().closeOnSignal(narrator);
         WebDemo demo = start(drill)) {
       onReady.accept(demo.address());
       while (true) {

@@ -68,6 +68,8 @@ public record ClusterStatus(
     }
   }
 
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+
   private static final int FAR_TIMES = 3;
 
   /// The part of the time for an answer (1/n) in which a silent server is asked without TLS.
@@ -138,6 +140,11 @@ public record ClusterStatus(
       throw new IllegalStateException("asking for STATUS", e.getCause());
     }
     return of(answers, members, trust, silence);
+  }
+
+  /// Asks the cluster with the usual timeout.
+  public static ClusterStatus askCluster(ServerConfig config) throws InterruptedException {
+    return askCluster(config, ANSWER_MAX);
   }
 
   /// Asks the servers of the configuration file, and then members that the cluster has at other

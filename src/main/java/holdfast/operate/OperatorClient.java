@@ -8,9 +8,9 @@ import holdfast.api.ServerAdmin;
 import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.config.ClusterSecret;
+import holdfast.config.ClusterSecret.OperatorKey;
 import holdfast.config.ConfigException;
 import holdfast.config.LocalSecret;
-import holdfast.config.OperatorKey;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -31,7 +31,6 @@ import java.util.function.Consumer;
 /// same effect however often they are sent: changes of members do nothing the second time, others
 /// have a request_id. For one thread.
 public final class OperatorClient implements Closeable {
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
   private static final Duration PROOF_MAX = Duration.ofSeconds(5);
 
@@ -179,7 +178,7 @@ public final class OperatorClient implements Closeable {
   /// Takes the servers that answer: the primary first, because it has a quorum, and `leaving` last,
   /// because it may end before it knows the result.
   private void find(Optional<ServerId> leaving) throws InterruptedException, IOException {
-    ClusterStatus.askCluster(config, STATUS_MAX).answers().stream()
+    ClusterStatus.askCluster(config).answers().stream()
         .sorted(
             Comparator.<ClusterStatus.Answer, Boolean>comparing(
                     answer -> leaving.equals(Optional.of(answer.member().id())))

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 /// Servers that run already, started by `up` or an earlier supervisor, are watched.
 public final class Supervisor {
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
-  private static final Duration STATUS_MAX = Duration.ofSeconds(1);
 
   /// The longest pause before a server starts again. The first one is 1 s, and each further failure
   /// doubles it.
@@ -125,7 +124,7 @@ public final class Supervisor {
       }
       Map<ServerId, ProcessHandle> running = new TreeMap<>();
       servers.forEach(one -> one.process.ifPresent(it -> running.put(one.member.id(), it)));
-      ServerStop.stop(config, running, log::info);
+      BackgroundProcess.stop(config, running, log::info);
       return servers.stream().noneMatch(one -> one.isRefused);
     } finally {
       ended.countDown();
@@ -229,8 +228,7 @@ public final class Supervisor {
       if (server.deadNanos.isEmpty()) {
         continue;
       }
-      Optional<ClusterStatus.Answer> primary =
-          ClusterStatus.askCluster(config, STATUS_MAX).primary();
+      Optional<ClusterStatus.Answer> primary = ClusterStatus.askCluster(config).primary();
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {

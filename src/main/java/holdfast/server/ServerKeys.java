@@ -1,7 +1,7 @@
 package holdfast.server;
 
 import holdfast.config.ClusterSecret;
-import holdfast.config.OperatorKey;
+import holdfast.config.ClusterSecret.OperatorKey;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;

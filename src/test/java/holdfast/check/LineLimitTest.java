@@ -2,6 +2,7 @@ package holdfast.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.check.LogThrottle.LineLimit;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

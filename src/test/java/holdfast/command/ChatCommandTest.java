@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.client.HostPort;
-import holdfast.console.ConsoleOptions;
+import holdfast.console.ConsoleStart;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +63,7 @@ final class ChatCommandTest {
 
   @Test
   void optionsArePassedToConsole() {
-    ConsoleOptions options = chat("--user", "alice", "--plain").options();
+    ConsoleStart.Options options = chat("--user", "alice", "--plain").options();
     assertEquals("alice", options.user());
     assertTrue(options.plain());
   }

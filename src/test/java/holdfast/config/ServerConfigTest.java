@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.config.ServerConfig.EncryptionConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;

@@ -52,7 +52,7 @@ class ConsoleTest {
 
   private int run(String user, String... lines) {
     Screen screen =
-        new PlainScreen(
+        new Screen.Plain(
             new BufferedReader(new StringReader(String.join("\n", lines) + "\n")),
             new PrintWriter(out, true),
             Optional.empty());
@@ -161,7 +161,7 @@ class ConsoleTest {
     Iterator<String> next = secrets.iterator();
     List<String> asked = new ArrayList<>();
     Screen screen =
-        new PlainScreen(
+        new Screen.Plain(
             new BufferedReader(new StringReader(String.join("\n", lines) + "\n")),
             new PrintWriter(out, true),
             Optional.of(prompt -> {
@@ -394,7 +394,7 @@ class ConsoleTest {
     FakeServer gone = server;
     gone.kill();
     Screen screen =
-        new PlainScreen(
+        new Screen.Plain(
             new BufferedReader(new StringReader("")), new PrintWriter(out, true), Optional.empty());
     ClientSettings settings =
         new ClientSettings(List.of(gone.address()), "test", ClientTimeouts.STANDARD);

@@ -56,8 +56,8 @@ class SavedSessionsTest {
 
   /// Runs a console at a terminal that prints lines.
   private void run(String user, String... lines) {
-    PlainScreen screen =
-        new PlainScreen(
+    Screen.Plain screen =
+        new Screen.Plain(
             new BufferedReader(new StringReader(String.join("\n", lines) + "\n")),
             new PrintWriter(out, true),
             Optional.of(_ -> {

@@ -4,7 +4,6 @@ import holdfast.client.ChatClient;
 import holdfast.config.ConfigException;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -76,7 +75,7 @@ public final class IrcClients implements AutoCloseable {
     List<String> all = new ArrayList<>(IrcUsers.servers(SERVERS));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        Closeable _ = drill.cluster().closeOnSignal(narrator);
+        var _ = drill.cluster().closeOnSignal(narrator);
         IrcClients clients = new IrcClients(drill, narrator)) {
       boolean held;
       try {

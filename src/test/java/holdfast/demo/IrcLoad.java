@@ -8,7 +8,6 @@ import holdfast.client.HostPort;
 import holdfast.config.ConfigException;
 import holdfast.replication.log.Member;
 import java.io.BufferedReader;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
@@ -67,7 +66,7 @@ public final class IrcLoad implements AutoCloseable {
     List<String> all = new ArrayList<>(IrcUsers.servers(SERVERS));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        Closeable _ = drill.cluster().closeOnSignal(narrator);
+        var _ = drill.cluster().closeOnSignal(narrator);
         IrcLoad load = new IrcLoad(drill, narrator, all)) {
       drill.startAll();
       drill.awaitAllUp();

@@ -2,7 +2,6 @@ package holdfast.demo;
 
 import holdfast.config.ConfigException;
 import holdfast.demo.ClusterDrill.Failover;
-import java.io.Closeable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -44,7 +43,7 @@ public final class KillTwo {
   public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
-        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
+        var _ = drill.cluster().closeOnSignal(narrator)) {
       return new KillTwo(drill, narrator).run(rounds, writers);
     }
   }

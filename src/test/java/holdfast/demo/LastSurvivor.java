@@ -5,7 +5,6 @@ import holdfast.demo.ClusterDrill.Failover;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -53,7 +52,7 @@ public final class LastSurvivor {
     List<String> all = new ArrayList<>(List.of(TAKEOVER));
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
+        var _ = drill.cluster().closeOnSignal(narrator)) {
       return new LastSurvivor(drill, narrator).run(rounds, writers);
     }
   }

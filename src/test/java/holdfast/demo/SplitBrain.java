@@ -6,7 +6,6 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -57,7 +56,7 @@ public final class SplitBrain {
     all.addAll(sets);
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
         ProxyNetwork cables = ProxyNetwork.create(drill.cluster());
-        Closeable _ = drill.cluster().closeOnSignal(narrator)) {
+        var _ = drill.cluster().closeOnSignal(narrator)) {
       return new SplitBrain(drill, cables, narrator, messages).run(rounds);
     }
   }

@@ -1,7 +1,7 @@
 package holdfast.replication.log;
 
 import holdfast.check.Check;
-import holdfast.check.LostData;
+import holdfast.check.ProcessEnd.LostData;
 import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.StoredLog.LogReader;

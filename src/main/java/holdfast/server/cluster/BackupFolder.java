@@ -1,7 +1,7 @@
 package holdfast.server.cluster;
 
 import holdfast.check.OwnerOnly;
-import holdfast.config.BackupConfig;
+import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package holdfast.server.cluster;
 
 import holdfast.check.Durations;
 import holdfast.check.FileOwner;
-import holdfast.config.BackupConfig;
+import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.FileDirectory;

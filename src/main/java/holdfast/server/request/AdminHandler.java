@@ -5,7 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
-import holdfast.config.OperatorKey;
+import holdfast.config.ClusterSecret.OperatorKey;
 import holdfast.replication.Event;
 import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.Applier;

@@ -7,7 +7,7 @@ import holdfast.api.RequestTypes;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.Outcome;
-import holdfast.check.LineLimit;
+import holdfast.check.LogThrottle.LineLimit;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;

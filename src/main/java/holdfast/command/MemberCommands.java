@@ -1,0 +1,373 @@
+package holdfast.command;
+
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAdmin;
+import holdfast.check.FileOwner;
+import holdfast.check.TextFile;
+import holdfast.client.DirectClient;
+import holdfast.config.ConfigException;
+import holdfast.config.Enrollment;
+import holdfast.config.LocalSecret;
+import holdfast.config.MemberReader;
+import holdfast.config.ServerConfig;
+import holdfast.config.ServersFile;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.LocalAddresses;
+import holdfast.operate.OperatorClient;
+import holdfast.operate.Systemd;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
+import holdfast.replication.member.MemberChange;
+import holdfast.server.JoinClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The commands that change the cluster's members or their roles.
+final class MemberCommands {
+  private MemberCommands() {}
+
+  /// A command that gives a server an address. It writes the address into this machine's file, and
+  /// prints the line for another machine.
+  abstract static class AddressChange extends ConfiguredCommand {
+
+    /// Prints how to start `added`.
+    ///
+    /// @param replaced the server that it replaces
+    void print(ServerConfig config, Member added, Optional<ServerId> replaced)
+        throws ConfigException, IOException {
+      PrintWriter out = spec.commandLine().getOut();
+      out.printf(
+          "server %s is a member of the cluster, and gets a vote when it has all data.%n",
+          added.id());
+      String file = write(config, added, replaced);
+      if (LocalAddresses.here(List.of(added)).isEmpty()) {
+        out.println(
+            "On its machine, run this line. It has the cluster's secret: show it to nobody.");
+        out.println("  " + line(config, added, file, false));
+      } else {
+        out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
+      }
+      out.flush();
+    }
+
+    /// The line that prepares another machine and starts the server there, for an installation like
+    /// this one. Other users see the words of a command, but not what echo writes.
+    ///
+    /// @param file the text of the configuration file
+    /// @param isMoved see `Enrollment`
+    String line(ServerConfig config, Member server, String file, boolean isMoved)
+        throws ConfigException {
+      Enrollment enrollment =
+          Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file);
+      return "echo %s | %s%s join"
+          .formatted(
+              enrollment.line(), Systemd.runs(config.file()) ? "sudo " : "", spec.root().name());
+    }
+
+    /// Writes the address of `added` into this machine's file, in place of the lines of removed
+    /// servers that had it: the cluster accepts no address that a member has. Shows what has
+    /// changed, or is to be changed by hand. Returns the text of the file.
+    String write(ServerConfig config, Member added, Optional<ServerId> replaced)
+        throws IOException {
+      String own = "server." + added.id();
+      Set<String> old =
+          config.servers().stream()
+              .filter(one -> replaced.equals(Optional.of(one.id())) || one.collidesWith(added))
+              .map(one -> "server." + one.id())
+              .filter(key -> !key.equals(own))
+              .collect(Collectors.toCollection(TreeSet::new));
+      String text =
+          ServersFile.with(
+              TextFile.read(config.file()),
+              key -> key.equals(own) || old.contains(key),
+              Map.of(own, MemberReader.text(added)));
+      String change =
+          "%s=%s%s"
+              .formatted(
+                  own,
+                  MemberReader.text(added),
+                  old.isEmpty() ? "" : " in place of " + String.join(", ", old));
+      try {
+        ServersFile.write(config.file(), text);
+        spec.commandLine()
+            .getOut()
+            .printf("%s has %s now: copy it to all machines.%n", config.file(), change);
+      } catch (IOException e) {
+        sayNotWritten(config, change, FileOwner.sentence(e));
+      } catch (ConfigException e) {
+        sayNotWritten(config, change, e.getMessage());
+      }
+      return text;
+    }
+
+    private void sayNotWritten(ServerConfig config, String change, String why) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "holdfast: %s was not changed: %s. On all machines it should have %s%n",
+              config.file(), why, change);
+    }
+  }
+
+  /// The `add` command: makes a new server a member before it starts.
+  @Command(
+      name = "add",
+      description = "Add a new server to the cluster, and print the command for its machine.",
+      footer = {
+        "",
+        "The new server has no vote until it runs and has all data: until then the others go on "
+            + "without it. Runs on any machine of the cluster; no other file has to be changed.",
+        "Exit status: 0 added, 4 refused, 1 result unknown or no server answers.",
+        "Example: add 4 10.0.0.4:8091:8081"
+      },
+      mixinStandardHelpOptions = true)
+  static final class Add extends AddressChange {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "N",
+        description = "Number of the new server; it must never have been used in this cluster.")
+    private ServerId id = new ServerId(1);
+
+    @Parameters(
+        index = "1",
+        paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
+        description = "Address of the new server.")
+    private String address = "";
+
+    @Override
+    public Integer call() throws Exception {
+      ServerConfig config = options.load();
+      List<Member> hidden = hidden(config);
+      if (!hidden.isEmpty()) {
+        say(openSentence(config, hidden));
+        return ExitStatus.REFUSED;
+      }
+      Member member = JoinClient.at(config, id, address);
+      ask(
+          new ServerAdmin.AddServer(RequestHeader.PLAIN, new MemberChange.Add(member)),
+          OkPayload.Empty.class);
+      print(config, member, Optional.empty());
+      return 0;
+    }
+
+    /// The members that only their own machine reaches, if the new server is on another one.
+    private List<Member> hidden(ServerConfig config) throws InterruptedException {
+      String host = address.replaceFirst(":[^:]*:[^:]*$", "").replaceAll("[\\[\\]]", "");
+      if (MemberReader.isLoopback(host)) {
+        return List.of();
+      }
+      return ClusterStatus.askCluster(config)
+          .view()
+          .map(ClusterStatus.Answer::members)
+          .orElse(List.of())
+          .stream()
+          .filter(member -> MemberReader.isLoopback(member.host()))
+          .toList();
+    }
+
+    /// How the servers of this machine get addresses that others reach.
+    private static String openSentence(ServerConfig config, List<Member> hidden) {
+      List<String> lines = new ArrayList<>();
+      lines.add(
+          "not done: only this machine reaches its servers. Write their address on the network, in"
+              + " place of HOST, into "
+              + config.file()
+              + ":");
+      for (Member member : hidden) {
+        lines.add("  server.%s=%s".formatted(member.id(), opened(member)));
+      }
+      if (config.secret().isEmpty()) {
+        lines.add("Copy the secret to its place beside that file:");
+        lines.add(
+            "  cp -p %s %s".formatted(LocalSecret.file(config.dataDir()), config.secretFile()));
+      }
+      lines.add("Stop the servers and start them again. Then repeat this command.");
+      return String.join("\n", lines);
+    }
+
+    private static String opened(Member member) {
+      return "HOST:%d:%d".formatted(member.clientPort(), member.peerPort());
+    }
+  }
+
+  /// The `replace` command: replaces a server whose disk or machine is lost.
+  @Command(
+      name = "replace",
+      description = "Replace server N by a new one.",
+      footer = {
+        "",
+        "The old server is removed permanently. The new one is a member without a vote until it runs "
+            + "and has all data. The output has the command for its machine.",
+        "Exit status: 0 replaced, 4 refused, 1 result unknown or no server answers. An interrupted "
+            + "replacement continues when the command is repeated.",
+        "Example: replace 3 --by 6 10.0.0.6:8091:8081"
+      },
+      mixinStandardHelpOptions = true)
+  static final class Replace extends AddressChange {
+    @Parameters(index = "0", paramLabel = "N", description = "Number of the server to replace.")
+    private ServerId subject = new ServerId(1);
+
+    @Option(
+        names = "--by",
+        paramLabel = "M",
+        required = true,
+        description = "Number of the new server; it must never have been used in this cluster.")
+    private ServerId successor = new ServerId(1);
+
+    @Parameters(
+        index = "1",
+        paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
+        description = "Address of the new server.")
+    private String address = "";
+
+    @Option(
+        names = "--lose-files",
+        description = "Go ahead even if the server may have the last copy of a file.")
+    private boolean loseFiles;
+
+    @Override
+    public Integer call() throws Exception {
+      ServerConfig config = options.load();
+      Member next = JoinClient.at(config, successor, address);
+      MemberChange.Replace change = new MemberChange.Replace(subject, next);
+      ask(
+          new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
+          OkPayload.Empty.class);
+      say("server %s has left the cluster for good.".formatted(subject));
+      print(config, next, Optional.of(subject));
+      return 0;
+    }
+  }
+
+  /// The `move` command: changes a server's address.
+  @Command(
+      name = "move",
+      description = "Change the address of server N. It keeps its number, data and vote.",
+      footer = {
+        "",
+        "Stop the server first: afterwards the others use only the new address. Move "
+            + "its data directory there, and start it with the printed command.",
+        "Exit status: 0 changed, 4 refused, 1 result unknown or no server answers.",
+        "Example: move 3 10.0.0.9:8091:8081"
+      },
+      mixinStandardHelpOptions = true)
+  static final class Move extends AddressChange {
+    @Parameters(index = "0", paramLabel = "N", description = "The server's number.")
+    private ServerId subject = new ServerId(1);
+
+    @Parameters(
+        index = "1",
+        paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
+        description = "The new address.")
+    private String address = "";
+
+    @Override
+    public Integer call() throws Exception {
+      ServerConfig config = options.load();
+      Member there = JoinClient.at(config, subject, address);
+      MemberChange.Move change =
+          new MemberChange.Move(subject, there.host(), there.clientPort(), there.peerPort());
+      ask(new ServerAdmin.MoveServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
+      say("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
+      String file = write(config, there, Optional.empty());
+      if (LocalAddresses.here(List.of(there)).isEmpty()) {
+        say(
+            "Take its data directory to that machine, as data/server-%s there, and delete the old copy. Then run this line there. It has the cluster's secret: show it to nobody."
+                .formatted(subject));
+        say("  " + line(config, there, file, true));
+      } else {
+        say("Start it there with its data directory, and delete the old copy:");
+        say("  " + PrintedCommand.of(spec, "up " + subject));
+      }
+      return 0;
+    }
+  }
+
+  /// The `remove` command: removes a server from the cluster permanently.
+  @Command(
+      name = "remove",
+      description = "Remove server N from the cluster permanently.",
+      footer = {
+        "",
+        "A running server shuts down by itself; a primary hands over first. Refused if too few of "
+            + "the remaining servers are in sync. Repeating the command changes nothing.",
+        "Exit status: 0 removed, 4 refused, 1 result unknown or no server answers.",
+        "Example: remove 3"
+      },
+      mixinStandardHelpOptions = true)
+  static final class Remove extends ConfiguredCommand {
+    @Parameters(paramLabel = "N", description = "The server's number, which cannot be used again.")
+    private ServerId subject = new ServerId(1);
+
+    @Option(
+        names = "--lose-files",
+        description = "Go ahead even if the server may have the last copy of a file.")
+    private boolean loseFiles;
+
+    @Override
+    public Integer call() throws Exception {
+      MemberChange.Remove change = new MemberChange.Remove(subject);
+      ask(
+          new ServerAdmin.RemoveServer(RequestHeader.PLAIN, change, loseFiles),
+          OkPayload.Empty.class);
+      say(
+          "server %s was removed. If it is running, it shuts down by itself. Its number cannot be used again"
+              .formatted(subject));
+      return 0;
+    }
+  }
+
+  /// The `transfer` command: makes another server primary.
+  @Command(
+      name = "transfer",
+      description = "Make server N primary. No write fails; a few may be slower.",
+      footer = {"", "Exit status: 0 success, 1 failed.", "Example: transfer 2"},
+      mixinStandardHelpOptions = true)
+  static final class Transfer extends ConfiguredCommand {
+    private static final Duration TRANSFER_MAX = Duration.ofSeconds(20);
+
+    @Parameters(paramLabel = "N", description = "The server's number.")
+    private ServerId target = new ServerId(1);
+
+    @Override
+    public Integer call() throws Exception {
+      ServerConfig config = options.load();
+      PrintWriter out = spec.commandLine().getOut();
+      ClusterStatus status = ClusterStatus.askCluster(config);
+      Optional<Member> primary = status.primary().map(ClusterStatus.Answer::member);
+      if (primary.isEmpty()) {
+        out.println("not done: there is no primary; see " + PrintedCommand.of(spec, "status"));
+        return ExitStatus.FAILED;
+      }
+      if (primary.get().id().equals(target)) {
+        out.println("server " + target + " is already primary");
+        return 0;
+      }
+      try (DirectClient link = OperatorClient.connect(config, primary.get())) {
+        OkPayload.PrimaryMoved moved =
+            link.ask(
+                new ServerAdmin.TransferPrimary(RequestHeader.PLAIN, target),
+                OkPayload.PrimaryMoved.class,
+                TRANSFER_MAX);
+        out.println(
+            "server %s is now primary in term %s; before, it was server %s"
+                .formatted(moved.primary(), Timeline.termText(moved.term()), primary.get().id()));
+        return 0;
+      }
+    }
+  }
+}
