@@ -251,6 +251,18 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Sets the push subscription of this login session. Without fields it is removed.
+  record SetPush(
+      RequestHeader header,
+      Optional<String> endpoint,
+      Optional<String> p256dh,
+      Optional<String> auth)
+      implements AccountWrite {
+    public SetPush {
+      Rules.subscription(endpoint, p256dh, auth);
+    }
+  }
+
   record Block(RequestHeader header, String username) implements PlainWrite {
     public Block {
       username = Rules.account("username", username);
@@ -585,6 +597,9 @@ public sealed interface ClientRequest {
   record Preferences(RequestHeader header) implements AccountRead {}
 
   record Sessions(RequestHeader header) implements AccountRead {}
+
+  /// The key to subscribe with, and the push subscription of this login session.
+  record Push(RequestHeader header) implements Read {}
 
   record Ticket(RequestHeader header, @As(secret = true) String password) implements Read {
     public Ticket {

@@ -196,6 +196,12 @@ public sealed interface OkPayload {
   /// By name.
   record Preferences(Map<String, String> preferences) implements OkPayload {}
 
+  /// The answer to PUSH.
+  ///
+  /// @param key the cluster's public VAPID key, base64url
+  /// @param endpoint left out if the login session has no subscription
+  record Push(String key, Optional<String> endpoint) implements OkPayload {}
+
   /// The last used first.
   record Sessions(List<SessionInfo> sessions) implements OkPayload {
     public Sessions {

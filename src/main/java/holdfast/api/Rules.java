@@ -47,6 +47,8 @@ final class Rules {
   private static final int QUERY_CHARACTERS_MAX = 256;
   private static final int PREFERENCE_NAME_CHARACTERS_MAX = 64;
   private static final int PREFERENCE_VALUE_CHARACTERS_MAX = 256;
+  private static final int ENDPOINT_CHARACTERS_MAX = 2_048;
+  private static final int PUSH_KEY_CHARACTERS_MAX = 128;
   private static final int PAGE_MAX = 200;
   private static final int SYNC_PAGE_MAX = 1_000;
 
@@ -285,6 +287,16 @@ final class Rules {
 
   static void preferenceValue(Optional<String> value) {
     value.ifPresent(text -> TextRules.checkText("value", text, 0, PREFERENCE_VALUE_CHARACTERS_MAX));
+  }
+
+  static void subscription(
+      Optional<String> endpoint, Optional<String> p256dh, Optional<String> auth) {
+    if (endpoint.isPresent() != p256dh.isPresent() || endpoint.isPresent() != auth.isPresent()) {
+      throw invalid("give all of `endpoint`, `p256dh` and `auth`, or none");
+    }
+    endpoint.ifPresent(url -> TextRules.checkLine("endpoint", url, 1, ENDPOINT_CHARACTERS_MAX));
+    p256dh.ifPresent(key -> TextRules.checkLine("p256dh", key, 1, PUSH_KEY_CHARACTERS_MAX));
+    auth.ifPresent(key -> TextRules.checkLine("auth", key, 1, PUSH_KEY_CHARACTERS_MAX));
   }
 
   static void client(Optional<String> client) {

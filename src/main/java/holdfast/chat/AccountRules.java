@@ -25,6 +25,9 @@ final class AccountRules {
   /// Ended sessions of an account. They are never forgotten, or their tokens would be valid again.
   private static final int ENDED_SESSIONS_MAX = 1_024;
 
+  /// Push subscriptions of an account; beyond, that of the session not used for longest ends.
+  private static final int SUBSCRIPTIONS_MAX = 16;
+
   /// The version of commands from which on a disabled account's rooms get another owner.
   private static final int OWNERS_VERSION = 3;
 
@@ -84,7 +87,14 @@ final class AccountRules {
     }
     state.putLoginSession(
         new LoginSession(
-            seen.account(), seen.id(), seen.client(), seen.begin(), time, false, asker));
+            seen.account(),
+            seen.id(),
+            seen.client(),
+            seen.begin(),
+            time,
+            false,
+            asker,
+            Optional.empty()));
   }
 
   private List<LoginSession> sessions(long account, boolean ended) {
@@ -148,6 +158,37 @@ final class AccountRules {
             account, use.generation(), use.session(), use.client(), change.time()),
         state.commandVersion() >= ASKER_VERSION ? use.asker() : 0,
         change.time());
+    return change.done();
+  }
+
+  /// Sets or removes a session's push subscription. A browser that signs in again keeps its
+  /// endpoint, so the account's other sessions lose it.
+  Outcome setPush(ChatChange change, long account, Command.SetPush set) {
+    Optional<LoginSession> session =
+        state.loginSession(account, set.session()).filter(found -> !found.ended());
+    if (session.isEmpty()) {
+      return change.refused(
+          Refusal.FORBIDDEN, "push notifications need a login session; sign in with a password");
+    }
+    state.putLoginSession(session.get().with(Optional.empty()));
+    if (set.subscription().isPresent()) {
+      endPush(change, account, set.subscription().get().endpoint());
+      sessions(account, false).stream()
+          .filter(other -> other.subscription().isPresent())
+          .sorted(Comparator.comparingLong(LoginSession::lastSeen).reversed())
+          .skip(SUBSCRIPTIONS_MAX - 1)
+          .forEach(oldest -> state.putLoginSession(oldest.with(Optional.empty())));
+      state.putLoginSession(session.get().with(set.subscription()));
+    }
+    return change.done();
+  }
+
+  Outcome endPush(ChatChange change, long account, String endpoint) {
+    for (LoginSession session : sessions(account, false)) {
+      if (session.subscription().filter(own -> own.endpoint().equals(endpoint)).isPresent()) {
+        state.putLoginSession(session.with(Optional.empty()));
+      }
+    }
     return change.done();
   }
 

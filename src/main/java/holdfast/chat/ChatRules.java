@@ -73,6 +73,8 @@ final class ChatRules {
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);
       case Command.SetPreference set -> accounts.setPreference(change, actor, set);
       case Command.SetProfile set -> accounts.setProfile(change, actor, set);
+      case Command.SetPush set -> accounts.setPush(change, actor, set);
+      case Command.EndPush end -> accounts.endPush(change, actor, end.endpoint());
       case Command.Block block -> accounts.block(change, actor, block.blocked());
       case Command.Unblock unblock -> accounts.unblock(change, actor, unblock.blocked());
       case Command.Send send -> send(change, actor, send);

@@ -5,6 +5,7 @@ import static holdfast.check.As.Form.UNLESS_ZERO;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
@@ -230,6 +231,16 @@ public sealed interface Command {
   record SetProfile(
       long time, RequestKey request, Optional<String> name, String folded, Optional<String> face)
       implements Write {}
+
+  /// Sets the push subscription of a login session, or removes it.
+  @Since(6)
+  record SetPush(
+      long time, RequestKey request, long session, Optional<LoginSession.Subscription> subscription)
+      implements Write {}
+
+  /// Removes a subscription that its push service no longer knows. Proposed by the primary.
+  @Since(6)
+  record EndPush(long time, RequestKey request, String endpoint) implements Write {}
 
   /// Refuses further direct messages from `blocked`.
   @Since(1)

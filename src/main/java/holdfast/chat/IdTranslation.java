@@ -61,6 +61,8 @@ public final class IdTranslation {
           Optional.of(new Command.SetPreference(c.time(), key, c.name(), c.value()));
       case Command.SetProfile c ->
           Optional.of(new Command.SetProfile(c.time(), key, c.name(), c.folded(), c.face()));
+      case Command.SetPush c -> Optional.of(setPush(c, key));
+      case Command.EndPush c -> Optional.of(new Command.EndPush(c.time(), key, c.endpoint()));
       case Command.Block c ->
           ids.apply(c.blocked()).map(whom -> new Command.Block(c.time(), key, whom));
       case Command.Unblock c ->
@@ -95,11 +97,7 @@ public final class IdTranslation {
       case Command.Unban c ->
           both(c.room(), c.account())
               .map(of -> new Command.Unban(c.time(), key, of.getFirst(), of.getLast()));
-      // An operator's may have no room.
-      case Command.SetInviteCode c ->
-          (c.room() == 0 ? Optional.of(0L) : ids.apply(c.room()))
-              .map(room ->
-                  new Command.SetInviteCode(c.time(), key, c.code(), room, c.uses(), c.days()));
+      case Command.SetInviteCode c -> setInviteCode(c, key);
       case Command.UseInviteCode c ->
           Optional.of(new Command.UseInviteCode(c.time(), key, c.code()));
       case Command.SetRole c ->
@@ -175,6 +173,17 @@ public final class IdTranslation {
             replyTo,
             send.notice(),
             send.files()));
+  }
+
+  private static Command.Write setPush(Command.SetPush set, RequestKey key) {
+    return new Command.SetPush(set.time(), key, set.session(), set.subscription());
+  }
+
+  /// An operator's may have no room.
+  private Optional<Command.Write> setInviteCode(Command.SetInviteCode set, RequestKey key) {
+    return (set.room() == 0 ? Optional.of(0L) : ids.apply(set.room()))
+        .map(room ->
+            new Command.SetInviteCode(set.time(), key, set.code(), room, set.uses(), set.days()));
   }
 
   private Optional<Command.Write> kick(Command.Kick kick, RequestKey key) {

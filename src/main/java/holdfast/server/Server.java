@@ -42,8 +42,10 @@ import holdfast.server.session.FlushQueue;
 import holdfast.server.session.NameCache;
 import holdfast.server.session.Presence;
 import holdfast.server.session.PresenceNotifier;
+import holdfast.server.session.PushSender;
 import holdfast.server.session.RateLimits;
 import holdfast.server.session.SessionRegistry;
+import holdfast.server.session.WebPush;
 import holdfast.server.web.FileDownloads;
 import holdfast.server.web.HostCheck;
 import holdfast.server.web.HttpPort;
@@ -133,6 +135,8 @@ public final class Server implements AutoCloseable {
   private final MessagePurge messagePurge;
   private final FileService files;
   private final Optional<AcmeOrders> acmeOrders;
+  private final PushSender pushSender;
+  private Optional<Workers.Worker> push = Optional.empty();
   private Optional<Workers.Worker> purge = Optional.empty();
   private Optional<Workers.Worker> acme = Optional.empty();
   private volatile Optional<ClientPorts> clientPorts = Optional.empty();
@@ -148,9 +152,14 @@ public final class Server implements AutoCloseable {
   ///
   /// @param limits the same on all servers
   /// @param hashKib the memory, and so the time, that hashing a password takes
-  public record Surroundings(InstantSource wallClock, ChatLimits limits, int hashKib) {
+  public record Surroundings(
+      InstantSource wallClock, ChatLimits limits, int hashKib, PushSender.Settings push) {
     public static final Surroundings USUAL =
-        new Surroundings(InstantSource.system(), ChatLimits.defaults(), PasswordHasher.MEMORY_KIB);
+        new Surroundings(
+            InstantSource.system(),
+            ChatLimits.defaults(),
+            PasswordHasher.MEMORY_KIB,
+            PushSender.Settings.USUAL);
   }
 
   /// @param configured the members until the log has a membership
@@ -203,7 +212,10 @@ public final class Server implements AutoCloseable {
     this.files = files(surroundings);
     this.acmeOrders = acmeOrders(keys, reads);
     this.admin = admin(keys, nameCache, presence);
-    this.dispatcher = dispatcher(reads, nameCache, presence, keys);
+    WebPush webPush =
+        new WebPush(views::tokenKey, surroundings.push().isService(), config.web().url());
+    this.pushSender = pushSender(surroundings.push().unread(), webPush, nameCache, presence);
+    this.dispatcher = dispatcher(reads, nameCache, presence, keys, webPush);
     OwnIdentity identity = new OwnIdentity(own, store.memberKey(), putAside, views, reads);
     this.links =
         new PeerLinks(
@@ -265,6 +277,19 @@ public final class Server implements AutoCloseable {
         });
   }
 
+  private PushSender pushSender(
+      Duration unread, WebPush webPush, NameCache nameCache, Presence presence) {
+    return new PushSender(
+        unread,
+        config.tokenLifetime(),
+        webPush,
+        store.reads(),
+        nameCache,
+        presence,
+        views,
+        replicaExecutor::propose);
+  }
+
   private long diskFree() {
     return views.current().servers().stream()
         .flatMap(server -> server.vitals().stream())
@@ -304,7 +329,7 @@ public final class Server implements AutoCloseable {
   }
 
   private RequestDispatcher dispatcher(
-      Reads reads, NameCache nameCache, Presence presence, ServerKeys keys) {
+      Reads reads, NameCache nameCache, Presence presence, ServerKeys keys, WebPush webPush) {
     return new RequestDispatcher(
         new RequestDispatcher.Settings(
             config.clusterName(),
@@ -322,6 +347,7 @@ public final class Server implements AutoCloseable {
         this::warnings,
         hasher,
         diskBudget,
+        webPush,
         logins(reads, keys),
         admin,
         files);
@@ -478,6 +504,7 @@ public final class Server implements AutoCloseable {
     ircPort = IrcPort.open(config, own, VERSION, this::open, this::onClosedPort);
     ServerAddresses.adopt(own, views.current().membership(), this::change);
     purge = Optional.of(WorkerThread.start("purge", messagePurge));
+    push = Optional.of(WorkerThread.start("push", pushSender));
     acme = acmeOrders.map(orders -> WorkerThread.start("acme", orders));
     httpPort =
         HttpEndpoints.open(
@@ -529,6 +556,7 @@ public final class Server implements AutoCloseable {
     return Stream.of(
             encryption.warnings(),
             acmeOrders.flatMap(orders -> orders.warning()).stream().toList(),
+            pushSender.warning().stream().toList(),
             backups.warnings(views.current()),
             files.warnings(),
             closedPorts)
@@ -593,6 +621,7 @@ public final class Server implements AutoCloseable {
     stopListening();
     watchdog.close();
     purge.ifPresent(Workers.Worker::end);
+    push.ifPresent(Workers.Worker::end);
     acme.ifPresent(Workers.Worker::end);
     files.close();
     try {

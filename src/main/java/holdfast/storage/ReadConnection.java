@@ -11,6 +11,7 @@ import holdfast.storage.chat.FileRows;
 import holdfast.storage.chat.ListReads;
 import holdfast.storage.chat.MissedEventsScan;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.index.IndexFile;
@@ -46,6 +47,7 @@ final class ReadConnection implements AutoCloseable {
   private final SearchReads search;
   private final ExportReads export;
   private final FileRows files;
+  private final PushReads push;
 
   ReadConnection(DataDirectory directory, MemtableList memtableList, int rowsPerConversation) {
     this.memtableList = memtableList;
@@ -63,6 +65,7 @@ final class ReadConnection implements AutoCloseable {
     search = new SearchReads(main, index, rows);
     export = new ExportReads(main);
     files = new FileRows(main);
+    push = new PushReads(main);
   }
 
   /// Rows of the main file by key. Each look-up is one statement, so it needs no snapshot.
@@ -145,6 +148,10 @@ final class ReadConnection implements AutoCloseable {
 
   FileRows files() {
     return files;
+  }
+
+  PushReads push() {
+    return push;
   }
 
   ListReads lists() {

@@ -27,6 +27,7 @@ import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import holdfast.storage.chat.Page;
+import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.sqlite.Threads;
 import java.util.ArrayList;
@@ -208,6 +209,16 @@ public final class Reads {
 
   public Optional<Message> message(long id) {
     return read(reader -> reader.rows().message(id));
+  }
+
+  /// See `PushReads.after`. `upToId` is at most `appliedId`, so this hurries no transaction.
+  public PushReads.Slice pushReceivers(long afterId, long upToId) {
+    return pool.read(reader -> reader.push().after(afterId, upToId));
+  }
+
+  /// See `PushReads.lastBefore`.
+  public long lastIdBefore(long time, long upToId) {
+    return pool.read(reader -> reader.push().lastBefore(time, upToId));
   }
 
   /// The account's preferences, ordered by name.

@@ -1,5 +1,6 @@
 // Keeps the page's files, so that it opens while the server it came from is dead. `/files.json` of any server names them and
 // their version. A page gets all its files of one version: a new one is taken into use when it is complete.
+// Also shows push notifications.
 
 const PREFIX = 'holdfast-';
 const LIST = '/files.json';
@@ -87,6 +88,41 @@ async function load(path, patience) {
   const response = await fetch(path, { cache: 'no-cache', signal: AbortSignal.timeout(patience) });
   if (!response.ok) throw new Error(`${path}: ${response.status}`);
   return response;
+}
+
+// The newest message of each conversation that this device has notified of. ui/notifications.js uses this cache, too.
+const NOTIFIED = 'notified';
+
+let notifying = Promise.resolve();
+
+// One at a time, so that the second of two equal messages is known as a repeat.
+self.addEventListener('push', event => {
+  notifying = notifying.then(() => notify(event.data.json()))
+    .catch(() => self.registration.showNotification('Holdfast', { body: 'New message', icon: '/icon.png', data: { address: '/' } }));
+  event.waitUntil(notifying);
+});
+
+// Browsers end a subscription whose messages show nothing. So a repeat, as after a change of the primary, is shown without a sound.
+async function notify({ conversation, seq, sender, name, time, text }) {
+  const isNew = await isNews(conversation, seq, time).catch(() => true);
+  const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
+  const who = name ? `@${sender} (${name})` : sender.replace(/~.*/, '');
+  const address = `/#/${encodeURIComponent(conversation.replace(/^#/, '')).replace('%40', '@')}/${seq}`;
+  const { title, body, data } = shown ??
+    { title: conversation.startsWith('#') ? `${who} in ${conversation}` : who, body: text ?? 'New message', data: { address } };
+  const options = { body, data, tag: conversation, renotify: isNew, silent: !isNew, icon: '/icon.png' };
+  await self.registration.showNotification(title, options);
+  navigator.setAppBadge?.((await self.registration.getNotifications()).length).catch(() => {});
+}
+
+// The time comes first: `seq` starts again in a room that has the name of a closed one.
+async function isNews(conversation, seq, time) {
+  const cache = await caches.open(NOTIFIED);
+  const key = `/${NOTIFIED}/${encodeURIComponent(conversation)}`;
+  const last = await (await cache.match(key))?.json();
+  if (last && (time - last.time || seq - last.seq) <= 0) return false;
+  await cache.put(key, new Response(JSON.stringify({ seq, time })));
+  return true;
 }
 
 // A click on a notification goes to its message, in a page that is open if there is one.

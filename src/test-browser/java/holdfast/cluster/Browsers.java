@@ -90,12 +90,14 @@ final class Browsers implements AutoCloseable {
   }
 
   /// Warnings and errors so far, but for requests that found a server dead or not ready: browsers
-  /// write each of those into the console, whatever the page does.
+  /// write each of those into the console, whatever the page does. So does Chromium with a push
+  /// subscription in a private window, which each visitor is.
   List<String> problems() {
     return problems.stream()
         .filter(text ->
             !text.contains("net::ERR_")
                 && !text.contains("WebSocket connection to")
+                && !text.contains("Push API in incognito mode")
                 && !text.contains("status of 503"))
         .toList();
   }

@@ -310,6 +310,7 @@ final class WebPageButtonsIT {
       alice.page().getByRole(AriaRole.RADIO, named(theme)).check();
     }
     flip("On this device");
+    flip("Show the message text");
     flip("On this device");
     click("Change the password");
     click("Cancel");

@@ -155,6 +155,10 @@ public final class SampleRequests {
 
   private static List<ClientRequest> profiles(RequestHeader header) {
     return List.of(
+        new ClientRequest.Push(header),
+        new ClientRequest.SetPush(header, none(), none(), none()),
+        new ClientRequest.SetPush(
+            header, Optional.of("https://a/b"), Optional.of("BA"), Optional.of("AA")),
         new ClientRequest.SetProfile(header, Optional.of("Anna Müller"), none()),
         new ClientRequest.SetProfile(header, none(), Optional.of("")),
         new ClientRequest.Profiles(header, List.of("anna", "bob"), false),

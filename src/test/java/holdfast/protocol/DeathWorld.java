@@ -118,6 +118,7 @@ record DeathWorld(
                 "INVITE",
                 "{'room':'%s','username':'%s'}".formatted(forGuests, leaver.name())),
             Ask.of(owner, "KICK", memberIn(toBeKicked, "")),
+            Ask.of(owner, "SET_PUSH", "{}"),
             Ask.of(owner, "BAN", banned),
             Ask.of(owner, "UNBAN", banned),
             Ask.of(owner, "SET_ROLE", memberIn(talk, ",'role':'moderator'")),

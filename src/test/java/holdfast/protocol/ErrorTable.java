@@ -364,6 +364,12 @@ public final class ErrorTable {
       PREFERENCES | alice | [] | BAD_REQUEST
       PROFILES | alice | {'usernames':[]} | BAD_REQUEST
 
+      PUSH | alice | [] | BAD_REQUEST
+
+      SET_PUSH | alice | {'endpoint':'https://web.push.apple.com/a'} | BAD_REQUEST
+      SET_PUSH | alice | {'endpoint':'https://web.push.apple.com/a','p256dh':'AA','auth':'AA'} | BAD_REQUEST
+      SET_PUSH | alice | {'endpoint':'https://127.0.0.1/a','p256dh':'AA','auth':'AA'} | FORBIDDEN
+
       SESSIONS | alice | [] | BAD_REQUEST
 
       TICKET | alice | {} | BAD_REQUEST

@@ -159,6 +159,7 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "SESSIONS", "{}"),
         Ask.of(owner, "UPLOAD", "{'file':'%s','size':9,'data':'YWJj'}".formatted("a".repeat(32))),
         Ask.of(owner, "LINKS", "{'files':['%s']}".formatted("a".repeat(32))),
+        Ask.of(owner, "PUSH", "{}"),
         Ask.of(owner, "TICKET", TestServers.PASSWORD_ONLY),
         Ask.of(owner, "CONVERSATIONS", "{}"),
         Ask.of(owner, "CONVERSATIONS", "{}", LINEARIZABLE),

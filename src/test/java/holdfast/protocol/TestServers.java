@@ -9,6 +9,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import holdfast.server.session.PushSender;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,6 +103,13 @@ public final class TestServers implements AutoCloseable {
         sets);
   }
 
+  static TestServers startWithPush(Path folder, int count, PushSender.Settings push)
+      throws Exception {
+    var surroundings =
+        new Server.Surroundings(InstantSource.system(), ChatLimits.defaults(), HASH_KIB, push);
+    return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
+  }
+
   /// Starts servers at these ports: for each its client port, then its peer port.
   static TestServers startAt(Path folder, List<Integer> ports, String... sets) throws Exception {
     Server.Surroundings usual = with(InstantSource.system(), ChatLimits.defaults());
@@ -109,7 +117,7 @@ public final class TestServers implements AutoCloseable {
   }
 
   private static Server.Surroundings with(InstantSource clock, ChatLimits limits) {
-    return new Server.Surroundings(clock, limits, HASH_KIB);
+    return new Server.Surroundings(clock, limits, HASH_KIB, PushSender.Settings.USUAL);
   }
 
   private static TestServers start(

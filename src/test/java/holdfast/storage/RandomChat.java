@@ -3,6 +3,7 @@ package holdfast.storage;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
@@ -146,7 +147,16 @@ public final class RandomChat {
     long generation = model.state().account(account).orElseThrow().generation();
     long session = 1L + random.nextInt(9);
     long other = random.nextInt(9);
-    return switch (random.nextInt(4)) {
+    String endpoint = "https://push/" + other;
+    return switch (random.nextInt(6)) {
+      case 4 ->
+          new Command.SetPush(
+              time,
+              request,
+              session,
+              Optional.of(new LoginSession.Subscription(endpoint, "key", "secret"))
+                  .filter(_ -> other > 0));
+      case 5 -> new Command.EndPush(time, request, endpoint);
       case 0 -> new Command.EndSession(time, request, session, other);
       case 1 -> new Command.EndAccountSession(time, request(0), account, session);
       case 2 ->

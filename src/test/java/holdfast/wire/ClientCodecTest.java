@@ -211,6 +211,8 @@ class ClientCodecTest {
                 new OkPayload.ProfileInfo("anna", Optional.of("Anna"), Optional.of("7"), none()))),
         new OkPayload.Webhooks(
             List.of(new OkPayload.WebhookInfo("00ff", "ci[bot]", "bob", 5, true))),
+        new OkPayload.Push("BA", Optional.of("https://a/b")),
+        new OkPayload.Push("BA", Optional.empty()),
         new OkPayload.AdminChallenge("00ff", "ab12"),
         new OkPayload.PrimaryMoved("2", 8),
         new OkPayload.InviteCodes(

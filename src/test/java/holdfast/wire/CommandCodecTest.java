@@ -11,6 +11,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
@@ -143,6 +144,13 @@ class CommandCodecTest {
         new Command.EndSession(TIME, BY_ALICE, 123_456_789, 0),
         new Command.EndSession(TIME, BY_ALICE, 123_456_789, 987_654_321),
         new Command.UseTicket(TIME, BY_ALICE, 3, 123_456_789, 987_654_321, TIME + 60_000, "phone"),
+        new Command.SetPush(TIME, BY_ALICE, 7, Optional.empty()),
+        new Command.SetPush(
+            TIME,
+            BY_ALICE,
+            7,
+            Optional.of(new LoginSession.Subscription("https://a/b", "BA", "AA"))),
+        new Command.EndPush(TIME, BY_ALICE, "https://a/b"),
         new Command.EndAccountSession(TIME, BY_OPERATOR, LARGE_ID, 123_456_789),
         new Command.Announce(TIME, BY_OPERATOR, "soon \"🐙\""),
         new Command.Announce(TIME, BY_OPERATOR, "soon", 7_200),

@@ -1,5 +1,7 @@
 package holdfast.chat.model;
 
+import java.util.Optional;
+
 /// A login by password on one device, with all later logins by its token. Servers log it after the
 /// fact, so a new one may be missing: only its end is decisive.
 ///
@@ -9,11 +11,23 @@ package holdfast.chat.model;
 /// @param lastSeen when its last connection closed, or `begin`; up to an hour late
 /// @param ended its token is void
 /// @param asker the session whose ticket began this one; 0: none
+/// @param subscription where its device gets push notifications; it ends with the session
 public record LoginSession(
-    long account, long id, String client, long begin, long lastSeen, boolean ended, long asker) {
+    long account,
+    long id,
+    String client,
+    long begin,
+    long lastSeen,
+    boolean ended,
+    long asker,
+    Optional<Subscription> subscription) {
   /// How old `lastSeen` must be before it is set again: connections that come and go cause no
   /// writes.
   private static final long SEEN_AGAIN_MS = 3_600_000;
+
+  /// A browser's push subscription: the URL of its push service, and the device's public key and
+  /// authentication secret in base64url (RFC 8291).
+  public record Subscription(String endpoint, String p256dh, String auth) {}
 
   public boolean isSeenAgainAt(long time) {
     return time - lastSeen > SEEN_AGAIN_MS;
@@ -29,10 +43,15 @@ public record LoginSession(
         begin,
         isSeenAgainAt(time) ? time : lastSeen,
         ended,
-        asker);
+        asker,
+        subscription);
   }
 
   public LoginSession end() {
-    return new LoginSession(account, id, client, begin, lastSeen, true, asker);
+    return new LoginSession(account, id, client, begin, lastSeen, true, asker, Optional.empty());
+  }
+
+  public LoginSession with(Optional<Subscription> newSubscription) {
+    return new LoginSession(account, id, client, begin, lastSeen, ended, asker, newSubscription);
   }
 }

@@ -40,6 +40,7 @@ public final class ClusterViews {
   private volatile Versions commandVersions;
   private volatile Registration registration = Registration.OPEN;
   private volatile long lastIndex;
+  private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
   private final LongSupplier nanoTime;
   private final ElectionHistory elections;
   private final WarningLog warningLog = new WarningLog();
@@ -131,10 +132,20 @@ public final class ClusterViews {
     time.onTold(ms);
   }
 
+  /// The push notifications that primaries have sent; empty if this process has heard of none.
+  public Optional<PeerFrame.PushProgress> pushProgress() {
+    return pushProgress;
+  }
+
+  /// Sets them from a heartbeat, or on the primary from the `push` thread.
+  public void onPushProgress(PeerFrame.PushProgress progress) {
+    pushProgress = Optional.of(progress);
+  }
+
   /// What this server tells the backups with its heartbeats while it is primary.
   public PeerFrame.ClusterReport clusterReport() {
     return new PeerFrame.ClusterReport(
-        current.servers(), current.failuresTolerated(), time(), current.placement());
+        current.servers(), current.failuresTolerated(), time(), current.placement(), pushProgress);
   }
 
   /// The versions of commands that this server can read, from the one that its cluster uses.

@@ -740,6 +740,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
 
   private void onPrimaryReport(PeerFrame.ClusterReport report) {
     statusTable.onPrimaryReport(report);
+    report.push().ifPresent(views::onPushProgress);
     if (report.time() > 0) {
       views.onTime(report.time());
     }

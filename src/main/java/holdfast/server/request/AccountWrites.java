@@ -10,6 +10,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.server.replica.ReadConsistency;
@@ -18,6 +19,7 @@ import holdfast.server.session.DiskBudget;
 import holdfast.server.session.Login;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.Responder;
+import holdfast.server.session.WebPush;
 import holdfast.storage.Reads;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,6 +36,7 @@ final class AccountWrites {
   private final Reads reads;
   private final PasswordVerifier passwords;
   private final RegistrationGate registrations;
+  private final WebPush webPush;
 
   AccountWrites(
       RequestGate gate,
@@ -43,7 +46,9 @@ final class AccountWrites {
       WriteHandler writeHandler,
       Reads reads,
       PasswordVerifier passwords,
-      RegistrationGate registrations) {
+      RegistrationGate registrations,
+      WebPush webPush) {
+    this.webPush = webPush;
     this.gate = gate;
     this.diskBudget = diskBudget;
     this.replicaExecutor = replicaExecutor;
@@ -69,8 +74,29 @@ final class AccountWrites {
       case ClientRequest.Logout _ -> logout(responder);
       case ClientRequest.SetPassword set -> setPassword(responder, set);
       case ClientRequest.DeleteAccount delete -> deleteAccount(responder, delete, login);
+      case ClientRequest.SetPush set -> setPush(responder, set, login);
       case ClientRequest.UseInviteCode use -> useInviteCode(responder, use, login);
     }
+  }
+
+  private void setPush(Responder responder, ClientRequest.SetPush set, Login login)
+      throws RequestRefused, InterruptedException {
+    Optional<LoginSession.Subscription> subscription =
+        set.endpoint()
+            .map(endpoint ->
+                new LoginSession.Subscription(
+                    endpoint, set.p256dh().orElseThrow(), set.auth().orElseThrow()));
+    awaitLogged(responder, login);
+    writeHandler.submit(
+        responder,
+        set,
+        login,
+        key -> {
+          if (subscription.isPresent()) {
+            webPush.check(subscription.get());
+          }
+          return new Command.SetPush(UNSTAMPED, key, login.session(), subscription);
+        });
   }
 
   /// Checks for a repeat first, because the code may be used up by then.
@@ -173,11 +199,17 @@ final class AccountWrites {
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 
-  private void endOwnSession(Responder responder, ClientRequest.Logout logout, Login login)
+  /// Waits until the login session is in the replicated state. LOGIN does not wait for that.
+  private void awaitLogged(Responder responder, Login login)
       throws RequestRefused, InterruptedException {
     ReplicaExecutor.await(
         replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login)),
         Duration.ZERO);
+  }
+
+  private void endOwnSession(Responder responder, ClientRequest.Logout logout, Login login)
+      throws RequestRefused, InterruptedException {
+    awaitLogged(responder, login);
     writeHandler.submit(
         responder,
         logout,

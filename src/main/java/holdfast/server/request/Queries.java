@@ -11,6 +11,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.Room;
@@ -481,6 +482,15 @@ final class Queries {
                     session.lastSeen(),
                     session.id() == current))
             .toList());
+  }
+
+  /// Where the login session gets push notifications, if it does.
+  Optional<String> pushEndpoint(Login login) {
+    return reads.sessions(login.account()).stream()
+        .filter(session -> session.id() == login.session())
+        .flatMap(session -> session.subscription().stream())
+        .map(LoginSession.Subscription::endpoint)
+        .findFirst();
   }
 
   /// The name of a deleted account counts as taken.

@@ -11,6 +11,7 @@ import holdfast.server.session.Login;
 import holdfast.server.session.RateLimits;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.Responder;
+import holdfast.server.session.WebPush;
 import holdfast.transport.budget.FairQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,7 @@ final class ReadHandler {
   private final ReadConsistency consistency;
   private final LoginHandler loginHandler;
   private final Queries queries;
+  private final WebPush webPush;
   private final LongPredicate isGuest;
   private final Turns turns = new Turns();
 
@@ -76,12 +78,14 @@ final class ReadHandler {
       ReadConsistency consistency,
       LoginHandler loginHandler,
       Queries queries,
+      WebPush webPush,
       LongPredicate isGuest) {
     this.gate = gate;
     this.limits = limits;
     this.consistency = consistency;
     this.loginHandler = loginHandler;
     this.queries = queries;
+    this.webPush = webPush;
     this.isGuest = isGuest;
   }
 
@@ -153,6 +157,11 @@ final class ReadHandler {
     switch (request) {
       case ClientRequest.AccountRead read ->
           responder.ok(inTurn(reader, () -> queries.answer(read, login)));
+      case ClientRequest.Push _ ->
+          responder.ok(
+              inTurn(
+                  reader,
+                  () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login))));
       case ClientRequest.Ticket ticket -> {
         PasswordVerifier.Attempt attempt =
             loginHandler.passwords().attempt(ticket.password(), responder.connection().origin());

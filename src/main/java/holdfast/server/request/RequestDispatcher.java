@@ -26,6 +26,7 @@ import holdfast.server.session.RateLimits;
 import holdfast.server.session.RequestRefused;
 import holdfast.server.session.Responder;
 import holdfast.server.session.ResultCounts;
+import holdfast.server.session.WebPush;
 import holdfast.storage.Reads;
 import holdfast.storage.Reads.RejectedReadException;
 import java.time.Duration;
@@ -91,6 +92,7 @@ public final class RequestDispatcher implements ChatService {
       Supplier<List<String>> ownWarnings,
       PasswordHasher hasher,
       DiskBudget diskBudget,
+      WebPush webPush,
       LoginHandler loginHandler,
       AdminHandler admin,
       FileService files) {
@@ -108,7 +110,8 @@ public final class RequestDispatcher implements ChatService {
     this.names = new NameResolver(nameCache, reads);
     Queries queries = new Queries(reads, nameCache, names, presence, Queries.PageBudget.ofFrame());
     this.readHandler =
-        new ReadHandler(gate, limits, consistency, loginHandler, queries, nameCache::isGuest);
+        new ReadHandler(
+            gate, limits, consistency, loginHandler, queries, webPush, nameCache::isGuest);
     this.writeHandler =
         new WriteHandler(gate, diskBudget, replicaExecutor, consistency, loginHandler);
     this.loginWrites =
@@ -122,7 +125,8 @@ public final class RequestDispatcher implements ChatService {
             writeHandler,
             reads,
             loginHandler.passwords(),
-            loginHandler.registrations());
+            loginHandler.registrations(),
+            webPush);
     this.webhookPosts =
         new WebhookPosts(
             Integer.parseInt(settings.serverId()),

@@ -94,8 +94,8 @@ abstract class AccountRelations implements ChatState {
     sessions = main.prepare(ChatRows.SESSIONS + " ORDER BY id");
     putSession =
         main.prepare(
-            "INSERT OR REPLACE INTO login_session(account, id, client, begin, last_seen, ended, asker)"
-                + " VALUES (?, ?, ?, ?, ?, ?, ?)");
+            "INSERT OR REPLACE INTO login_session(account, id, client, begin, last_seen, ended, asker,"
+                + " push_endpoint, push_p256dh, push_auth) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     removeSession = main.prepare("DELETE FROM login_session WHERE account = ? AND id = ?");
     isInvited = main.prepare("SELECT count(*) FROM invitation WHERE room = ? AND account = ?");
     invitationCount = main.prepare("SELECT count(*) FROM invitation WHERE room = ?");
@@ -222,6 +222,8 @@ abstract class AccountRelations implements ChatState {
 
   @Override
   public void putLoginSession(LoginSession row) {
+    LoginSession.Subscription subscription =
+        row.subscription().orElse(new LoginSession.Subscription("", "", ""));
     putSession
         .set(1, row.account())
         .set(2, row.id())
@@ -230,6 +232,9 @@ abstract class AccountRelations implements ChatState {
         .set(5, row.lastSeen())
         .set(6, row.ended() ? 1 : 0)
         .set(7, row.asker())
+        .set(8, subscription.endpoint())
+        .set(9, subscription.p256dh())
+        .set(10, subscription.auth())
         .update();
   }
 

@@ -34,7 +34,8 @@ public final class ChatRows {
           + " payload_high, payload_low, notice";
 
   static final String SESSIONS =
-      "SELECT account, id, client, begin, last_seen, ended, asker FROM login_session WHERE account = ?";
+      "SELECT account, id, client, begin, last_seen, ended, asker, push_endpoint, push_p256dh,"
+          + " push_auth FROM login_session WHERE account = ?";
 
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
   static final String WEBHOOK = WEBHOOKS + " WHERE high = ? AND low = ?";
@@ -143,7 +144,11 @@ public final class ChatRows {
         row.getLong(4),
         row.getLong(5),
         row.getBoolean(6),
-        row.getLong(7));
+        row.getLong(7),
+        Optional.of(
+                new LoginSession.Subscription(
+                    row.getString(8), row.getString(9), row.getString(10)))
+            .filter(subscription -> !subscription.endpoint().isEmpty()));
   }
 
   public List<Long> blocked(long accountId) {

@@ -10,7 +10,7 @@ final class SchemaSteps {
   static final List<List<String>> MAIN =
       List.of(
           main1(), main2(), main3(), main4(), main5(), main6(), main7(), main8(), main9(), main10(),
-          main11(), main12(), main13(), main14());
+          main11(), main12(), main13(), main14(), main15());
 
   /// The steps of the index, from version 3. Older ones are rebuilt.
   static final List<List<String>> INDEX = List.of(index3(), index4(), index5());
@@ -295,6 +295,18 @@ final class SchemaSteps {
         """,
         "CREATE INDEX file_by_id ON file(file)",
         "CREATE INDEX file_of_account ON file(account, size, time)");
+  }
+
+  /// Push subscriptions.
+  private static List<String> main15() {
+    return List.of(
+        // See LoginSession.Subscription; '': none.
+        "ALTER TABLE login_session ADD COLUMN push_endpoint TEXT NOT NULL DEFAULT ''",
+        "ALTER TABLE login_session ADD COLUMN push_p256dh TEXT NOT NULL DEFAULT ''",
+        "ALTER TABLE login_session ADD COLUMN push_auth TEXT NOT NULL DEFAULT ''",
+        "CREATE INDEX subscribed_session ON login_session(account) WHERE push_endpoint <> ''",
+        // Finds those who want all messages of a room; see PushReads.
+        "CREATE INDEX preference_for_all ON preference(name) WHERE value = 'all'");
   }
 
   /// Finds the timelines of a cluster that was restored or recovered before this version. The first

@@ -34,16 +34,24 @@ public sealed interface PeerFrame {
   /// @param failuresTolerated how many more voters may fail
   /// @param time the cluster's, ms since the epoch; 0: an older version
   /// @param placement why the primary is where it is; see `OkPayload.Status`
+  /// @param push absent: an older version, or the primary does not know yet
   record ClusterReport(
       List<ServerStatus> servers,
       @As(UNLESS_ZERO) int failuresTolerated,
       @As(UNLESS_ZERO) long time,
-      Optional<String> placement) {
+      Optional<String> placement,
+      Optional<PushProgress> push) {
     /// The report of a primary whose place hardly matters.
     public ClusterReport(List<ServerStatus> servers, int failuresTolerated, long time) {
-      this(servers, failuresTolerated, time, Optional.empty());
+      this(servers, failuresTolerated, time, Optional.empty(), Optional.empty());
     }
   }
+
+  /// Push notifications are sent for all messages up to the id `upTo`, except for `backlogs`.
+  record PushProgress(long upTo, List<PushBacklog> backlogs) {}
+
+  /// `account` has yet to be notified of the messages from the id `from` on.
+  record PushBacklog(long account, long from) {}
 
   record HeartbeatAck(@As(FLAT) PeerMessage.HeartbeatAck message, @As(FLAT) Report report)
       implements PeerFrame {}

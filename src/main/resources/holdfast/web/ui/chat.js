@@ -8,7 +8,7 @@ import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
 import { askInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
-import { followMessages, Offer } from './notifications.js';
+import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
 import { Search } from './search.js';
 import { Sidebar } from './sidebar.js';
@@ -30,6 +30,7 @@ export function Chat({ address }) {
   const unread = useChat(state => state.conversations.reduce((sum, one) => sum + (isRoom(one.name) ? one.mentions : one.unread),
     0));
   const first = useChat(state => state.conversations[0]?.name);
+  usePush();
 
   useEffect(() => {
     if (page === 'join') askInvitation(code);

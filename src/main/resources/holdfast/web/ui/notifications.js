@@ -1,14 +1,17 @@
-// Notifications of the system, for direct messages and mentions in conversations that nobody looks at.
+// Notifications of the system, for direct messages and mentions in conversations that nobody looks at. The page shows them while
+// it is open. Otherwise the servers push them to the service worker.
 
 import { deviceStorage } from '../core/storage.js';
-import { html, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, realName, senderName, useChat, wantsAll } from './client.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { client, isMuted, isRoom, realName, senderName, sentence, useChat, wantsAll } from './client.js';
 import { conversationAddress } from './address.js';
 import { plain } from './text.js';
 
 const WANTED = 'notifications'; // Storage key: 'on' when the user asked for them on this device.
 const TEXT_MAX = 160; // Characters.
 const TOLD_MS = 5000; // Other tabs learn of a message within this time.
+const NOTIFIED = 'notified'; // A cache; see worker.js.
+const WORKER_PATIENCE_MS = 20_000;
 
 export const canNotify = () => 'Notification' in globalThis;
 // The permission comes last: asking for it goes to another process of the browser.
@@ -18,7 +21,62 @@ export const notifies = () => canNotify() && deviceStorage.get(WANTED) === 'on' 
 export async function setNotifications(on) {
   if (on && (await Notification.requestPermission()) !== 'granted') return false;
   deviceStorage.set(WANTED, on ? 'on' : 'off');
+  syncPush();
   return on;
+}
+
+export const showsText = preferences => preferences['notify.text'] !== 'off';
+
+/** Safari on iPhones and iPads has notifications only for a page on the home screen. */
+export const needsHomeScreen = () => navigator.maxTouchPoints > 1 && navigator['standalone'] === false;
+
+const UNTRUSTED = 'This browser does not trust the certificate of the page. Whoever runs the servers can give it a public name and certificate.';
+
+/** @type {Promise<string | null>} Why this device gets no push notifications although it wants them. */
+export let pushFault = Promise.resolve(null);
+
+/** Brings the browser's push subscription and that of the login session in line with the user's choice. */
+export function syncPush() {
+  const inTurn = () => navigator.locks?.request('push', subscribe) ?? subscribe();
+  pushFault = pushFault.then(inTurn).catch(error => (error instanceof DOMException
+    ? 'This browser cannot reach its push service, or has it turned off, as in a private window.' : sentence(error)));
+}
+
+async function subscribe() {
+  const { me, isGuest } = client.state;
+  if (!me || !notifies()) return unsubscribe();
+  if (isGuest) return 'Guests get none when it is closed. Choose a password to keep your name.';
+  if (!navigator.serviceWorker) return isSecureContext ? 'This browser has no push notifications.' : UNTRUSTED;
+  const worker = await Promise.race([navigator.serviceWorker.ready, new Promise(end => { setTimeout(end, WORKER_PATIENCE_MS); })]);
+  if (!worker) return UNTRUSTED;
+  if (!worker.pushManager) return 'This browser has no push notifications.';
+  const { key, endpoint } = await client.request('PUSH');
+  const old = await worker.pushManager.getSubscription();
+  if (old && old.endpoint === endpoint) return null;
+  // The servers do not know it: it is of another session or cluster, or its push service has ended it.
+  await old?.unsubscribe();
+  const fresh = (await worker.pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key })).toJSON();
+  await client.request('SET_PUSH', { endpoint: fresh.endpoint, p256dh: fresh.keys.p256dh, auth: fresh.keys.auth }, { write: true });
+  return null;
+}
+
+/** The browser comes first, since that works without a server. */
+async function unsubscribe() {
+  const worker = await navigator.serviceWorker?.getRegistration();
+  const old = await worker?.pushManager?.getSubscription();
+  await old?.unsubscribe();
+  if (old && client.state.me) await client.request('SET_PUSH', {}, { write: true });
+  return null;
+}
+
+/** Compares the subscriptions whenever the page connects: browsers end theirs without an event. Signing out ends it. */
+export function usePush() {
+  const isConnected = useChat(state => state.connection.status === 'connected');
+  const isGuest = useChat(state => state.isGuest);
+  useEffect(() => {
+    if (isConnected) syncPush();
+  }, [isConnected, isGuest]);
+  useEffect(() => syncPush, []);
 }
 
 /** Offers notifications once there was something to notify of: browsers refuse a page that asks for them unexpectedly. */
@@ -51,9 +109,17 @@ function tellTabs() {
   const name = document.visibilityState === 'visible' && document.hasFocus() ? client.state.open?.name ?? null : null;
   if (name === held) return;
   held = name;
+  if (name) closeNotifications(name).catch(() => {});
   release();
   const left = new Promise(resolve => { release = resolve; });
   if (name) navigator.locks?.request(lockName(name), { mode: 'shared' }, () => left);
+}
+
+/** Takes back the notification of a conversation that is shown. The badge of the app counts the others. */
+async function closeNotifications(name) {
+  const all = (await (await navigator.serviceWorker.getRegistration())?.getNotifications()) ?? [];
+  all.filter(({ tag }) => tag === name).forEach(one => one.close());
+  await navigator.setAppBadge?.(all.filter(({ tag }) => tag !== name).length);
 }
 
 async function isShown(name) {
@@ -70,13 +136,24 @@ const isFirst = ({ name, lastSeq }) => new Promise(resolve => {
   }).catch(() => resolve(true));
 });
 
+/** Whether the service worker has not notified of a message yet. It will not sound for it from now on. */
+async function isNews(name, { seq, time }) {
+  const cache = await caches.open(NOTIFIED);
+  const key = `/${NOTIFIED}/${encodeURIComponent(name)}`;
+  const last = await (await cache.match(key))?.json();
+  if (last && (time - last.time || seq - last.seq) <= 0) return false;
+  await cache.put(key, new Response(JSON.stringify({ seq, time })));
+  return true;
+}
+
 async function notify(conversation) {
   const { name, last } = conversation;
-  if (await isShown(name) || !(await isFirst(conversation))) return;
+  if (await isShown(name) || !(await isFirst(conversation)) || !(await isNews(name, last).catch(() => true))) return;
   // The account's name comes first: a lock screen cuts off the end.
   const who = realName(last.sender) ? `@${last.sender} (${realName(last.sender)})` : senderName(last.sender);
   const heading = isRoom(name) ? `${who} in ${name}` : who;
-  const options = { body: last.text && plain(last.text).slice(0, TEXT_MAX), tag: name, renotify: true, icon: '/icon.svg',
+  const body = showsText(client.state.preferences) ? last.text && plain(last.text).slice(0, TEXT_MAX) : 'New message';
+  const options = { body, tag: name, renotify: true, icon: '/icon.png',
     data: { address: '/' + conversationAddress(name, last.seq) } };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {

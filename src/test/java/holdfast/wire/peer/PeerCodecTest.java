@@ -163,7 +163,19 @@ public class PeerCodecTest {
         new PeerFrame.Heartbeat(
             HEARTBEAT,
             Optional.of(
-                new PeerFrame.ClusterReport(List.of(), 1, 0, Optional.of("it is where it is")))),
+                new PeerFrame.ClusterReport(
+                    List.of(), 1, 0, Optional.of("it is where it is"), Optional.empty()))),
+        new PeerFrame.Heartbeat(
+            HEARTBEAT,
+            Optional.of(
+                new PeerFrame.ClusterReport(
+                    List.of(),
+                    1,
+                    0,
+                    Optional.empty(),
+                    Optional.of(
+                        new PeerFrame.PushProgress(
+                            BIG, List.of(new PeerFrame.PushBacklog(4, 17))))))),
         new PeerFrame.Probe(0, 3, 12, List.of(new PeerFrame.MeasuredTrip(new ServerId(1), 90_123))),
         new PeerFrame.ProbeReply(0, 3),
         new PeerFrame.FileOffer(FILE),

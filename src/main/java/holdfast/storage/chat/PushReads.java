@@ -1,0 +1,95 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.List;
+
+/// Finds the accounts with a push subscription that new messages are meant for: the receiver of a
+/// direct message, those who are mentioned, and those who want all messages of a room.
+public final class PushReads {
+  /// Messages that one call looks at.
+  private static final int SLICE = 1_000;
+
+  /// Messages that `lastBefore` goes back.
+  private static final int BACK_MAX = 10_000;
+
+  /// `newest`: a notification replaces the one before it in its conversation, so only the last
+  /// message of each sender counts. CROSS JOIN fixes the order of the loops: the members of a room
+  /// are listed only for `@all`.
+  private static final String RECEIVERS =
+      """
+      WITH newest AS MATERIALIZED (
+        SELECT max(id) AS id, low, high, sender FROM message
+        WHERE id > ?1 AND id <= ?2 AND deleted = 0 GROUP BY low, high, sender),
+      meant(id, account) AS (
+        SELECT id, low + high - sender FROM newest WHERE low > 0
+        UNION SELECT id, account FROM mention WHERE id > ?1 AND id <= ?2 AND account > 0
+        UNION SELECT mention.id, member.account FROM mention
+          CROSS JOIN room_member member ON member.room = mention.room
+          WHERE mention.id > ?1 AND mention.id <= ?2 AND mention.account = 0
+        UNION SELECT newest.id, member.account FROM newest
+          CROSS JOIN room ON room.id = newest.high
+          CROSS JOIN preference ON preference.name = 'notify.' || room.name
+            AND preference.value = 'all'
+          CROSS JOIN room_member member ON member.room = room.id
+            AND member.account = preference.account
+          WHERE newest.low = 0)
+      SELECT meant.account, message.id, low, high, seq, time FROM meant
+        CROSS JOIN message ON message.id = meant.id
+        WHERE meant.account <> sender AND EXISTS (
+          SELECT 1 FROM login_session WHERE account = meant.account AND push_endpoint <> '')
+        ORDER BY message.id
+      """;
+
+  private final PreparedQuery hasSubscriptions;
+  private final PreparedQuery sliceEnd;
+  private final PreparedQuery receivers;
+  private final PreparedQuery lastBefore;
+
+  /// An account that a message is meant for.
+  ///
+  /// @param time of the message
+  public record Receiver(
+      long account, long message, ConversationId conversation, long seq, long time) {}
+
+  /// The receivers of the messages up to the id `upTo`, in log order.
+  public record Slice(List<Receiver> receivers, long upTo) {}
+
+  public PushReads(Sqlite main) {
+    hasSubscriptions =
+        main.prepare("SELECT EXISTS (SELECT 1 FROM login_session WHERE push_endpoint <> '')");
+    sliceEnd =
+        main.prepare(
+            "SELECT id FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT 1 OFFSET ?");
+    receivers = main.prepare(RECEIVERS);
+    lastBefore =
+        main.prepare(
+            "SELECT coalesce(min(id) - 1, ?1) FROM (SELECT id, time FROM message WHERE id <= ?1"
+                + " ORDER BY id DESC LIMIT ?3) WHERE time >= ?2");
+  }
+
+  /// Looks at the next messages after the id `after`, at most up to `upTo`.
+  public Slice after(long after, long upTo) {
+    if (hasSubscriptions.number() == 0) {
+      return new Slice(List.of(), upTo);
+    }
+    long end = sliceEnd.with(after, upTo, SLICE - 1).first(row -> row.getLong(1)).orElse(upTo);
+    List<Receiver> found =
+        receivers
+            .with(after, end)
+            .list(row ->
+                new Receiver(
+                    row.getLong(1),
+                    row.getLong(2),
+                    new ConversationId(row.getLong(3), row.getLong(4)),
+                    row.getLong(5),
+                    row.getLong(6)));
+    return new Slice(found, end);
+  }
+
+  /// An id up to `upTo` after which the messages since `time` follow, or the newest of them.
+  public long lastBefore(long time, long upTo) {
+    return lastBefore.with(upTo, time, BACK_MAX).number();
+  }
+}

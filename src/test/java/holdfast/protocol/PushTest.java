@@ -1,0 +1,301 @@
+package holdfast.protocol;
+
+import static holdfast.protocol.TestServers.credentials;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import holdfast.config.ServerConfig;
+import holdfast.operate.NewCluster;
+import holdfast.operate.Recovery;
+import holdfast.protocol.PushService.Device;
+import holdfast.protocol.TestServers.Door;
+import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
+import holdfast.server.session.PushSender;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// Push notifications, from SET_PUSH to the device. An account gets them in the order of the
+/// messages, so a later one shows that an earlier message caused none.
+@Timeout(300)
+final class PushTest {
+  /// A connected account is never notified here; `PushQueueTest` has the 20 seconds.
+  private static final PushSender.Settings SETTINGS =
+      new PushSender.Settings(url -> "127.0.0.1".equals(url.getHost()), Duration.ofHours(1));
+
+  @TempDir private static Path commonFolder;
+  private static PushService service;
+  private static TestServers common;
+
+  private TestServers servers = common;
+
+  @BeforeAll
+  static void start() throws Exception {
+    service = new PushService();
+    common = TestServers.startWithPush(commonFolder, 1, SETTINGS);
+  }
+
+  @AfterAll
+  static void stop() {
+    common.close();
+    service.close();
+  }
+
+  private Device subscribe(Person person) throws Exception {
+    try (RawClient client = servers.as(person, Door.BACKUP)) {
+      Device device = service.new Device(client.ok("PUSH", "{}").path("key").asString());
+      client.ok("SET_PUSH", device.subscription());
+      return device;
+    }
+  }
+
+  /// Another login session of the account.
+  private Person signIn(Person person) throws IOException {
+    try (RawClient client = servers.client(Door.PRIMARY)) {
+      return new Person(
+          person.name(), client.ok("LOGIN", credentials(person.name())).path("token").asString());
+    }
+  }
+
+  private JsonNode ask(Person person, String type, String payload) throws IOException {
+    try (RawClient client = servers.as(person, Door.PRIMARY)) {
+      return client.ok(type, payload);
+    }
+  }
+
+  private JsonNode send(Person from, Person to, String text) throws IOException {
+    return send(from, "@" + to.name(), text);
+  }
+
+  private JsonNode send(Person from, String to, String text) throws IOException {
+    return ask(from, "SEND", "{'to':'%s','text':'%s'}".formatted(to, text));
+  }
+
+  private static void assertGets(Device device, String text) throws Exception {
+    assertEquals(text, device.next().path("text").asString());
+  }
+
+  private String room(Person owner, Person... members) throws IOException {
+    String room = "#" + TestServers.freshName("room");
+    ask(owner, "CREATE_ROOM", "{'room':'%s'}".formatted(room));
+    for (Person member : members) {
+      ask(member, "JOIN_ROOM", "{'room':'%s'}".formatted(room));
+    }
+    return room;
+  }
+
+  @Test
+  void directMessageReachesEachDeviceWithAsMuchTextAsPreferred() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    List<Device> devices = List.of(subscribe(bob), subscribe(signIn(bob)));
+    assertEquals(devices.getFirst().endpoint, ask(bob, "PUSH", "{}").path("endpoint").asString());
+    ask(ann, "SET_PROFILE", "{'name':'Ann Lee'}");
+    long time = send(ann, bob, "Grüße 🐙").path("time").asLong();
+    for (Device device : devices) {
+      assertEquals(
+          RawClient.json(
+              "{'conversation':'@%s','seq':1,'sender':'%1$s','time':%d,'name':'Ann Lee','text':'Grüße 🐙'}"
+                  .formatted(ann.name(), time)),
+          device.next().toString());
+    }
+    send(ann, bob, "x" + "🐙".repeat(500));
+    assertGets(devices.getFirst(), "x" + "🐙".repeat(79) + "…");
+    ask(bob, "SET_PREFERENCE", "{'name':'notify.text','value':'off'}");
+    send(ann, bob, "secret");
+    assertFalse(devices.getFirst().next().has("text"));
+  }
+
+  @Test
+  void roomNotifiesOfMentionsOrOfAllMessagesUnlessMutedOrBlocked() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    Person pest = servers.person("pest");
+    Device phone = subscribe(bob);
+    String talk = room(ann, bob, pest);
+    String followed = room(ann, bob);
+    String muted = room(ann, bob);
+    ask(bob, "SET_PREFERENCE", "{'name':'notify.%s','value':'all'}".formatted(followed));
+    ask(bob, "SET_PREFERENCE", "{'name':'mute.%s','value':'on'}".formatted(muted));
+    ask(bob, "BLOCK", "{'username':'%s'}".formatted(pest.name()));
+    String mention = "@" + bob.name();
+    send(bob, followed, "his own");
+    send(bob, bob, "a note");
+    send(ann, room(ann), mention + " is no member");
+    send(ann, muted, mention + " has muted it");
+    send(pest, talk, mention + " has blocked me");
+    send(ann, talk, "for nobody");
+    send(ann, followed, "anything");
+    assertGets(phone, "anything");
+    send(ann, talk, mention + "!");
+    assertEquals(talk, phone.next().path("conversation").asString());
+    send(ann, talk, "@all lunch");
+    assertGets(phone, "@all lunch");
+  }
+
+  @Test
+  void connectedReceiverIsNotNotifiedOfWhatIsReadDeletedOrLeftMeanwhile() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    Person cat = servers.person("cat");
+    Device phone = subscribe(bob);
+    Device other = subscribe(cat);
+    String left = room(ann, bob);
+    String talk = room(ann, bob);
+    try (RawClient desk = servers.as(bob, Door.PRIMARY)) {
+      send(ann, bob, "read");
+      send(ann, left, "@all left");
+      send(ann, talk, "@all deleted");
+      send(ann, cat, "all before this one were seen by the sender");
+      other.next();
+      desk.ok("MARK_READ", "{'conversation':'@%s','seq':1}".formatted(ann.name()));
+      desk.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(left));
+      ask(ann, "DELETE", "{'conversation':'%s','seq':1}".formatted(talk));
+      send(cat, bob, "unread");
+    }
+    assertGets(phone, "unread");
+  }
+
+  @Test
+  void subscriptionEndsWithItsSessionOrOnRequest() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    Device beforeNewPassword = subscribe(bob);
+    ask(bob, "SET_PASSWORD", "{'old':'%s','new':'%1$s'}".formatted(TestServers.PASSWORD));
+    Person signedOut = signIn(bob);
+    Person turnedOff = signIn(bob);
+    List<Device> silent = List.of(beforeNewPassword, subscribe(signedOut), subscribe(turnedOff));
+    Person first = signIn(bob);
+    Device phone = subscribe(first);
+    ask(signedOut, "LOGOUT", "{'end':true}");
+    ask(turnedOff, "SET_PUSH", "{}");
+    ask(signIn(bob), "SET_PUSH", phone.subscription());
+    assertFalse(ask(first, "PUSH", "{}").has("endpoint"), "the browser has signed in again");
+    for (String text : List.of("one", "two")) {
+      send(ann, bob, text);
+      assertGets(phone, text);
+    }
+    silent.forEach(device -> assertFalse(device.hasRequests()));
+  }
+
+  @Test
+  void failureIsRetriedRedirectIsNotFollowedAndGoneEndsTheSubscription() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    Device phone = subscribe(bob);
+    Device elsewhere = service.new Device("");
+    phone.location = elsewhere.endpoint;
+    phone.answers.addAll(List.of(503, 429, 307, 410));
+    send(ann, bob, "retried");
+    for (int i = 0; i < 3; i++) {
+      assertEquals("retried", phone.nextRequest().path("text").asString());
+    }
+    send(ann, bob, "gone");
+    assertGets(phone, "gone");
+    try (RawClient client = servers.as(bob, Door.PRIMARY)) {
+      while (client.ok("PUSH", "{}", "'read':'linearizable'").has("endpoint")) {
+        // The primary removes it.
+      }
+    }
+    assertFalse(elsewhere.hasRequests());
+  }
+
+  @Test
+  void nextPrimarySendsWhatWaitedOrWasUnansweredAndRepeatsNothingOlder(@TempDir Path folder)
+      throws Exception {
+    try (TestServers three = TestServers.startWithPush(folder, 3, SETTINGS)) {
+      servers = three;
+      Person ann = servers.person("ann");
+      Person bob = servers.person("bob");
+      Person cat = servers.person("cat");
+      Device bobs = subscribe(bob);
+      Device cats = subscribe(cat);
+      long term = ask(ann, "HELLO", "{}").path("term").asLong();
+      int primary = servers.primary();
+      List<Integer> backups = List.of(primary % 3 + 1, (primary + 1) % 3 + 1);
+      try (RawClient _ = servers.as(cat, primary);
+          RawClient _ = servers.as(cat, backups.getFirst())) {
+        send(ann, cat, "waiting");
+        send(ann, bob, "old");
+        assertGets(bobs, "old");
+        String talk = room(ann, bob);
+        send(ann, talk, "@" + bob.name());
+        bobs.next();
+        bobs.answers.add(PushService.HANG);
+        send(ann, talk, "@all unanswered");
+        assertGets(bobs, "@all unanswered");
+        send(ann, ann, "after all that");
+        awaitHeartbeat(primary, backups);
+        boolean isSameTerm = ask(ann, "HELLO", "{}").path("term").asLong() == term;
+        servers.server(primary).close();
+        String repeated = bobs.nextRequest().path("text").asString();
+        // An earlier election may have come before the heartbeat.
+        assertFalse(isSameTerm && repeated.equals("old"));
+      }
+      assertGets(cats, "waiting");
+    }
+  }
+
+  /// Waits until the backups have a report that the primary made after its last write.
+  private void awaitHeartbeat(int primary, List<Integer> backups) throws Exception {
+    long index;
+    try (RawClient operator = servers.operator(primary)) {
+      index = operator.ok("CHECK", "{}").path("log_index").asLong();
+    }
+    for (int backup : backups) {
+      try (RawClient client = servers.client(backup)) {
+        while (client
+            .ok("STATUS", "{}")
+            .path("servers")
+            .valueStream()
+            .filter(row -> row.path("server_id").asString().equals("" + primary))
+            .noneMatch(row -> row.path("applied_index").asLong() >= index)) {
+          Thread.sleep(50);
+        }
+      }
+    }
+  }
+
+  @Test
+  void restartKeepsSubscriptionsAndRestoreDropsThem(@TempDir Path folder) throws Exception {
+    try (TestServers one = TestServers.startWithPush(folder, 1, SETTINGS)) {
+      servers = one;
+      Person ann = servers.person("ann");
+      Person bob = servers.person("bob");
+      Device old = subscribe(bob);
+      JsonNode key = ask(bob, "PUSH", "{}").path("key");
+      try (RawClient _ = servers.as(bob, 1)) {
+        send(ann, bob, "before the restart");
+        servers.endAll();
+      }
+      servers.restart(1);
+      assertGets(old, "before the restart");
+      servers.endAll();
+      ServerConfig config = servers.config();
+      Path left = Files.move(config.directory(new ServerId(1)), folder.resolve("left"));
+      Recovery.look(List.of(left), false).begin(config, NewCluster.here(config), Instant.now());
+      servers.restart(1);
+      Person again = signIn(bob);
+      assertNotEquals(key, ask(again, "PUSH", "{}").path("key"));
+      ask(again, "MARK_READ", "{'conversation':'@%s','seq':1}".formatted(ann.name()));
+      old.forgetRequests();
+      Device fresh = subscribe(again);
+      for (String text : List.of("one", "two")) {
+        send(signIn(ann), bob, text);
+        assertGets(fresh, text);
+      }
+      assertFalse(old.hasRequests());
+    }
+  }
+}
