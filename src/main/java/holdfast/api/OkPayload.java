@@ -398,6 +398,26 @@ public sealed interface OkPayload {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
     }
 
+    /// The text of a message, unless it only lists its files: clients send that for an empty text.
+    public static Optional<String> caption(String text, List<FileInfo> files) {
+      return Optional.of(text)
+          .filter(
+              _ -> !text.equals(String.join(", ", files.stream().map(FileInfo::name).toList())));
+    }
+
+    /// The file for clients that show only text, like `photo.webp (410 KB) https://…/file.webp`.
+    ///
+    /// @param link the address of a server and the path from LINKS; empty if there is no web port
+    public String line(Optional<String> link) {
+      // Some IRC clients show a picture if its address ends like one.
+      String ending = type.startsWith("image/") ? "/file." + type.substring("image/".length()) : "";
+      return name
+          + " ("
+          + Math.ceilDiv(size, 1_000)
+          + " KB)"
+          + link.map(to -> " " + to + ending).orElse("");
+    }
+
     private static FileInfo of(Attachment file) {
       return new FileInfo(
           file.content().id(),

@@ -1,6 +1,7 @@
 package holdfast.console;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
@@ -129,7 +130,10 @@ final class Events implements ChatClient.Listener {
             event.replyTo(),
             Map.of(),
             event.requestId(),
-            false);
+            false,
+            event.guest(),
+            event.notice(),
+            event.files());
     boolean sentHere = event.requestId().filter(chat.client::isOwn).isPresent();
     synchronized (chat) {
       Conversation in = chat.conversation(name);
@@ -153,6 +157,23 @@ final class Events implements ChatClient.Listener {
       chat.change(
           new ClientRequest.Delete(RequestHeader.PLAIN, name, List.of(event.seq()), false), "");
     }
+  }
+
+  /// Prints a line with a link for each file, once the server has sent the links.
+  static void printFiles(Chat chat, List<OkPayload.FileInfo> files) {
+    if (files.isEmpty()) {
+      return;
+    }
+    List<String> ids = files.stream().map(OkPayload.FileInfo::file).toList();
+    chat.ask(
+        chat.client.ask(new ClientRequest.Links(RequestHeader.PLAIN, ids), OkPayload.Links.class),
+        answer -> {
+          Optional<String> web = chat.client.server().flatMap(ServerAddress::web);
+          for (int i = 0; i < files.size(); i++) {
+            String path = answer.links().get(i).path();
+            chat.out.info(files.get(i).line(web.map(address -> address + path)));
+          }
+        });
   }
 
   /// Counts a mention, and rings the bell for what is meant for the user.
@@ -182,7 +203,10 @@ final class Events implements ChatClient.Listener {
         message.replyTo(),
         message.reactions(),
         message.requestId(),
-        message.senderDeleted());
+        message.senderDeleted(),
+        message.guest(),
+        message.notice(),
+        deleted ? List.of() : message.files());
   }
 
   private static void onChange(

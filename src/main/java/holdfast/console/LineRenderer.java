@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntSupplier;
+import java.util.regex.Pattern;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
@@ -21,6 +22,8 @@ final class LineRenderer {
 
   /// Indentation of a text that starts on the next line.
   private static final int SMALL_INDENT = 2;
+
+  private static final Pattern ENDS_WITH_LINK = Pattern.compile(".* https?://\\S+");
 
   // The terminal's own colours: they fit its background.
   private static final AttributedStyle DIM = AttributedStyle.DEFAULT.faint();
@@ -95,7 +98,11 @@ final class LineRenderer {
 
   /// Formats a message of the console itself.
   List<AttributedString> info(String text) {
-    return wrapped(TerminalSanitizer.text(text), DIM);
+    String safe = TerminalSanitizer.text(text);
+    // A link that the terminal wraps can still be clicked and copied.
+    return ENDS_WITH_LINK.matcher(safe).matches()
+        ? List.of(new AttributedString(safe, DIM))
+        : wrapped(safe, DIM);
   }
 
   List<AttributedString> error(String text) {

@@ -23,7 +23,7 @@ self.addEventListener('activate', event => event.waitUntil(self.clients.claim())
 self.addEventListener('fetch', event => {
   const { request } = event;
   const { origin, pathname } = new URL(request.url);
-  if (request.method !== 'GET' || origin !== location.origin || NEVER_KEPT.has(pathname)) return;
+  if (request.method !== 'GET' || origin !== location.origin || NEVER_KEPT.has(pathname) || pathname.startsWith('/f/')) return;
   event.respondWith(answer(event, PAGES[pathname] ?? pathname));
   if (request.mode === 'navigate') event.waitUntil(refresh().catch(() => {}));
 });

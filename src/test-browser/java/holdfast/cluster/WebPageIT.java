@@ -1,7 +1,10 @@
 package holdfast.cluster;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.google.gson.JsonObject;
@@ -10,10 +13,19 @@ import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.FilePayload;
+import java.awt.image.BufferedImage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +46,8 @@ final class WebPageIT {
         new Promise(end => setTimeout(() => end(false), 120000)),
       ])\
       """;
+
+  private static final String LOCATION = "GPS 52.5163 N 13.3777 E";
 
   private Browsers browsers;
 
@@ -102,6 +116,86 @@ final class WebPageIT {
       assertConsoleIsClean();
       servers.passed();
     }
+  }
+
+  /// The photo is 3000 × 1000 pixels and lies on its side, as a phone stores it.
+  @Test
+  void aPhotoArrivesUprightScaledAndWithoutItsLocationAfterWaitingForAMajority() throws Exception {
+    try (ServerProcesses servers = cluster(3)) {
+      BrowserContext atOne = browsers.visitor();
+      // Her page stays with server 1, however slow that is.
+      for (int number : List.of(2, 3)) {
+        atOne.route(address(servers, number) + "/readyz", route -> route.abort());
+      }
+      ChatPage alice = enter(atOne, address(servers, 1), "alice");
+      ChatPage bob = enter(browsers.visitor(), address(servers, 2), "bob");
+      alice.enterRoom("#town");
+      bob.enterRoom("#town");
+      // A file in place of the directory: these two can store messages, but no files.
+      for (int number : List.of(2, 3)) {
+        Files.createFile(servers.directory(number).resolve("files"));
+      }
+      alice
+          .page()
+          .locator("input[type=file][multiple]")
+          .setInputFiles(
+              new FilePayload[] {
+                new FilePayload("beach.jpg", "image/jpeg", photo()),
+                new FilePayload("plan.svg", "image/svg+xml", "<svg/>".getBytes(UTF_8))
+              });
+      alice.page().getByText("Send originals").waitFor();
+      alice.say("from the beach");
+      alice.log().getByText("on 1 of the 2 servers needed").waitFor();
+      alice.say("this text does not wait");
+      bob.sees("this text does not wait");
+      alice.page().reload();
+      alice.log().getByText("on 1 of the 2 servers needed").waitFor();
+      Files.delete(servers.directory(3).resolve("files"));
+      bob.sees("from the beach");
+      Files.delete(servers.directory(2).resolve("files"));
+      servers.kill(1);
+
+      bob.page().setViewportSize(360, 640);
+      bob.log().getByTitle("beach.webp").click();
+      bob.page().waitForFunction("() => document.querySelector('.enlarged img')?.naturalWidth > 0");
+      assertEquals(
+          "683 x 2048",
+          bob.page()
+              .locator(".enlarged img")
+              .evaluate("i => `${i.naturalWidth} x ${i.naturalHeight}`"));
+      bob.button("Close").click();
+      assertEquals(
+          "plan.svg",
+          bob.page().waitForDownload(bob.log().getByText("plan.svg")::click).suggestedFilename());
+      try (Stream<Path> stored = Files.walk(servers.directory(1).resolve("files"))) {
+        for (Path file : stored.filter(Files::isRegularFile).toList()) {
+          assertFalse(Files.readString(file, ISO_8859_1).contains(LOCATION), file::toString);
+        }
+      }
+      assertConsoleIsClean();
+      servers.passed();
+    }
+  }
+
+  /// A JPEG whose EXIF segment has the orientation 6 and ends with `LOCATION`.
+  private static byte[] photo() throws IOException {
+    BufferedImage image = new BufferedImage(3_000, 1_000, BufferedImage.TYPE_INT_RGB);
+    for (int x = 0; x < image.getWidth(); x++) {
+      for (int y = 0; y < image.getHeight(); y++) {
+        image.setRGB(x, y, ((x / 12) << 16) | ((y / 4) << 8) | 160);
+      }
+    }
+    ByteArrayOutputStream plain = new ByteArrayOutputStream();
+    ImageIO.write(image, "jpeg", plain);
+    byte[] exif =
+        HexFormat.of().parseHex("4578696600004d4d002a00000008000101120003000000010006000000000000");
+    return ByteBuffer.allocate(4 + exif.length + LOCATION.length() + plain.size())
+        .putInt(0xffd8ffe1)
+        .putShort((short) (2 + exif.length + LOCATION.length()))
+        .put(exif)
+        .put(LOCATION.getBytes(UTF_8))
+        .put(plain.toByteArray(), 2, plain.size() - 2)
+        .array();
   }
 
   @Test

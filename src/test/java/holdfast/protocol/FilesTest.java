@@ -11,6 +11,7 @@ import static holdfast.protocol.FileClient.send;
 import static holdfast.protocol.FileClient.upload;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ChatLimits;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -160,6 +162,35 @@ final class FilesTest {
       try (RawClient elsewhere = servers.as(alice, 2)) {
         assertEquals(sent, elsewhere.ok("SEND", toBob, "'request_id':'first'"));
         elsewhere.error("BAD_REQUEST", "SEND", toBob, "'request_id':'second'");
+      }
+    }
+  }
+
+  @Test
+  void eachIrcClientGetsALinkOfItsOwn(@TempDir Path own) throws Exception {
+    int irc = FreePorts.take(1).getFirst();
+    try (TestServers one = TestServers.start(own, 1, WEB, "irc.port=" + irc)) {
+      Person alice = one.person("alice");
+      Person bob = one.person("bob");
+      byte[] photo = picture(4_000);
+      try (RawClient sender = one.as(alice, 1);
+          IrcSocket ofAlice = IrcSocket.signIn(irc, alice.name(), "");
+          IrcSocket ofBob = IrcSocket.signIn(irc, bob.name(), "")) {
+        for (IrcSocket client : List.of(ofAlice, ofBob)) {
+          client.send("JOIN #photos");
+          client.until(" 366 ");
+        }
+        await(() -> sender.ok("HELLO", "{}").at("/servers/0/web").isString());
+        send(sender, "#photos", photo);
+        List<String> paths = new ArrayList<>();
+        for (IrcSocket client : List.of(ofAlice, ofBob)) {
+          client.until("look");
+          String line = client.next();
+          assertTrue(line.contains(" :photo.png (4 KB) http://127.0.0.1:"), line);
+          paths.add(line.substring(line.indexOf("/f/")));
+          assertArrayEquals(photo, download(one, 1, paths.getLast()));
+        }
+        assertNotEquals(paths.getFirst(), paths.getLast());
       }
     }
   }

@@ -23,7 +23,7 @@ class SizeTest {
   @CsvSource({
     "src/main/.*[.]java, 67_000",
     // Raised for profiles and webhooks.
-    "src/main/.*[.]js, 6_100",
+    "src/main/.*[.]js, 6_600",
     "src/test.*[.](java|js), 61_000",
     "test-scripts/.*[.](java|sh|py), 3_850"
   })

@@ -1,6 +1,7 @@
 package holdfast.api.service;
 
 import holdfast.api.ClientRequest;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// The session of one connection. It begins requests in the order in which they are submitted, and
@@ -28,6 +29,10 @@ public interface ChatSession {
   /// @param needsLogin without a login the refusal is NOT_LOGGED_IN instead
   boolean refuse(
       Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder);
+
+  /// The address at which the logged-in account gets the file with this id. Empty without a login,
+  /// or if no server has a web port. Does not block.
+  Optional<String> fileLink(String file);
 
   /// The client sends no more: answers the open requests, then closes the connection.
   void end();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
+import holdfast.api.service.ChatSession;
 import holdfast.api.service.SharedEvent;
 import holdfast.server.irc.IrcClient.Capability;
 import java.util.ArrayList;
@@ -16,16 +17,22 @@ import java.util.Set;
 /// Shows events and messages as lines, for all clients that see the same bytes.
 ///
 /// @param nick who is told; empty where it makes no difference
-record EventLines(IrcConnection.Shared shared, String nick, Set<Capability> capabilities)
+/// @param session signs the links to files; empty like `nick`
+record EventLines(
+    IrcConnection.Shared shared,
+    String nick,
+    Set<Capability> capabilities,
+    Optional<ChatSession> session)
     implements SharedEvent.Format {
   /// Lines for one client.
   static EventLines of(IrcClient client) {
-    return new EventLines(client.shared(), client.nick(), client.capabilities());
+    return new EventLines(
+        client.shared(), client.nick(), client.capabilities(), Optional.of(client.session()));
   }
 
   /// These lines for every client with the same capabilities.
   EventLines forAnybody() {
-    return new EventLines(shared, "", capabilities);
+    return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
   @Override
@@ -43,7 +50,7 @@ record EventLines(IrcConnection.Shared shared, String nick, Set<Capability> capa
                   m.conversation(),
                   m.seq(),
                   m.sender(),
-                  m.text(),
+                  withFiles(m.text(), m.files()),
                   m.time(),
                   m.replyTo(),
                   m.guest(),
@@ -160,12 +167,22 @@ record EventLines(IrcConnection.Shared shared, String nick, Set<Capability> capa
             conversation,
             m.seq(),
             m.sender(),
-            m.text(),
+            withFiles(m.text(), m.files()),
             m.time(),
             m.replyTo(),
             m.guest(),
             m.notice(),
             false));
+  }
+
+  /// The text, and a line with a link for each file.
+  private String withFiles(String text, List<OkPayload.FileInfo> files) {
+    if (files.isEmpty()) {
+      return text;
+    }
+    List<String> lines = new ArrayList<>(OkPayload.FileInfo.caption(text, files).stream().toList());
+    files.forEach(file -> lines.add(file.line(session.flatMap(own -> own.fileLink(file.file())))));
+    return String.join("\n", lines);
   }
 
   /// One line for each of the message's own, and more for long ones. Several lines are a batch for

@@ -107,8 +107,8 @@ final class EventStream {
       return NOTHING;
     }
     EventLines own = EventLines.of(client);
-    boolean isRoom = message.conversation().startsWith("#");
-    byte[] lines = show(event, message.cursor(), isRoom ? own.forAnybody() : own);
+    boolean isShared = message.conversation().startsWith("#") && message.files().isEmpty();
+    byte[] lines = show(event, message.cursor(), isShared ? own.forAnybody() : own);
     if (client.has(Capability.CHATHISTORY)) {
       // It keeps its place itself.
       return lines;

@@ -30,6 +30,7 @@ import holdfast.server.session.WebPush;
 import holdfast.storage.Reads;
 import holdfast.storage.Reads.RejectedReadException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -425,6 +426,15 @@ public final class RequestDispatcher implements ChatService {
                       ? RequestGate.loginFirst().answer()
                       : refusal),
           true);
+    }
+
+    @Override
+    public Optional<String> fileLink(String file) {
+      return views.current().addresses().stream()
+          .sorted(Comparator.comparing(server -> !server.serverId().equals(settings.serverId())))
+          .flatMap(server -> server.web().stream())
+          .findFirst()
+          .flatMap(web -> connection.login().map(login -> web + fileLinks().path(login, file)));
     }
 
     @Override

@@ -2,6 +2,7 @@
 import { Connector } from './connector.js';
 import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
+import { Files } from './files.js';
 import { Outbox } from './outbox.js';
 import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
@@ -48,6 +49,7 @@ class Client {
   #outbox;
   #drafts;
   #sync;
+  #files;
   #writes;
   #timeline;
   #room;
@@ -73,7 +75,8 @@ class Client {
     this.#sync = new Sync({ env, store: this.#store, requests: this.#requests, timers: this.#timers, drafts: this.#drafts });
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
     this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
-    this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read);
+    this.#files = new Files(env, this.#store, this.#requests);
+    this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
     this.#timeline = new Timeline(this.#store, read, name => this.#writes.unsentOf(name));
     this.#room = new Room(this.#store, read);
     this.#profiles = new Profiles(this.#store, this.#timers, read);
@@ -171,6 +174,7 @@ class Client {
     try {
       const { token } = await this.request('SET_PASSWORD', { old, new: password }, { write: true });
       this.#session.keepToken(token);
+      this.#files.forgetLinks();
     } finally {
       this.#session.passwords = [];
     }
@@ -192,6 +196,7 @@ class Client {
     this.#timers.clear();
     this.#profiles.clear();
     this.#readMarks.clear();
+    this.#files.forgetLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
 
@@ -234,6 +239,7 @@ class Client {
     this.#showPrimary(connection.hasPrimary);
     this.#requests.use(connection);
     if (!login) return;
+    this.#files.forgetLinks();
     this.#session.keepToken(login.token, login.guest === true);
     this.#store.change({ isGuest: this.#session.isGuest });
     this.#profiles.refresh();
@@ -324,6 +330,16 @@ class Client {
     this.#profiles.want(username);
   }
 
+  // Where the browser gets a file now.
+  async fileAddress(id) {
+    const path = await this.#files.path(id);
+    return (this.#connector.connection?.address ?? this.#env.origin) + path;
+  }
+
+  unsentFile(id) {
+    return this.#files.local(id);
+  }
+
   loadMembers() {
     return this.#room.loadMembers();
   }
@@ -345,10 +361,11 @@ class Client {
 
   // ---- writing
 
-  async send(text, { replyTo = null } = {}) {
-    this.#writes.send(this.state.open.name, text, replyTo);
+  // `attachments`: see Files.keep. With them the text may be empty.
+  async send(text, { replyTo = null, attachments = [], to = this.state.open.name } = {}) {
+    this.#writes.send(to, text, replyTo, attachments);
     this.#typedAt = -Infinity;
-    await this.#timeline.showNewest();
+    if (to === this.state.open?.name) await this.#timeline.showNewest();
   }
 
   async retry(key) {

@@ -1,3 +1,5 @@
+import { blobStore } from './files.js';
+
 // What the client needs from its browser, in one place, so that tests can replace the clock, the network and the storage.
 
 /** @typedef {ReturnType<typeof browserEnvironment>} Environment */
@@ -9,6 +11,7 @@ export function browserEnvironment() {
     WebSocket,
     storage: () => localStorage,
     tabStorage: () => sessionStorage,
+    blobs: blobStore(),
     locks: navigator.locks,
     randomId,
     random: Math.random,

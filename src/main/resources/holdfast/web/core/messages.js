@@ -1,3 +1,5 @@
+/** @import { FileInfo } from './files.js' */
+
 // The messages of the open conversation: pure functions on an ascending list, whose own unsent messages stand at the end.
 
 export const MESSAGES_MAX = 300;
@@ -19,6 +21,8 @@ export function fromServer(message) {
     deleted: message.deleted === true,
     replyTo: message.reply_to ?? null,
     reactions: message.reactions ?? {},
+    /** @type {FileInfo[]} */
+    files: message.files ?? [],
     senderDeleted: message.sender_deleted === true,
     isGuest: message.guest === true,
     status: 'sent',
@@ -38,6 +42,7 @@ export function fromOutbox(record, me) {
     deleted: false,
     replyTo: record.payload.reply_to ?? null,
     reactions: {},
+    files: record.payload.files ?? [],
     senderDeleted: false,
     isGuest: false,
     status: record.error ? (record.error.code === 'FORGOTTEN' ? 'unknown' : 'refused') : 'sending',

@@ -25,6 +25,9 @@ export const INITIAL = {
   // The last of one's messages in each conversation that no server has confirmed.
   /** @type {Record<string, string>} */
   unsent: {},
+  // How far the files of unsent messages are, by the messages' keys: in bytes, and in servers that have them.
+  /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */
+  uploads: {},
   /** @type {Open} */
   open: null,
   /** @type {Record<string, boolean>} */
@@ -243,7 +246,7 @@ function onEdited(state, { conversation, seq, text, edited }) {
 
 /** @param {State} state */
 function onDeleted(state, { conversation, seqs }) {
-  const gone = { text: null, deleted: true, reactions: {} };
+  const gone = { text: null, deleted: true, reactions: {}, files: [] };
   const next = inMessages(state, conversation, messages =>
     messages.map(message => (seqs.includes(message.seq) ? { ...message, ...gone } : message)));
   return changeConversation(next, conversation, each =>

@@ -1,3 +1,4 @@
+import { namesOf } from './files.js';
 import { fromOutbox, fromServer, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
 import { conversationOf, inMessages } from './state.js';
@@ -13,13 +14,15 @@ export class Writes {
   #outbox;
   #requests;
   #read;
+  #files;
 
-  constructor(env, store, outbox, requests, read) {
+  constructor(env, store, outbox, requests, read, files) {
     this.#env = env;
     this.#store = store;
     this.#outbox = outbox;
     this.#requests = requests;
     this.#read = read;
+    this.#files = files;
   }
 
   unsentOf(name) {
@@ -28,12 +31,13 @@ export class Writes {
       .map(record => fromOutbox(record, this.#store.state.me));
   }
 
-  send(name, text, replyTo) {
+  send(name, text, replyTo, attachments = []) {
     if (this.#outbox.records.length >= UNSENT_MAX) {
       throw new RequestError({ code: 'LIMIT', message: `${UNSENT_MAX} messages wait for a connection already.` });
     }
     const afterSeq = conversationOf(this.#store.state, name)?.lastSeq ?? 0;
-    const payload = { to: name, text, reply_to: replyTo ?? undefined };
+    const files = attachments.length > 0 ? this.#files.keep(attachments) : undefined;
+    const payload = { to: name, text: text || namesOf(attachments), reply_to: replyTo ?? undefined, files };
     this.#submit(this.#record('SEND', payload, afterSeq)).catch(() => {});
   }
 
@@ -54,10 +58,15 @@ export class Writes {
   discard(key) {
     const record = this.#outbox.records.find(each => each.key === key);
     if (!record) return;
-    if (record.error) this.#outbox.remove(key);
+    if (record.error) this.#end(record);
     else this.#outbox.change(key, { isUnwanted: true });
     this.show();
     this.#requests.withdraw(record.requestId);
+  }
+
+  #end({ key, payload }) {
+    this.#outbox.remove(key);
+    this.#files.forget(payload.files);
   }
 
   #isUnwanted = key => this.#outbox.records.some(record => record.key === key && record.isUnwanted);
@@ -92,7 +101,8 @@ export class Writes {
     const { key, type, payload, requestId, since, time } = record;
     const onFirstAttempt = sent => sent !== since && this.#outbox.change(key, { since: sent });
     try {
-      const answer = await this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt });
+      const request = () => this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt });
+      const answer = await (payload.files ? this.#afterUpload(record, request) : request());
       if (type === 'SEND') this.#onSent(record, answer);
       else this.#outbox.remove(key);
       return answer;
@@ -103,15 +113,34 @@ export class Writes {
     }
   }
 
+  // The message joins the queue of requests only when its files are safe, so that later texts do not wait for them.
+  async #afterUpload({ key, payload }, request) {
+    const check = () => {
+      if (!this.#outbox.records.some(record => record.key === key)) throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
+      // An earlier attempt may have been done.
+      if (this.#isUnwanted(key)) throw new RequestError({ code: 'FORGOTTEN', message: '' });
+    };
+    for (;;) {
+      await this.#files.upload(key, payload.files, check);
+      check();
+      try {
+        return await request();
+      } catch (error) {
+        // The server has changed, and the new one lacks a file.
+        if (error.code !== 'FILE_MISSING') throw error;
+      }
+    }
+  }
+
   #onSent(record, { conversation, seq, time }) {
     const isUnwanted = this.#isUnwanted(record.key);
-    this.#outbox.remove(record.key);
+    this.#end(record);
     if (isUnwanted) {
       this.write('DELETE', { conversation, seq, for: 'everyone' }).catch(() => {});
       return;
     }
     const message = {
-      ...fromServer({ seq, time, sender: this.#store.state.me, text: record.payload.text, reply_to: record.payload.reply_to }),
+      ...fromServer({ ...record.payload, seq, time, sender: this.#store.state.me }),
       key: record.key,
       requestId: record.requestId,
     };
@@ -124,11 +153,12 @@ export class Writes {
   }
 
   // Without a login the record waits for the next one.
-  #onRefused({ key, type }, error) {
+  #onRefused(record, error) {
+    const { key, type } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
     const { code, message } = error;
     if (type === 'SEND' && !this.#isUnwanted(key)) this.#outbox.change(key, { error: { code, message } });
-    else this.#outbox.remove(key);
+    else this.#end(record);
     this.show();
   }
 
@@ -144,7 +174,7 @@ export class Writes {
       this.#onRefused(record, error);
       throw error;
     }
-    if (this.#isUnwanted(record.key)) return this.#outbox.remove(record.key);
+    if (this.#isUnwanted(record.key)) return this.#end(record);
     // An attempt with an old `index` would be refused again.
     await this.#requests.add({ type: 'PING' });
     const renewed = { requestId: this.#env.randomId(), since: this.#requests.index };

@@ -5,6 +5,7 @@ import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.
 import { client, isRoom, senderName, title } from './client.js';
 import { Completion, complete } from './completion.js';
 import { EmojiPicker } from './emoji.js';
+import { AttachButton, Tray, useAttached } from './files.js';
 import { closeDialog, closePopup, openDialog, openPopup } from './layers.js';
 import { fit, sends } from './message.js';
 import { Icon, IconButton } from './parts.js';
@@ -21,6 +22,8 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
   const [text, setText] = useState(draft);
   const keep = useDraft(name);
   const [choices, setChoices] = useState(null);
+  const attached = useAttached();
+  const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   useLayoutEffect(() => fit(box.current), [text]);
 
@@ -45,12 +48,15 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
   const send = event => {
     event?.preventDefault();
     box.current.focus();
-    if (!text.trim() || length > LENGTH_MAX) return;
+    if (isEmpty || length > LENGTH_MAX) return;
     if (COMMAND.test(text)) askToSend(name, text, sendText);
     else sendText();
   };
   const sendText = () => {
-    client.send(text.trimEnd(), { replyTo: replyTo?.seq });
+    const words = text.trimEnd();
+    const options = { replyTo: replyTo?.seq, to: name };
+    if (attached.items.length === 0) client.send(words, options);
+    else attached.take().then(attachments => (words || attachments.length > 0) && client.send(words, { ...options, attachments }));
     write('');
     setChoices(null);
     endReply();
@@ -75,14 +81,16 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
           <p class="replying"><${Icon} name="reply" size=${14} /><span>Reply to <bdi class="sender">${senderName(replyTo.sender)}</bdi> <span
             dir="auto">${plain(replyTo.text)}</span></span>
             <${IconButton} icon="close" label="Cancel reply" size=${14} onClick=${endReply} /></p>`}
+        <${Tray} attached=${attached} />
         <div class="composer-row">
+          <${AttachButton} add=${attached.add} />
           <textarea ref=${box} id="message-box" aria-label="Message" rows="1" dir="auto"
             placeholder=${isRoom(name) ? `Write to ${name}` : `Write to ${title(name)}`} value=${text}
             aria-autocomplete="list" aria-controls=${choices ? 'choices' : null}
             aria-activedescendant=${choices ? `choice-${choices.at}` : null}
             onInput=${onInput} onKeyDown=${onKeyDown} onBlur=${() => setChoices(null)} />
           <${IconButton} icon="smile" label="Emoji" onClick=${pickEmoji} />
-          <button class="send" aria-label="Send" title="Send" aria-disabled=${!text.trim() || length > LENGTH_MAX}><${Icon}
+          <button class="send" aria-label="Send" title="Send" aria-disabled=${isEmpty || length > LENGTH_MAX}><${Icon}
             name="send" size=${18} /></button>
         </div>
       </div>

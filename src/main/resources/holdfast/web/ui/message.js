@@ -1,11 +1,13 @@
 // One message: its text, its reactions, and what can be done with it.
 
 /** @import { Message as MessageData } from '../core/messages.js' */
+import { namesOf } from '../core/files.js';
 import { own } from '../core/messages.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, sentence } from './client.js';
 import { conversationAddress } from './address.js';
 import { EmojiPicker, QUICK } from './emoji.js';
+import { Attachments } from './files.js';
 import { closeDialog, closePopup, isPopupOpen, openDialog, openMenu, openPopup, toast } from './layers.js';
 import { Avatar, Icon, IconButton, Name } from './parts.js';
 import { action, formatted, isLong, isOnlyEmoji, mentions, plain } from './text.js';
@@ -57,8 +59,9 @@ function MessageRow({ message, conversation, role, me, grouped, original, isRead
         ${message.replyTo && html`<${Quote} conversation=${conversation} seq=${message.replyTo} original=${original} />`}
         ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`
           : text === null ? html`<p class="text deleted">This message was deleted</p>`
-          : html`<${Text} key=${`${status} ${edited} ${text}`} message=${message} me=${me} />`}
+          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${text}`} message=${message} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
+        ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
         <${Reactions} message=${message} me=${me} />
         <${Failure} message=${message} conversation=${conversation} />
         ${isRead && html`<p class="read-mark"><${Icon} name="check" size=${12} />Read</p>`}
@@ -93,13 +96,13 @@ class Text extends Component {
     return false;
   }
 
-  render({ message: { key, sender, text, edited, status }, me }) {
+  render({ message: { key, sender, text, edited, status, files }, me }) {
     const deed = action(text);
     return html`
       <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${deed ? 'deed' : ''}" dir="auto" translate="yes">
         ${deed ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(deed, me)] : formatted(text, me)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
-        ${status === 'sending' && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
+        ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${() => client.discard(key)}>Discard</button></small>`}
       </div>`;
   }

@@ -1,0 +1,131 @@
+// Makes pictures ready to be sent: upright, scaled, and without the metadata that says where they were taken. Servers never
+// decode a picture.
+
+const SIDE_MAX = 2048;
+const SCREENSHOT_SIDE_MAX = 4096;
+const SCREENSHOT_BYTES_MAX = 1 << 20; // Up to here a PNG stays a PNG, which keeps text sharp.
+const PREVIEW_SIDE_MAX = 640;
+const PREVIEW_FROM_BYTES = 150_000;
+const QUALITY = 0.85;
+const NAME_LENGTH_MAX = 128;
+const ENDINGS = { 'image/png': 'png', 'image/jpeg': 'jpg', 'image/webp': 'webp', 'image/gif': 'gif' };
+
+/** Whether servers deliver this type as a picture. */
+export const isPicture = type => Object.hasOwn(ENDINGS, type);
+
+/**
+ * Resolves with what to send for a file: { blob, name, preview, width, height }. `original` is the same for the file as it is, if
+ * that differs. `isUnchanged`: it is a picture, and still has its metadata.
+ *
+ * @param {File} file
+ */
+export async function prepare(file) {
+  const plain = { blob: file, name: safeName(file.name) };
+  const isPhoto = file.type.startsWith('image/') && file.type !== 'image/svg+xml';
+  const bitmap = isPhoto ? await createImageBitmap(file).catch(() => null) : null;
+  if (!bitmap) return { ...plain, isUnchanged: isPhoto };
+  try {
+    const whole = { ...plain, width: bitmap.width, height: bitmap.height };
+    if (file.type === 'image/gif') return whole;
+    if (!isCanvasFaithful()) {
+      const clean = withoutMetadata(new Uint8Array(await file.arrayBuffer()));
+      return clean ? { ...whole, blob: new Blob(clean, { type: 'image/jpeg' }), original: whole } : { ...whole, isUnchanged: true };
+    }
+    const screenshot = file.type === 'image/png' && (await encode(bitmap, SCREENSHOT_SIDE_MAX, 'image/png'));
+    const scaled = screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, SIDE_MAX);
+    const preview = scaled.blob.size > PREVIEW_FROM_BYTES ? (await compress(bitmap, PREVIEW_SIDE_MAX)).blob : undefined;
+    const name = safeName(`${file.name.replace(/\.\w+$/, '')}.${ENDINGS[scaled.blob.type]}`);
+    const isShown = isPicture(file.type) && (await beginsAsPicture(file));
+    return { ...scaled, name, preview, original: isShown ? { ...whole, preview } : plain };
+  } finally {
+    bitmap.close();
+  }
+}
+
+// The type of a file follows from its name, and servers go by its content.
+async function beginsAsPicture(file) {
+  return /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(String.fromCharCode(...new Uint8Array(await file.slice(0, 4).arrayBuffer())));
+}
+
+const safeName = name => [...name.replace(/[\p{Cc}\p{Cs}/\\\u202a-\u202e\u2066-\u2069]/gu, '_')].slice(-NAME_LENGTH_MAX).join('').trim() || 'file';
+
+// A browser that cannot write WebP silently writes a PNG of ten times the size.
+async function compress(bitmap, sideMax) {
+  const webp = await encode(bitmap, sideMax, 'image/webp');
+  return webp.blob.type === 'image/webp' ? webp : encode(bitmap, sideMax, 'image/jpeg');
+}
+
+async function encode(bitmap, sideMax, type) {
+  const scale = Math.min(1, sideMax / Math.max(bitmap.width, bitmap.height));
+  const [width, height] = [bitmap.width, bitmap.height].map(side => Math.max(1, Math.round(side * scale)));
+  const context = contextOf(width, height);
+  if (type === 'image/jpeg') {
+    context.fillStyle = '#fff';
+    context.fillRect(0, 0, width, height);
+  }
+  context.imageSmoothingQuality = 'high';
+  context.drawImage(bitmap, 0, 0, width, height);
+  /** @type {Blob} */
+  const blob = await new Promise(resolve => context.canvas.toBlob(resolve, type, QUALITY));
+  if (!blob) throw new Error('the browser cannot encode this picture');
+  return { blob, width, height };
+}
+
+const contextOf = (width, height) => Object.assign(document.createElement('canvas'), { width, height }).getContext('2d');
+
+// Browsers that resist fingerprinting return noise instead of what was drawn. Some change only the lowest bit, which is harmless.
+function isCanvasFaithful() {
+  const known = [12, 200, 77, 255, 240, 31, 150, 255];
+  const context = contextOf(2, 1);
+  context.putImageData(new ImageData(new Uint8ClampedArray(known), 2), 0, 0);
+  return context.getImageData(0, 0, 2, 1).data.every((value, i) => Math.abs(value - known[i]) <= 2);
+}
+
+const [START, END, SCAN, EXIF, COMMENT] = [0xd8, 0xd9, 0xda, 0xe1, 0xfe];
+const ORIENTATION = 0x112;
+const NEEDED = new Set([0xe0, 0xe2, 0xee]); // Application segments that affect the colours: JFIF, ICC profile, Adobe.
+
+/**
+ * The parts of a JPEG without its metadata, but for the orientation, and without what follows the picture. Null if it is no JPEG.
+ *
+ * @param {Uint8Array<ArrayBuffer>} bytes
+ */
+export function withoutMetadata(bytes) {
+  if (bytes[0] !== 0xff || bytes[1] !== START) return null;
+  const parts = [bytes.subarray(0, 2)];
+  for (let at = 2; bytes[at] === 0xff;) {
+    const marker = bytes[at + 1];
+    if (marker === END) return [...parts, bytes.subarray(at, at + 2)];
+    let end = at + 2 + (bytes[at + 2] << 8) + bytes[at + 3];
+    if (marker === SCAN) while (end < bytes.length && !isMarker(bytes, end)) end++;
+    const segment = bytes.subarray(at, end);
+    const orientation = marker === EXIF && orientationIn(segment);
+    if (orientation) parts.push(exifWith(orientation));
+    else if (NEEDED.has(marker) || (marker >> 4 !== 0xe && marker !== COMMENT)) parts.push(segment);
+    at = end;
+  }
+  return null;
+}
+
+// Within a scan, ff 00 is a data byte and ff d0 to ff d7 are restart markers.
+const isMarker = (bytes, at) => bytes[at] === 0xff && ![0, 0xff].includes(bytes[at + 1]) && bytes[at + 1] >> 3 !== 0xd0 >> 3;
+
+function orientationIn(segment) {
+  if (String.fromCharCode(...segment.subarray(4, 8)) !== 'Exif') return 0;
+  try {
+    const tiff = new DataView(segment.slice(10).buffer);
+    const isLittle = tiff.getUint8(0) === 0x49;
+    const directory = tiff.getUint32(4, isLittle);
+    for (let i = 0; i < tiff.getUint16(directory, isLittle); i++) {
+      const entry = directory + 2 + 12 * i;
+      if (tiff.getUint16(entry, isLittle) === ORIENTATION) return tiff.getUint16(entry + 8, isLittle);
+    }
+  } catch {
+    // The segment ends too soon.
+  }
+  return 0;
+}
+
+// "Exif", a big-endian TIFF header, and a directory with one entry.
+const exifWith = orientation => Uint8Array.of(0xff, EXIF, 0, 34, 0x45, 0x78, 0x69, 0x66, 0, 0, 0x4d, 0x4d, 0, 42, 0, 0, 0, 8,
+  0, 1, 0x01, 0x12, 0, 3, 0, 0, 0, 1, 0, orientation, 0, 0, 0, 0, 0, 0);
