@@ -217,7 +217,7 @@ final class Rules {
 
   static void webhookSecret(String secret) {
     if (!WEBHOOK_SECRET.matcher(secret).matches()) {
-      throw invalid("`secret` must have 32 to 64 letters, digits, `_` or `-`");
+      throw invalid("`secret` must have 32 to 64 letters, digits, underscores or hyphens");
     }
   }
 
@@ -232,7 +232,7 @@ final class Rules {
         .filter(folded -> folded.length() <= WEBHOOK_NAME_CHARACTERS_MAX)
         .orElseThrow(() ->
             invalid(
-                "`name` must be a letter or digit, then up to %d letters, digits, `_`, `.` or `-`"
+                "`name` must be a letter or digit, then up to %d letters, digits, underscores, dots or hyphens"
                     .formatted(WEBHOOK_NAME_CHARACTERS_MAX - 1)));
   }
 
