@@ -201,7 +201,7 @@ final class WebPageButtonsIT {
     click("Saved messages");
     dialog.getByRole(AriaRole.LINK, new Locator.GetByRoleOptions().setName("Show")).click();
     assertThat(dialog).hasCount(0);
-    alice.sees("hello bob");
+    message(alice, "hello bob").waitFor();
     toList();
     click("Saved messages");
     click("Remove");
