@@ -28,7 +28,9 @@ final class WebPageButtonsIT {
       const used = new Set(['Older results']);
       // Shown until the list is loaded, with two buttons that the list has, too.
       const isWelcome = control => control.closest('[aria-labelledby=welcome]');
-      const nameOf = control => control.closest(LISTS)?.className ??
+      // One button, whose text changes when a message arrives.
+      const toNewest = control => (control.matches('.to-newest') ? 'Newest messages' : null);
+      const nameOf = control => toNewest(control) ?? control.closest(LISTS)?.className ??
         (control.ariaLabel ?? control.labels?.[0]?.textContent ?? control.textContent)
           .replace(/#?\\b(alice|bob|town|general)\\b|\\d+( members?)?/g, '…').trim();
       const look = () => document.querySelectorAll(CONTROLS).forEach(control =>
