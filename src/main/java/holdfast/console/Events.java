@@ -171,7 +171,9 @@ final class Events implements ChatClient.Listener {
           Optional<String> web = chat.client.server().flatMap(ServerAddress::web);
           for (int i = 0; i < files.size(); i++) {
             String path = answer.links().get(i).path();
-            chat.out.info(files.get(i).line(web.map(address -> address + path)));
+            // Scripts print rows, but no other notes.
+            Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
+            chat.out.note(kind, files.get(i).line(web.map(address -> address + path)));
           }
         });
   }
