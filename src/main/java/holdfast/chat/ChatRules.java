@@ -63,13 +63,7 @@ final class ChatRules {
       case Command.CreateAccount create -> accounts.create(change, create);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.GiveRoom give -> rooms.give(change, give);
-      case Command.Announce announce -> {
-        state.addAnnouncement(
-            change.emit(
-                part -> new ChatEvent.Announced(change.id(), part, change.time(), announce.text())),
-            announce.seconds() == 0 ? 0 : change.time() + MS_A_SECOND * announce.seconds());
-        yield change.done();
-      }
+      case Command.Announce announce -> announce(change, announce);
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);
       case Command.SetPreference set -> accounts.setPreference(change, actor, set);
       case Command.SetProfile set -> accounts.setProfile(change, actor, set);
@@ -107,6 +101,14 @@ final class ChatRules {
       case Command.SetPrivate set -> rooms.setPrivate(change, actor, set);
       case Command.WebhookWrite webhook -> webhooks.write(change, actor, webhook);
     };
+  }
+
+  private Outcome announce(ChatChange change, Command.Announce announce) {
+    state.addAnnouncement(
+        change.emit(
+            part -> new ChatEvent.Announced(change.id(), part, change.time(), announce.text())),
+        announce.seconds() == 0 ? 0 : change.time() + MS_A_SECOND * announce.seconds());
+    return change.done();
   }
 
   /// The other party is shown the reason for a deletion, so a block refuses it.
