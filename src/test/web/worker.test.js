@@ -26,8 +26,13 @@ function begin() {
       return { put: async (path, answer) => void files.set(path, answer), match: async path => files.get(path)?.clone() };
     },
   };
-  const self = { addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {}, clients: { claim() {} } };
-  const start = () => vm.runInNewContext(SCRIPT, { self, caches, fetch, URL, AbortSignal, location: { origin: ORIGIN } });
+  const shown = [];
+  const registration = {
+    showNotification: async (title, options) => void shown.push({ title, ...options }),
+    getNotifications: async () => shown.filter(({ isClosed }) => !isClosed).slice(-1),
+  };
+  const self = { registration, addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {}, clients: { claim() {} } };
+  const start = () => vm.runInNewContext(SCRIPT, { self, caches, fetch, URL, AbortSignal, Response, navigator: {}, location: { origin: ORIGIN } });
   const fire = async (type, event = {}) => {
     let answer;
     const waits = [];
@@ -42,7 +47,7 @@ function begin() {
     clientId: from ?? '',
   });
   start();
-  return { site, kept, start, load, install: () => fire('install') };
+  return { site, kept, start, load, shown, push: message => fire('push', { data: { json: () => message } }), install: () => fire('install') };
 }
 
 test('the page opens without its server', async () => {
@@ -83,4 +88,22 @@ test('health, chat and other origins are let through', async () => {
   const { load, install } = begin();
   await install();
   for (const path of ['/readyz', '/ws', '/files.json', 'http://s2/main.js']) assert.equal(await load(path), undefined);
+});
+
+test('a push message sounds once, even if it is repeated after it was dismissed', async () => {
+  const { start, shown, push } = begin();
+  const message = { conversation: '#town', seq: 2, sender: 'bob', time: 7, text: 'lunch?' };
+  await Promise.all([push(message), push(message)]);
+  await push({ ...message, seq: 1, text: 'older' });
+  shown.forEach(one => (one.isClosed = true));
+  start();
+  await push(message);
+  await push({ ...message, seq: 1, time: 8, name: 'Bob Lee', text: undefined });
+  await push(null);
+  assert.deepEqual(shown.map(({ title, body, silent, data }) => [title, body, silent ?? false, data.address]), [
+    ['bob in #town', 'lunch?', false, '/#/town/2'],
+    ...Array(3).fill(['bob in #town', 'lunch?', true, '/#/town/2']),
+    ['@bob (Bob Lee) in #town', 'New message', false, '/#/town/1'],
+    ['Holdfast', 'New message', false, '/'],
+  ]);
 });
