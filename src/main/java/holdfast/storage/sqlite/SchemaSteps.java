@@ -10,7 +10,7 @@ final class SchemaSteps {
   static final List<List<String>> MAIN =
       List.of(
           main1(), main2(), main3(), main4(), main5(), main6(), main7(), main8(), main9(), main10(),
-          main11(), main12(), main13(), main14(), main15());
+          main11(), main12());
 
   /// The steps of the index, from version 3. Older ones are rebuilt.
   static final List<List<String>> INDEX = List.of(index3(), index4(), index5());
@@ -254,7 +254,7 @@ final class SchemaSteps {
     return List.of("ALTER TABLE rescued ADD COLUMN since INTEGER NOT NULL DEFAULT 0");
   }
 
-  /// Real names, faces and webhooks.
+  /// Profiles, webhooks, saved messages, files and push subscriptions.
   private static List<String> main12() {
     return List.of(
         // See Profile. The face comes last, so that reading a name does not load it.
@@ -271,21 +271,12 @@ final class SchemaSteps {
           account INTEGER NOT NULL, by INTEGER NOT NULL, used INTEGER NOT NULL,
           PRIMARY KEY (high, low)) STRICT, WITHOUT ROWID
         """,
-        "CREATE INDEX webhook_of_room ON webhook(room)");
-  }
-
-  /// Saved messages.
-  private static List<String> main13() {
-    return List.of(
+        "CREATE INDEX webhook_of_room ON webhook(room)",
         """
         CREATE TABLE saved(account INTEGER NOT NULL, message INTEGER NOT NULL,
           PRIMARY KEY (account, message)) STRICT, WITHOUT ROWID
-        """);
-  }
-
-  /// The files of messages: see FileRows.
-  private static List<String> main14() {
-    return List.of(
+        """,
+        // See FileRows.
         "ALTER TABLE message ADD COLUMN files TEXT NOT NULL DEFAULT ''",
         // id, account, time: those of the message. file: see StoredFile.id.
         """
@@ -294,12 +285,7 @@ final class SchemaSteps {
           PRIMARY KEY (id, part)) STRICT, WITHOUT ROWID
         """,
         "CREATE INDEX file_by_id ON file(file)",
-        "CREATE INDEX file_of_account ON file(account, size, time)");
-  }
-
-  /// Push subscriptions.
-  private static List<String> main15() {
-    return List.of(
+        "CREATE INDEX file_of_account ON file(account, size, time)",
         // See LoginSession.Subscription; '': none.
         "ALTER TABLE login_session ADD COLUMN push_endpoint TEXT NOT NULL DEFAULT ''",
         "ALTER TABLE login_session ADD COLUMN push_p256dh TEXT NOT NULL DEFAULT ''",
