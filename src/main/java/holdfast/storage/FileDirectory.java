@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -83,6 +85,12 @@ public final class FileDirectory {
     try (InputStream in = Files.newInputStream(path(file))) {
       in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha));
     } catch (NoSuchFileException e) {
+      return false;
+    } catch (FileSystemException | ClosedByInterruptException e) {
+      // Missing permissions or file descriptors say nothing about the copy.
+      throw e;
+    } catch (IOException e) {
+      // The copy opens but cannot be read, as with a bad sector.
       return false;
     }
     return HexFormat.of().formatHex(sha.digest()).equals(file.sha256());

@@ -96,7 +96,7 @@ final class FileKeeper implements Workers.Work {
   /// Makes `lease` and the deletion of an unsent file exclude each other.
   private final ReentrantLock leases = new ReentrantLock();
 
-  /// One file is verified at a time, so that downloads leave the other processors to the chat.
+  /// One download is verified at a time, so that they leave the other processors to the chat.
   private final Semaphore hashing = new Semaphore(1, true);
 
   /// The charge of the messages' files by shard, whether this server has them or not.
@@ -178,19 +178,25 @@ final class FileKeeper implements Workers.Work {
 
   /// Whether this server has an intact copy. A damaged one is set aside, and is fetched again.
   boolean verify(StoredFile file) throws IOException {
-    hashing.acquireUninterruptibly();
-    try {
-      if (directory.isIntact(file)) {
-        return true;
-      }
-    } finally {
-      hashing.release();
+    if (directory.isIntact(file)) {
+      return true;
     }
     if (directory.markDamaged(file)) {
       log.warn("{} is damaged: fetching it from another server", directory.path(file));
       dirty.add(FileDirectory.shardOf(file.id()));
     }
     return false;
+  }
+
+  /// As `verify`, for a client's download. Downloads take turns, and other servers' fetches never
+  /// wait behind them.
+  boolean verifyInTurn(StoredFile file) throws IOException {
+    hashing.acquireUninterruptibly();
+    try {
+      return verify(file);
+    } finally {
+      hashing.release();
+    }
   }
 
   /// The files that are on disk and not sent.

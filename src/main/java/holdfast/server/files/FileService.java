@@ -252,7 +252,7 @@ public final class FileService {
   /// The verified copy of a message's file. Fetches it first if it is missing or damaged here.
   /// Empty if that takes too long.
   public Optional<Path> verified(StoredFile file) throws IOException, InterruptedException {
-    if (!keeper.verify(file)) {
+    if (!keeper.verifyInTurn(file)) {
       long deadline = deadline(FETCH_WAIT);
       while (!directory.has(file)) {
         if (System.nanoTime() - deadline >= 0) {

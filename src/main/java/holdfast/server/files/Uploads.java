@@ -157,14 +157,10 @@ final class Uploads {
     }
   }
 
-  /// What the account has uploaded within a day and not sent. Older files are still there while a
-  /// member is outside, and the keeper learns of a SEND up to a second late.
+  /// What the account has uploaded and not sent. The keeper learns of a SEND up to a second late.
   private List<StoredFile> unsentOf(long account) {
-    Instant recent = settings.clock().instant().minus(settings.unsentKept());
     List<StoredFile> own =
-        keeper.unsent().stream()
-            .filter(file -> file.account() == account && directory.written(file).isAfter(recent))
-            .toList();
+        keeper.unsent().stream().filter(file -> file.account() == account).toList();
     return reads.files(rows -> own.stream().filter(file -> !rows.isSent(file.id())).toList());
   }
 
@@ -217,7 +213,12 @@ final class Uploads {
     });
     long unwritten = all.bytes;
     keeper.unsent().forEach(file -> all.add(file.size()));
-    unsent.forEach(file -> own.add(file.size()));
+    // Older files stay while their lease is renewed or a member is outside. They count against the
+    // account's share, but not against its day.
+    Instant recent = settings.clock().instant().minus(settings.unsentKept());
+    Pending older = new Pending();
+    unsent.forEach(
+        file -> (directory.written(file).isAfter(recent) ? own : older).add(file.size()));
     long total = keeper.sentBytes() + all.bytes + bytes;
     refuseIf(settings.limitBytes() == 0, "files are turned off here");
     refuseIf(
@@ -229,7 +230,7 @@ final class Uploads {
         "the space for files is nearly full, and the rest is kept for invited accounts; ask whoever"
             + " runs the servers");
     refuseIf(
-        usage.stored() + own.bytes + bytes > settings.limitBytes() / ACCOUNT_SHARE,
+        usage.stored() + older.bytes + own.bytes + bytes > settings.limitBytes() / ACCOUNT_SHARE,
         "your files would exceed your share of the space; delete some of your messages with files");
     refuseIf(
         usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX
