@@ -32,13 +32,16 @@ export const needsHomeScreen = () => navigator.maxTouchPoints > 1 && navigator['
 
 const UNTRUSTED = 'This browser does not trust the certificate of the page. Whoever runs the servers can give it a public name and certificate.';
 
-/** @type {Promise<string | null>} Why this device gets no push notifications although it wants them. */
-export let pushFault = Promise.resolve(null);
+/** @type {Promise<string | null>} */
+let lastSync = Promise.resolve(null);
+
+/** Why this device gets no push notifications although it wants them. */
+export const pushFault = () => lastSync;
 
 /** Brings the browser's push subscription and that of the login session in line with the user's choice. */
 export function syncPush() {
   const inTurn = () => navigator.locks?.request('push', subscribe) ?? subscribe();
-  pushFault = pushFault.then(inTurn).catch(error => (error instanceof DOMException
+  lastSync = lastSync.then(inTurn).catch(error => (error instanceof DOMException
     ? 'This browser cannot reach its push service, or has it turned off, as in a private window.' : sentence(error)));
 }
 

@@ -77,7 +77,7 @@ function Notifications() {
   const [fault, setFault] = useState(null);
   const hasText = useChat(state => showsText(state.preferences));
   useEffect(() => {
-    pushFault.then(setFault);
+    pushFault().then(setFault);
   }, [on]);
   const change = async wanted => {
     const result = await setNotifications(wanted);
