@@ -165,8 +165,13 @@ final class Events implements ChatClient.Listener {
       return;
     }
     List<String> ids = files.stream().map(OkPayload.FileInfo::file).toList();
+    // Not on this thread: with many reads outstanding `ask` blocks, and their answers need the
+    // chat's lock.
     chat.ask(
-        chat.client.ask(new ClientRequest.Links(RequestHeader.PLAIN, ids), OkPayload.Links.class),
+        CompletableFuture.completedFuture(new ClientRequest.Links(RequestHeader.PLAIN, ids))
+            .thenComposeAsync(
+                request -> chat.client.ask(request, OkPayload.Links.class),
+                Thread::startVirtualThread),
         answer -> {
           Optional<String> web = chat.client.server().flatMap(ServerAddress::web);
           for (int i = 0; i < files.size(); i++) {

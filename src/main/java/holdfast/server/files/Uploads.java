@@ -160,7 +160,9 @@ final class Uploads {
   /// What the account has uploaded and not sent. The keeper learns of a SEND up to a second late.
   private List<StoredFile> unsentOf(long account) {
     List<StoredFile> own =
-        keeper.unsent().stream().filter(file -> file.account() == account).toList();
+        keeper.unsent().stream()
+            .filter(file -> file.account() == account && directory.has(file))
+            .toList();
     return reads.files(rows -> own.stream().filter(file -> !rows.isSent(file.id())).toList());
   }
 
