@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
+import com.google.gson.JsonObject;
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
@@ -551,6 +553,53 @@ final class WebPageIT {
               .flatMap(tab -> ((List<?>) tab.evaluate("() => rings")).stream())
               .toList());
       assertConsoleIsClean();
+      servers.passed();
+    }
+  }
+
+  /// Lets the test see what the service worker shows.
+  private static final String NOTIFICATIONS =
+      """
+      async () => (await (await navigator.serviceWorker.ready).getNotifications())
+        .map(({ title, body, silent, data }) => [title, body, silent ? 'silent' : 'sound', data.address].join('|')).sort().join(' + ')\
+      """;
+
+  @Test
+  void serviceWorkerShowsAPushMessageAndARepeatWithoutASound() throws Exception {
+    try (ServerProcesses servers = cluster(1)) {
+      BrowserContext visitor = browsers.visitor();
+      visitor.grantPermissions(List.of("notifications"));
+      Page page = visitor.newPage();
+      CDPSession tools = visitor.newCDPSession(page);
+      JsonObject push = new JsonObject();
+      tools.on(
+          "ServiceWorker.workerRegistrationUpdated",
+          event ->
+              event
+                  .getAsJsonArray("registrations")
+                  .forEach(one ->
+                      push.add("registrationId", one.getAsJsonObject().get("registrationId"))));
+      tools.send("ServiceWorker.enable");
+      page.navigate(address(servers, 1));
+      assertEquals(true, page.evaluate(WORKER_IS_READY), "no service worker");
+      page.waitForCondition(() -> push.has("registrationId"));
+      push.addProperty("origin", address(servers, 1));
+      String message =
+          "{'conversation':'#town','seq':%d,'sender':'bob','time':7%s}".replace('\'', '"');
+      for (List<String> step :
+          List.of(
+              List.of(
+                  message.formatted(2, ",\"text\":\"lunch?\""),
+                  "bob in #town|lunch?|sound|/#/town/2"),
+              List.of(
+                  message.formatted(1, ",\"text\":\"older\""),
+                  "bob in #town|lunch?|silent|/#/town/2"),
+              List.of(message.formatted(3, ""), "bob in #town|New message|sound|/#/town/3"),
+              List.of(message.formatted(3, ""), "bob in #town|New message|silent|/#/town/3"))) {
+        push.addProperty("data", step.getFirst());
+        tools.send("ServiceWorker.deliverPushMessage", push);
+        page.waitForCondition(() -> step.getLast().equals(page.evaluate(NOTIFICATIONS)));
+      }
       servers.passed();
     }
   }
