@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public final class ErrorSentences {
   private static final String FILE = "/holdfast/web/core/errors.js";
   private static final Pattern LINE = Pattern.compile("(?m)^  ([A-Z_]+): '(.+)',$");
-  private static final Pattern FIELD = Pattern.compile("`([a-z_]+)`");
+  private static final Pattern FIELD = Pattern.compile("`([a-z][a-z_]*)`");
   private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\|(.+)}");
   private static final Pattern PROTOCOL_WORD =
       Pattern.compile("[A-Z]{4}|request_id|_ms\\b|\\btoken\\b|\\bseqs?\\b");

@@ -69,6 +69,7 @@ final class WebPageButtonsIT {
       useTheMenuOfMessages();
       usePins();
       saveAMessage();
+      attachFiles();
       findThings();
       changeTheRoom();
       useAWebhook();
@@ -210,6 +211,31 @@ final class WebPageButtonsIT {
     dialog.getByText("Nothing is saved.").waitFor();
     click("Close");
     alice.page().getByRole(AriaRole.LINK, named("^#town")).click();
+  }
+
+  private void attachFiles() {
+    attach("Take a photo", "wrong.txt");
+    click("Remove wrong.txt");
+    attach("Choose pictures or files", "notes.txt");
+    click("Remove notes.txt");
+    attach("Choose pictures or files", "notes.txt");
+    say("my notes");
+    message(bob, "my notes").getByRole(AriaRole.LINK, inside("^notes.txt")).waitFor();
+  }
+
+  /// Only a phone has a menu of sources.
+  private void attach(String source, String name) {
+    Runnable open =
+        () -> {
+          click("Attach");
+          if (onPhone) {
+            choose(source);
+          }
+        };
+    alice
+        .page()
+        .waitForFileChooser(open)
+        .setFiles(new FilePayload(name, "text/plain", new byte[] {'a'}));
   }
 
   private void findThings() {

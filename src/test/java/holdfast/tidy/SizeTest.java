@@ -21,10 +21,10 @@ class SizeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "src/main/.*[.]java, 67_000",
-    // Raised for profiles and webhooks.
+    "src/main/.*[.]java, 66_400",
+    // These two were raised for files, push, profiles and webhooks.
     "src/main/.*[.]js, 6_600",
-    "src/test.*[.](java|js), 61_000",
+    "src/test.*[.](java|js), 61_900",
     "test-scripts/.*[.](java|sh|py), 3_850"
   })
   void linesOfCode(String files, long max) throws IOException {
@@ -51,8 +51,8 @@ class SizeTest {
   @Test
   void filesAndPackages() throws IOException {
     List<Path> files = files("src/main/.*[.]java");
-    assertAtMost(800, files.size());
-    assertAtMost(52, files.stream().map(Path::getParent).distinct().count());
+    assertAtMost(535, files.size());
+    assertAtMost(35, files.stream().map(Path::getParent).distinct().count());
   }
 
   @Test

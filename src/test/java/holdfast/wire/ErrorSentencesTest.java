@@ -7,6 +7,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.RequestTypes;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,13 @@ final class ErrorSentencesTest {
         assertFalse(RequestTypes.names().contains(word), sentence);
       }
     }
+  }
+
+  @Test
+  void anUnderscoreIsNoField() {
+    String sentence =
+        ErrorSentences.of(ErrorCode.BAD_REQUEST, "use digits, `_` or `-`", Duration.ZERO);
+    assertEquals("Use digits, _ or -.", sentence);
   }
 
   @ParameterizedTest

@@ -45,7 +45,7 @@ const duration = ms => (ms === 0 ? '' : ms > 90_000 ? `${Math.ceil(ms / 60_000)}
  */
 export function sentence(error) {
   const { code, message, retryAfter } = error ?? {};
-  const said = (message ?? '').replace(/`([a-z_]+)`/g, (_, field) => `the ${NAMES[field] ?? field.replace(/_/g, ' ')}`).replace(/`/g, '');
+  const said = (message ?? '').replace(/`([a-z][a-z_]*)`/g, (_, field) => `the ${NAMES[field] ?? field.replace(/_/g, ' ')}`).replace(/`/g, '');
   const values = { message: PROTOCOL_WORD.test(said) ? '' : said, wait: duration(retryAfter ?? 0) };
   const text = (SENTENCES[code] ?? '{message|It did not work.}').replace(/\{(\w+)\|(.+)\}/, (_, name, other) => values[name] || other);
   return text[0].toUpperCase() + text.slice(1).replace(/\.?$/, '.');
