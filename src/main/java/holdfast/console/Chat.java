@@ -604,7 +604,7 @@ final class Chat {
       newestOwn = newest(false);
     }
     out.message(new PrintedMessage(name, message.sender(), text, message.time()), me, here, asked);
-    Events.printFiles(this, message.files());
+    Events.printFiles(this, message);
   }
 
   /// Returns the words of a preference, such as `ignore`.

@@ -159,8 +159,10 @@ final class Events implements ChatClient.Listener {
     }
   }
 
-  /// Prints a line with a link for each file, once the server has sent the links.
-  static void printFiles(Chat chat, List<OkPayload.FileInfo> files) {
+  /// Prints a line with a link for each file, once the server has sent the links. Other messages
+  /// may come between, so each line names its message.
+  static void printFiles(Chat chat, OkPayload.HistoryMessage message) {
+    List<OkPayload.FileInfo> files = message.files();
     if (files.isEmpty()) {
       return;
     }
@@ -178,7 +180,8 @@ final class Events implements ChatClient.Listener {
             String path = answer.links().get(i).path();
             // Scripts print rows, but no other notes.
             Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
-            chat.out.note(kind, files.get(i).line(web.map(address -> address + path)));
+            String file = files.get(i).line(web.map(address -> address + path));
+            chat.out.note(kind, message.sender() + ", message " + message.seq() + ": " + file);
           }
         });
   }

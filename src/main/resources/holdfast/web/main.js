@@ -2,7 +2,6 @@
 
 import { html, render } from '/lib/preact.js';
 import { App } from './ui/app.js';
-import { toast } from './ui/layers.js';
 import { applyTheme } from './ui/theme.js';
 import { askTicket } from './ui/ticket.js';
 import { followKeyboard } from './ui/viewport.js';
@@ -29,15 +28,14 @@ async function registerWorker() {
 }
 
 /** A browser leaves the page for what is dropped on it. */
-function refuseFiles(event) {
+function stayOnPage(event) {
   const { types } = event.dataTransfer ?? event.clipboardData;
   const isFile = types.includes('Files') && !types.includes('text/plain');
   const isText = event.type === 'paste' || event.target.matches?.('textarea, input');
   if (isFile || !isText) event.preventDefault();
-  if (isFile && event.type !== 'dragover') toast('Files and pictures cannot be sent yet. Send a link to them instead.');
 }
 
-['dragover', 'drop', 'paste'].forEach(type => addEventListener(type, refuseFiles));
+['dragover', 'drop', 'paste'].forEach(type => addEventListener(type, stayOnPage));
 applyTheme();
 followKeyboard();
 addEventListener('hashchange', askTicket);

@@ -217,6 +217,13 @@ final class WebPageButtonsIT {
     attach("Take a photo", "wrong.txt");
     click("Remove wrong.txt");
     attach("Choose pictures or files", "notes.txt");
+    alice.button("Remove notes.txt").waitFor();
+    // Files wait with the draft.
+    toList();
+    alice.page().getByRole(AriaRole.LINK, named("^bob")).first().click();
+    assertThat(alice.button("Remove notes.txt")).hasCount(0);
+    toList();
+    alice.page().getByRole(AriaRole.LINK, named("^#town")).click();
     click("Remove notes.txt");
     attach("Choose pictures or files", "notes.txt");
     say("my notes");

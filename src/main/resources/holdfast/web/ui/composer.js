@@ -22,7 +22,7 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
   const [text, setText] = useState(draft);
   const keep = useDraft(name);
   const [choices, setChoices] = useState(null);
-  const attached = useAttached();
+  const attached = useAttached(name);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   useLayoutEffect(() => fit(box.current), [text]);

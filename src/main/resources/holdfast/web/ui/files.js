@@ -115,38 +115,43 @@ const hasFiles = event => event.dataTransfer?.types.includes('Files');
 // Otherwise the browser leaves the chat to show a file that was dropped.
 for (const type of ['dragover', 'drop']) addEventListener(type, event => hasFiles(event) && event.preventDefault());
 
+const attachedTo = new Map(); // By account and conversation: files wait with the draft while another conversation is open.
+
 /** What the user has pasted, dropped or chosen. `take()` resolves with what is to be sent, and empties the list. */
-export function useAttached() {
-  const [items, setItems] = useState([]); // { file, ready: a promise, prepared: its value }
+export function useAttached(name) {
+  const place = `${client.state.me} ${name}`;
+  const [items, setItems] = useState(attachedTo.get(place) ?? []); // { file, ready: a promise, prepared: its value }
   const [wantsOriginals, setWantsOriginals] = useState(false);
-  const latest = useRef(items);
+  const latest = () => attachedTo.get(place) ?? [];
   const last = useRef(Promise.resolve(null));
-  const change = next => setItems((latest.current = next));
-  const remove = file => change(latest.current.filter(item => item.file !== file));
-  const addOne = file => {
+  const change = next => setItems(attachedTo.set(place, next).get(place));
+  const remove = file => change(latest().filter(item => item.file !== file));
+  const addOne = (file, refusals) => {
     // One after the other: a decoded photo takes 50 MB.
     const ready = last.current.then(() => prepare(file)).then(prepared => {
       if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty, or is a folder.`);
       if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 10 MB.`);
-      change(latest.current.map(item => (item.file === file ? { ...item, prepared } : item)));
+      change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
       return prepared;
     }).catch(error => {
-      toast(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
+      refusals.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
+      toast(refusals.join(' '));
       remove(file);
       return null;
     });
     last.current = ready;
-    change([...latest.current, { file, ready }]);
+    change([...latest(), { file, ready }]);
   };
   const add = files => {
-    const room = FILES_MAX - latest.current.length;
+    const room = FILES_MAX - latest().length;
     if (client.state.isGuest) return toast('Guests cannot send files. Choose a password in the settings first.');
     if (files.length > room) toast(`A message can have ${FILES_MAX} files at most.`);
-    [...files].slice(0, room).forEach(addOne);
+    const refusals = [];
+    [...files].slice(0, room).forEach(file => addOne(file, refusals));
     document.getElementById('message-box')?.focus();
   };
   useEffect(() => {
-    const onDrop = event => hasFiles(event) && add(event.dataTransfer.files);
+    const onDrop = event => hasFiles(event) && !document.querySelector('dialog[open]') && add(event.dataTransfer.files);
     // Office programs copy a picture of the text along with it.
     const onPaste = event => {
       const { files, types } = event.clipboardData;
@@ -162,7 +167,7 @@ export function useAttached() {
     };
   }, []);
   const take = async () => {
-    const taken = latest.current;
+    const taken = latest();
     change([]);
     setWantsOriginals(false);
     const all = (await Promise.all(taken.map(item => item.ready))).filter(Boolean);

@@ -89,7 +89,7 @@ export function Offer() {
   const [isOpen, setOpen] = useState(() => canNotify() && Notification.permission === 'default' && deviceStorage.get(WANTED) === null);
   const wasDue = useRef(false);
   wasDue.current ||= isDue;
-  if (!wasDue.current || !isOpen) return null;
+  if (!wasDue.current || !isOpen || deviceStorage.get(WANTED) !== null) return null;
   const choose = on => () => {
     setOpen(false);
     setNotifications(on);

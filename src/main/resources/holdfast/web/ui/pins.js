@@ -1,9 +1,11 @@
 // The panel of a room's pinned messages, and the dialog of one's own saved ones.
 
 /** @import { Open } from '../core/state.js' */
+import { fromServer } from '../core/messages.js';
 import { html, useEffect, useState } from '/lib/preact.js';
 import { canModerate, client, title, useChat } from './client.js';
 import { conversationAddress } from './address.js';
+import { Attachments } from './files.js';
 import { closeDialog } from './layers.js';
 import { attempt } from './message.js';
 import { Panel } from './panel.js';
@@ -23,10 +25,11 @@ export function Pins({ open }) {
         : pins.length === 0 ? html`<p class="hint">Nothing is pinned. ${canModerate(room) ?
           'Pin what everybody should find: choose “More” at a message.' : 'Moderators pin what everybody should find.'}</p>`
         : html`<ul class="cards">
-            ${pins.map(({ seq, sender, text, time }) => html`
+            ${pins.map(({ seq, sender, text, time }, at) => html`
               <li key=${seq} class="card">
                 <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${moment(time)}</time></p>
                 <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me)}</div>
+                <${Attachments} message=${pins[at]} />
                 <p class="card-foot"><a href=${conversationAddress(name, seq)}>Show in the room</a>
                   ${canModerate(room) && html`<button type="button" class="link-button"
                     onClick=${() => unpin(seq)}>Unpin</button>`}</p>
@@ -52,10 +55,11 @@ export function Saved() {
   if (!saved) return html`<p class="hint">Loading…</p>`;
   if (saved.length === 0) return html`<p class="hint">Nothing is saved. Choose “More” at a message to keep it here, for you only.</p>`;
   return html`<ul class="cards">
-    ${saved.map(({ conversation, seq, sender, text, time }) => html`
+    ${saved.map(({ conversation, seq, sender, text, time }, at) => html`
       <li key=${`${conversation}/${seq}`} class="card">
         <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${moment(time)}</time></p>
         <div class="text" dir="auto">${formatted(text, me)}</div>
+        <${Attachments} message=${fromServer(saved[at])} />
         <p class="card-foot"><a href=${conversationAddress(conversation, seq)} onClick=${closeDialog}>Show</a>
           <button type="button" class="link-button" onClick=${() => remove(conversation, seq)}>Remove</button></p>
       </li>`)}

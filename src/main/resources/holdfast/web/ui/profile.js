@@ -16,7 +16,7 @@ const QUALITIES = [0.9, 0.8, 0.6, 0.4, 0.2, 0.05];
 /** Cuts the square in the middle of a picture; returns it as a JPEG in base64, upright and without the camera's metadata. */
 async function cutFace(file) {
   const picture = await createImageBitmap(file).catch(() => {
-    throw new Error('This browser cannot open that picture. Choose a JPEG or a PNG.');
+    throw new Error('This browser cannot open that picture. Choose a .jpg or .png file.');
   });
   const side = Math.min(picture.width, picture.height);
   const canvas = Object.assign(document.createElement('canvas'), { width: FACE_PIXELS, height: FACE_PIXELS });

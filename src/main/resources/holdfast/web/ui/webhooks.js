@@ -60,7 +60,7 @@ function Instructions({ address }) {
       <input class="input" readonly aria-label="Address of the webhook" value=${address} onFocus=${event => event.target.select()} />
       <button type="button" class="button" aria-label="Copy the address" onClick=${copy}>Copy</button>
     </div>
-    <p class="hint">It is shown only now. Anyone who has it can post here, for as long as you own this room.</p>
+    <p class="hint">It is shown only now. Anyone who has it can post here, for as long as you own this room. Every server accepts the same path.</p>
     ${isOnlyHere() && html`<p class="notice warn">It works on this computer only.</p>`}
     <pre class="card example">${`curl -d 'backup done' ${address}`}</pre>
     <p class="hint">In a receiver of Alertmanager:</p>
