@@ -118,12 +118,12 @@ public final class FileDirectory {
 
   /// The shards that exist.
   public List<String> shards() throws IOException {
-    return names(folder).stream().filter(name -> name.length() == SHARD_CHARACTERS).toList();
+    return names(folder, "").stream().filter(name -> name.length() == SHARD_CHARACTERS).toList();
   }
 
   /// The files of a shard, including damaged ones.
   public List<StoredFile> list(String shard) throws IOException {
-    return names(folder.resolve(shard)).stream()
+    return names(folder.resolve(shard), "").stream()
         .flatMap(name -> StoredFile.ofKey(name.replace(DAMAGED, "")).stream())
         .distinct()
         .toList();
@@ -132,16 +132,19 @@ public final class FileDirectory {
   /// The complete file that `account` has uploaded under `id`.
   public Optional<StoredFile> find(String id, long account) throws IOException {
     String prefix = id + "-" + account + "-";
-    return names(folder.resolve(shardOf(id))).stream()
-        .filter(name -> name.startsWith(prefix))
+    return names(folder.resolve(shardOf(id)), prefix).stream()
         .flatMap(name -> StoredFile.ofKey(name).stream())
         .filter(this::has)
         .findFirst();
   }
 
-  private static List<String> names(Path directory) throws IOException {
+  private static List<String> names(Path directory, String prefix) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
-      return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
+      return entries
+          .map(entry -> entry.getFileName().toString())
+          .filter(name -> name.startsWith(prefix))
+          .sorted()
+          .toList();
     } catch (NoSuchFileException e) {
       return List.of();
     }
@@ -207,7 +210,7 @@ public final class FileDirectory {
 
   /// Deletes the drafts that an earlier process has left.
   public void deleteDrafts() throws IOException {
-    for (String name : names(folder.resolve(DRAFTS))) {
+    for (String name : names(folder.resolve(DRAFTS), "")) {
       Files.deleteIfExists(folder.resolve(DRAFTS).resolve(name));
     }
   }

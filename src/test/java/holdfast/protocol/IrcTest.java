@@ -190,6 +190,9 @@ class IrcTest {
       String bobs = ":%1$s!%1$s@holdfast ".formatted(bob.name());
       plain.expect(bobs + "JOIN " + room, bobs + "PRIVMSG " + room + " :hi");
       echo.expect(bobs + "JOIN " + room, bobs + "PRIVMSG " + room + " :hi");
+      json.ok("SEND", "{'to':'%s','text':'@all lunch'}".formatted(room));
+      plain.expect(bobs + "PRIVMSG " + room + " :@all lunch (@" + alice.name() + ")");
+      echo.until("@all lunch");
       plain.send("PRIVMSG " + room + " :\u0002hello\u000f \u000304,01bob");
       echo.expect(alices + "PRIVMSG " + room + " :hello bob");
       echo.send("PRIVMSG " + bob.name() + " :\u0001ACTION waves\u0001");
@@ -197,6 +200,7 @@ class IrcTest {
       plain.expect(alices + "PRIVMSG " + bob.name() + " :\u0001ACTION waves\u0001");
       assertEquals(List.of(), plain.all());
       json.event("ROOM");
+      json.event("MESSAGE");
       json.event("MESSAGE");
       assertEquals("hello bob", json.event("MESSAGE").path("text").asString());
       assertEquals("/me waves", json.event("MESSAGE").path("text").asString());

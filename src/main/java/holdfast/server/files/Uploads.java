@@ -34,8 +34,11 @@ final class Uploads {
   /// Files that one account has uploaded within a day and not sent.
   private static final int ACCOUNT_UNSENT_MAX = 200;
 
-  /// With this many uploads and unsent files in all, only invited accounts may begin another.
+  /// With this many uploads and unsent files in all, uninvited accounts may have only a few.
   private static final int UNINVITED_PENDING_MAX = 10_000;
+
+  /// The files of one message, with their previews.
+  private static final int CROWDED_UNSENT_MAX = 20;
 
   private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
@@ -226,9 +229,10 @@ final class Uploads {
     refuseIf(
         total > settings.limitBytes() || !keeper.hasRoom(unwritten + bytes),
         "the space for files is full; ask whoever runs the servers");
+    boolean isCrowded = all.files >= UNINVITED_PENDING_MAX && own.files >= CROWDED_UNSENT_MAX;
     // Anybody can sign up a thousand times.
     refuseIf(
-        account.uninvited() && (settings.isNearlyFull(total) || all.files >= UNINVITED_PENDING_MAX),
+        account.uninvited() && (settings.isNearlyFull(total) || isCrowded),
         "the space for files is nearly full, and the rest is kept for invited accounts; ask whoever"
             + " runs the servers");
     refuseIf(

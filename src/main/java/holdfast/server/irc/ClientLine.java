@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// A line from a client.
@@ -18,6 +19,18 @@ import java.util.regex.Pattern;
 /// @param command in upper case; empty in an empty line
 /// @param params at most 15 in practice; the last one may have spaces
 record ClientLine(Map<String, String> tags, String command, List<String> params) {
+  /// Other tags are dropped: a line may be kept, and a map of thousands takes 30 times their bytes.
+  private static final Set<String> KNOWN_TAGS =
+      Set.of(
+          "label",
+          "batch",
+          "draft/multiline-concat",
+          "+reply",
+          "+draft/reply",
+          "+draft/react",
+          "+draft/unreact",
+          "+typing");
+
   /// Bytes of a line without its tags and without CR LF.
   static final int BYTES_MAX = 510;
 
@@ -91,10 +104,9 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
     Map<String, String> tags = new LinkedHashMap<>();
     for (String tag : text.split(";", -1)) {
       int equals = tag.indexOf('=');
-      if (!tag.isEmpty() && equals != 0) {
-        tags.put(
-            equals < 0 ? tag : tag.substring(0, equals),
-            equals < 0 ? "" : unescape(tag.substring(equals + 1)));
+      String name = equals < 0 ? tag : tag.substring(0, equals);
+      if (KNOWN_TAGS.contains(name)) {
+        tags.put(name, equals < 0 ? "" : unescape(tag.substring(equals + 1)));
       }
     }
     return tags;

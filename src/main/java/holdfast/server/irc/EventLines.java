@@ -35,6 +35,17 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
+  /// The most widely shared format that shows `message` correctly. Links are signed for a session,
+  /// and direct messages and mentions of all name the receiver.
+  EventLines sharedFor(ServerEvent.Message message) {
+    if (!message.files().isEmpty()) {
+      return this;
+    }
+    return message.conversation().startsWith("#") && !message.all()
+        ? forAnybody()
+        : new EventLines(shared, nick, capabilities, Optional.empty());
+  }
+
   @Override
   public byte[] encode(ServerEvent event) {
     return ServerLine.encode(lines(event), capabilities);
@@ -190,7 +201,7 @@ record EventLines(
   private List<ServerLine> message(Message message) {
     String conversation = message.conversation();
     MessageId id = MessageId.of(conversation, nick, message.seq(), message.time());
-    shared.recent().add(id, message.sender());
+    shared.recent().add(conversation, nick, id, message.sender());
     Map<String, String> tags = new LinkedHashMap<>(timeTag(message.time()));
     tags.put("msgid", id.toString());
     if (!message.guest()) {

@@ -106,9 +106,7 @@ final class EventStream {
     if (message.deleted() || isShownAlready(message)) {
       return NOTHING;
     }
-    EventLines own = EventLines.of(client);
-    boolean isShared = message.conversation().startsWith("#") && message.files().isEmpty();
-    byte[] lines = show(event, message.cursor(), isShared ? own.forAnybody() : own);
+    byte[] lines = show(event, message.cursor(), EventLines.of(client).sharedFor(message));
     if (client.has(Capability.CHATHISTORY)) {
       // It keeps its place itself.
       return lines;

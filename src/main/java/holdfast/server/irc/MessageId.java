@@ -22,11 +22,14 @@ record MessageId(long conversation, long seq, long time) {
   static final class Recent {
     private static final int MESSAGES_MAX = 16_384;
 
-    /// By conversation and seq, without a time; the oldest first.
-    private final SequencedMap<MessageId, Shown> newest = new LinkedHashMap<>();
+    /// Has the whole name: anybody can make a room whose checksum is that of others' conversation.
+    private record Key(String conversation, long seq) {}
 
-    synchronized void add(MessageId id, String sender) {
-      newest.put(new MessageId(id.conversation(), id.seq(), 0), new Shown(id, sender));
+    /// The oldest first.
+    private final SequencedMap<Key, Shown> newest = new LinkedHashMap<>();
+
+    synchronized void add(String conversation, String own, MessageId id, String sender) {
+      newest.put(new Key(commonName(conversation, own), id.seq()), new Shown(id, sender));
       if (newest.size() > MESSAGES_MAX) {
         newest.pollFirstEntry();
       }
@@ -34,7 +37,7 @@ record MessageId(long conversation, long seq, long time) {
 
     /// @param conversation `#room` or `@account`, as the account `own` names it
     synchronized Optional<Shown> find(String conversation, String own, long seq) {
-      return Optional.ofNullable(newest.get(of(conversation, own, seq, 0)));
+      return Optional.ofNullable(newest.get(new Key(commonName(conversation, own), seq)));
     }
   }
 
@@ -46,14 +49,17 @@ record MessageId(long conversation, long seq, long time) {
   }
 
   /// Both sides of a direct conversation have the same.
-  private static long checksum(String conversation, String own) {
-    String name = conversation;
-    if (conversation.startsWith("@")) {
-      String other = conversation.substring(1);
-      name = other.compareTo(own) < 0 ? other + " " + own : own + " " + other;
+  private static String commonName(String conversation, String own) {
+    if (!conversation.startsWith("@")) {
+      return conversation;
     }
+    String other = conversation.substring(1);
+    return other.compareTo(own) < 0 ? other + " " + own : own + " " + other;
+  }
+
+  private static long checksum(String conversation, String own) {
     CRC32 sum = new CRC32();
-    sum.update(name.getBytes(UTF_8));
+    sum.update(commonName(conversation, own).getBytes(UTF_8));
     return sum.getValue();
   }
 

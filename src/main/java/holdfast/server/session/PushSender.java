@@ -276,7 +276,10 @@ public final class PushSender implements Workers.Work {
         hasFailed = true;
         logFailure(device, e.getMessage());
         if (notification.failures() == RETRY_PAUSES.size()) {
-          outage = Optional.of(new Outage(host(device), views.time()));
+          // Users choose the first label of some services' hosts. Operators must not read their
+          // words.
+          String service = host(device).replaceFirst("^[^.]+(?=\\.(push|notify)\\.)", "*");
+          outage = Optional.of(new Outage(service, views.time()));
         }
       }
     }

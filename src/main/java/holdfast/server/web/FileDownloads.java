@@ -35,6 +35,14 @@ public final class FileDownloads {
   private static final int GUEST_DOWNLOADS_MAX = 128;
   private static final int ACCOUNT_DOWNLOADS_MAX = 24;
 
+  /// Beyond this many in all, an account gets only a few, so that some cannot take all.
+  private static final int CROWDED_DOWNLOADS = 192;
+
+  private static final int CROWDED_ACCOUNT_DOWNLOADS_MAX = 2;
+
+  /// The time for a whole file: 10 MiB at 100 kbit/s.
+  private static final Duration DOWNLOAD_MAX = Duration.ofMinutes(15);
+
   /// A receiver that takes no chunk for this long is disconnected.
   private static final Duration STALLED_MAX = Duration.ofSeconds(30);
 
@@ -92,7 +100,8 @@ public final class FileDownloads {
   }
 
   private synchronized boolean acquire(long account) {
-    if (total >= DOWNLOADS_MAX || running.getOrDefault(account, 0) >= ACCOUNT_DOWNLOADS_MAX) {
+    int share = total < CROWDED_DOWNLOADS ? ACCOUNT_DOWNLOADS_MAX : CROWDED_ACCOUNT_DOWNLOADS_MAX;
+    if (total >= DOWNLOADS_MAX || running.getOrDefault(account, 0) >= share) {
       return false;
     }
     total++;
@@ -161,10 +170,14 @@ public final class FileDownloads {
 
   private static void stream(Path copy, ClientChannel channel)
       throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + DOWNLOAD_MAX.toNanos();
     try (InputStream in = Files.newInputStream(copy)) {
       for (byte[] chunk = in.readNBytes(CHUNK_BYTES);
           chunk.length > 0;
           chunk = in.readNBytes(CHUNK_BYTES)) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("the receiver is too slow");
+        }
         send(channel, chunk);
       }
     }

@@ -31,12 +31,23 @@ import tools.jackson.core.json.JsonReadFeature;
 final class WebhookText {
   private static final int DEPTH_MAX = 32;
 
+  // Strangers' bodies are converted on an I/O thread. These bounds keep that near the cost of
+  // reading
+  // them, and leave more than a message can show.
+  private static final int TOKENS_MAX = 50_000;
+  private static final int ITEMS_MAX = 100;
+  private static final int CLEANED_CHARACTERS_MAX = 4 * ClientRequest.TEXT_CHARACTERS_MAX;
+
   /// Scripts that build JSON by hand leave raw newlines in its strings.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
           .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(DEPTH_MAX)
+                  .maxTokenCount(TOKENS_MAX)
+                  .build())
           .build();
 
   /// Begins a form whose field has the JSON.
@@ -73,13 +84,13 @@ final class WebhookText {
 
     Stream<Node> items(String name) {
       return at(name).value() instanceof List<?> items
-          ? items.stream().map(Node.class::cast)
+          ? items.stream().limit(ITEMS_MAX).map(Node.class::cast)
           : Stream.empty();
     }
 
     Stream<String> names() {
       return value instanceof Map<?, ?> fields
-          ? fields.keySet().stream().map(String.class::cast)
+          ? fields.keySet().stream().limit(ITEMS_MAX).map(String.class::cast)
           : Stream.empty();
     }
   }
@@ -95,6 +106,9 @@ final class WebhookText {
       content = formField(content.substring(FORM.length())).strip();
     }
     String text = content.startsWith("{") ? describe(parse(content)) : content;
+    if (text.length() > CLEANED_CHARACTERS_MAX) {
+      text = text.substring(0, CLEANED_CHARACTERS_MAX) + "…";
+    }
     text = NO_TEXT.matcher(TERMINAL_COLOUR.matcher(text).replaceAll("")).replaceAll("").strip();
     if (text.isEmpty()) {
       throw new RefusedException(
@@ -130,7 +144,8 @@ final class WebhookText {
       parser.nextToken();
       return read(parser);
     } catch (JacksonException e) {
-      throw new RefusedException(400, "the body begins with { but is not valid JSON");
+      throw new RefusedException(
+          400, "the body begins with { but is not valid JSON, or is too complex");
     }
   }
 

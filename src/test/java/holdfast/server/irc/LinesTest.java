@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 class LinesTest {
   @Test
   void tagsSourceAndLastParameterAreRead() {
-    ClientLine line = ClientLine.parse("@label=1;+a=x\\:\\sy;b :me PrivMsg  #dev   :a  b :c");
-    assertEquals(Map.of("label", "1", "+a", "x; y", "b", ""), line.tags());
+    ClientLine line =
+        ClientLine.parse("@label=1;+reply=x\\:\\sy;batch;unknown=1 :me PrivMsg  #dev   :a  b :c");
+    assertEquals(Map.of("label", "1", "+reply", "x; y", "batch", ""), line.tags());
     assertEquals("PRIVMSG", line.command());
     assertEquals(List.of("#dev", "a  b :c"), line.params());
     assertEquals("", ClientLine.parse("").command());
@@ -91,5 +92,16 @@ class LinesTest {
         new Profiles.Profile("x", "re\u001b]0;pwn\u0007al", Optional.of("gone\u009b2J"));
     assertEquals("re]0;pwnal", profile.realName());
     assertEquals(Optional.of("gone2J"), profile.away());
+  }
+
+  @Test
+  void aRoomWithTheChecksumOfOthersConversationLearnsNothingAboutIt() {
+    String room = "#defdggeedgffddddeddddddddddddddd";
+    MessageId id = MessageId.of("@bob", "alice", 2, 1_000);
+    assertEquals(id, MessageId.of(room, "mallory", 2, 1_000));
+    MessageId.Recent recent = new MessageId.Recent();
+    recent.add("@bob", "alice", id, "bob");
+    assertEquals(Optional.empty(), recent.find(room, "mallory", 2));
+    assertEquals(id, recent.find("@alice", "bob", 2).orElseThrow().id());
   }
 }

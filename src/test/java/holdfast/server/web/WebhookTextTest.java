@@ -110,4 +110,10 @@ final class WebhookTextTest {
           text, new ClientRequest.PostWebhook(RequestHeader.PLAIN, "a".repeat(32), text).text());
     }
   }
+
+  @Test
+  void aBodyOfCountlessValuesIsRefused() {
+    String body = "{\"alerts\":[" + "0,".repeat(100_000) + "0]}";
+    assertThrows(RefusedException.class, () -> text(body));
+  }
 }
