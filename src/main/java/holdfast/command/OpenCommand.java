@@ -47,7 +47,7 @@ import picocli.CommandLine.Command;
     },
     mixinStandardHelpOptions = true)
 final class OpenCommand extends ConfiguredCommand {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
   private static final Duration REQUEST_MAX = Duration.ofSeconds(2);
 
   /// The port of the page, above the lowest client port: just below those of single servers.

@@ -44,9 +44,9 @@ final class UpCommand extends ConfiguredCommand {
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
-      defaultValue = "30",
+      defaultValue = "60",
       description = "Maximum time to wait until they serve (default: ${DEFAULT-VALUE}).")
-  private int waitSeconds = 30;
+  private int waitSeconds = 60;
 
   /// Exit status so far, from servers that failed to start.
   private int worst;
