@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -227,6 +228,15 @@ final class ErrorsWithoutPrimaryTest {
     world.writes().forEach(ask -> expected.put(ask.name(), "NO_PRIMARY"));
     assertEquals(
         expected, Asking.codes(Asking.firstReplies(servers, left.get(door), world.writes())));
+  }
+
+  @Test
+  void writesThatNeedTheLoginSessionInTheLogAreRefusedWithNoPrimary() throws IOException {
+    try (RawClient client = servers.client(left.get(Door.BACKUP))) {
+      client.ok("LOGIN", TestServers.credentials(alice.name()));
+      client.error("NO_PRIMARY", "SET_PUSH", "{}");
+      client.error("NO_PRIMARY", "LOGOUT", "{'end':true}");
+    }
   }
 
   /// The answers to each kind of read, and to requests that are refused for good or for now.

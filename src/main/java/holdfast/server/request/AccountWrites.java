@@ -24,6 +24,7 @@ import holdfast.storage.Reads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 
 /// Handles the writes that need more than a command: they check a password or a code, or end a
 /// login. Thread-safe; blocks the calling virtual thread.
@@ -202,9 +203,13 @@ final class AccountWrites {
   /// Waits until the login session is in the replicated state. LOGIN does not wait for that.
   private void awaitLogged(Responder responder, Login login)
       throws RequestRefused, InterruptedException {
-    ReplicaExecutor.await(
-        replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login)),
-        Duration.ZERO);
+    CompletableFuture<Void> logged =
+        replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
+    if (!logged.isDone()) {
+      // Without a primary the session is never logged, and the refusal must name that cause.
+      consistency.confirm(ReadConsistency.CATCH_UP);
+      ReplicaExecutor.await(logged, Duration.ZERO);
+    }
   }
 
   private void endOwnSession(Responder responder, ClientRequest.Logout logout, Login login)
