@@ -62,6 +62,9 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Stops all writes, or allows them again.
+  record SetReadOnly(RequestHeader header, boolean readOnly) implements Change {}
+
   /// As `SetInviteCode`, by an operator; perhaps for no room.
   record IssueInviteCode(
       RequestHeader header,

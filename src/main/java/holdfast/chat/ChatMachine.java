@@ -123,6 +123,11 @@ public final class ChatMachine {
     return requests.isFullWhileFrozen();
   }
 
+  /// Whether an operator has stopped all writes (`Command.SetReadOnly`).
+  public boolean isReadOnly() {
+    return rules.isReadOnly();
+  }
+
   /// The newest version of commands that may be logged: every member can read it.
   public int commandVersion() {
     return state.commandVersion();

@@ -20,12 +20,18 @@ final class ChatRules {
 
   private static final long MS_A_SECOND = 1_000;
 
+  private static final String READ_ONLY =
+      "not done: the operator has stopped all writes to move or upgrade the chat; you can still read";
+
   private final ChatState state;
   private final MessageRules messages;
   private final RoomRules rooms;
   private final InviteRules invites;
   private final AccountRules accounts;
   private final WebhookRules webhooks;
+
+  /// Whether the state has `SetReadOnly.PREFERENCE`. Cached, because every write needs it.
+  private boolean isReadOnly;
 
   ChatRules(ChatState state, ChatLimits limits) {
     this.state = state;
@@ -34,10 +40,18 @@ final class ChatRules {
     this.invites = new InviteRules(state, rooms);
     this.webhooks = new WebhookRules(state, rooms, messages);
     this.accounts = new AccountRules(state, limits, rooms, invites);
+    this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
+  }
+
+  boolean isReadOnly() {
+    return isReadOnly;
   }
 
   /// Applies a write that is not a repeat.
   Outcome write(ChatChange change, Command.Write write) {
+    if (isReadOnly && !isAllowedWhileReadOnly(write)) {
+      return change.refused(Refusal.FORBIDDEN, READ_ONLY);
+    }
     long actor = write.request().account();
     // Nobody acts in a registration, and an operator in a write of theirs.
     if (actor != 0) {
@@ -62,6 +76,7 @@ final class ChatRules {
       case Command.DisableAccount disable -> accounts.disable(change, disable);
       case Command.CreateAccount create -> accounts.create(change, create);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
+      case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> rooms.give(change, give);
       case Command.Announce announce -> announce(change, announce);
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);
@@ -101,6 +116,27 @@ final class ChatRules {
       case Command.SetPrivate set -> rooms.setPrivate(change, actor, set);
       case Command.WebhookWrite webhook -> webhooks.write(change, actor, webhook);
     };
+  }
+
+  /// The servers' own writes go on: nobody is told of them, and a restored cluster makes them
+  /// again.
+  private static boolean isAllowedWhileReadOnly(Command.Write write) {
+    return switch (write) {
+      case Command.SetReadOnly _, Command.EndPush _ -> true;
+      case Command.SetPreference set -> set.request().account() == 0;
+      case Command.DeleteAccount delete -> delete.isOfGuestWhoLeft();
+      case Command.Write _ -> false;
+    };
+  }
+
+  private Outcome setReadOnly(ChatChange change, boolean wanted) {
+    if (wanted && !isReadOnly) {
+      state.setPreference(0, Command.SetReadOnly.PREFERENCE, "true");
+    } else if (!wanted && isReadOnly) {
+      state.removePreference(0, Command.SetReadOnly.PREFERENCE);
+    }
+    isReadOnly = wanted;
+    return change.done();
   }
 
   private Outcome announce(ChatChange change, Command.Announce announce) {

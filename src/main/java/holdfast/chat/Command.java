@@ -182,6 +182,14 @@ public sealed interface Command {
   record SetRegistration(long time, RequestKey request, Registration registration)
       implements OperatorWrite {}
 
+  /// Refuses all later writes of clients and operators, or ends that. A backup that is made in
+  /// between lacks nothing.
+  @Since(7)
+  record SetReadOnly(long time, RequestKey request, boolean readOnly) implements OperatorWrite {
+    /// The preference of account 0 that exists while the cluster is read-only.
+    public static final String PREFERENCE = "read-only";
+  }
+
   /// Makes the account an owner of the room, and a member, if it is none.
   @Since(3)
   record GiveRoom(long time, RequestKey request, long room, @As(name = "whom") long account)

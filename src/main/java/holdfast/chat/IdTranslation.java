@@ -129,6 +129,7 @@ public final class IdTranslation {
       case Command.DisableAccount _,
           Command.ResetPassword _,
           Command.SetRegistration _,
+          Command.SetReadOnly _,
           Command.Announce _ ->
           Optional.empty();
     };

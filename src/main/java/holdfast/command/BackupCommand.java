@@ -3,9 +3,12 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.api.UserAdmin;
 import holdfast.chat.model.StoredFile;
 import holdfast.check.StandardOutput;
+import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
+import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalWriter;
 import holdfast.operate.ClusterStatus;
@@ -22,6 +25,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +33,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /// The `backup` command: downloads a consistent copy of a running server's database.
@@ -39,6 +44,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The copy is made slowly, to keep the load low, and verified after the download. It contains "
           + "password hashes: protect it like the servers. restore creates a new cluster from it.",
+      "With --last nothing is written after the backup: use it to move a cluster. People can still read.",
       "Exit status: 0 the file is complete and on disk, 1 failed.",
       "Examples: backup monday.backup        backup --server 3 monday.backup"
     },
@@ -49,8 +55,17 @@ final class BackupCommand extends ConfiguredCommand {
 
   private static final int PERCENT = 100;
 
-  @Parameters(paramLabel = "FILE", description = "File to create; it must not exist.")
-  private Path file = Path.of("holdfast.backup");
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "File to create; it must not exist.")
+  private Optional<Path> target = Optional.empty();
+
+  @Option(names = "--last", description = "First stop all writes, until --resume.")
+  private boolean last;
+
+  @Option(names = "--resume", description = "Make no backup, but allow writes again after --last.")
+  private boolean resume;
 
   @Option(
       names = "--server",
@@ -67,53 +82,88 @@ final class BackupCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws Exception {
-    ServerConfig config = options.load();
-    PrintWriter out = spec.commandLine().getOut();
-    Optional<Member> from = choose(config);
-    if (from.isEmpty() && server.isPresent()) {
-      from = Optional.of(config.server(server.get()));
+    if (resume ? last || target.isPresent() : target.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "give either FILE or --resume");
     }
-    if (from.isEmpty()) {
-      out.println(
+    if (resume) {
+      ask(new UserAdmin.SetReadOnly(OperatorClient.repeatable(), false), OkPayload.Written.class);
+      say("the cluster takes writes again: a backup made before will lack them");
+      return 0;
+    }
+    Path file = target.get();
+    if (Files.exists(file)) {
+      throw new IOException(file + " already exists: choose another name");
+    }
+    ServerConfig config = options.load();
+    List<Member> sources = sources(config);
+    if (sources.isEmpty()) {
+      say(
           "not done: no server answers. The data directory of a stopped server can simply be copied");
       return ExitStatus.FAILED;
     }
-    try (DirectClient link = OperatorClient.connect(config, from.get())) {
-      out.println("copying the database of server " + from.get().id());
-      out.flush();
-      StateFile stateFile =
+    try (DirectClient link = OperatorClient.connect(config, sources.getFirst())) {
+      if (last) {
+        stopWrites(link);
+      }
+      say("copying the database of server " + sources.getFirst().id());
+      StateFile copy =
           downloadDatabase(
               link, file, progress(TerminalWriter.unfiltered(spec.commandLine().getErr())));
-      out.println(
+      say(
           "%s: %d accounts and %d messages, up to log index %d (%s) of cluster %s"
               .formatted(
                   file,
-                  stateFile.accounts(),
-                  stateFile.messages(),
-                  stateFile.position().index(),
-                  HumanUnits.utc(stateFile.time()),
-                  stateFile.clusterId()));
-      return downloadFiles(link, out);
+                  copy.accounts(),
+                  copy.messages(),
+                  copy.position().index(),
+                  HumanUnits.utc(copy.time()),
+                  copy.clusterId()));
     }
+    return downloadFiles(config, sources, file);
   }
 
-  private int downloadFiles(DirectClient link, PrintWriter out) throws IOException {
+  /// Asks the server that is copied: it answers when it has applied every write before the stop.
+  private void stopWrites(DirectClient link) throws IOException {
+    try {
+      link.ask(
+          new UserAdmin.SetReadOnly(OperatorClient.repeatable(), true),
+          OkPayload.Written.class,
+          PART_MAX);
+    } catch (ChatException.Refused | IOException e) {
+      say("no backup: repeat the command. Writes may be stopped: `backup --resume` allows them");
+      throw e;
+    }
+    say("all writes are stopped, even if this backup fails: `backup --resume` allows them again");
+  }
+
+  /// Downloads each file from the first server that has it: only a majority is sure to.
+  private int downloadFiles(ServerConfig config, List<Member> sources, Path file)
+      throws IOException, ConfigException {
     List<StoredFile> named = BackupFiles.namedBy(file);
     if (named.isEmpty()) {
       return 0;
     }
-    FileDirectory target = filesFolder.map(FileDirectory::new).orElse(BackupFiles.beside(file));
-    int missing = 0;
-    for (StoredFile stored : named) {
-      missing += target.has(stored) || download(link, stored, target) ? 0 : 1;
+    FileDirectory folder = filesFolder.map(FileDirectory::new).orElse(BackupFiles.beside(file));
+    List<StoredFile> missing = named;
+    for (int i = 0; i < sources.size() && !missing.isEmpty(); i++) {
+      List<StoredFile> left = new ArrayList<>();
+      try (DirectClient link = OperatorClient.connect(config, sources.get(i))) {
+        for (StoredFile stored : missing) {
+          if (!folder.has(stored) && !download(link, stored, folder)) {
+            left.add(stored);
+          }
+        }
+      }
+      missing = left;
     }
-    out.println(
-        "%s: %d of %d files".formatted(target.folder(), named.size() - missing, named.size()));
-    if (missing > 0) {
-      out.println(
-          "incomplete: this server lacks the others, or they were deleted meanwhile; see `status`");
+    say(
+        "%s: %d of %d files"
+            .formatted(folder.folder(), named.size() - missing.size(), named.size()));
+    if (!missing.isEmpty()) {
+      say(
+          "incomplete: the servers asked lack the others, or they were deleted meanwhile; see `status`");
     }
-    return missing == 0 ? 0 : ExitStatus.FAILED;
+    return missing.isEmpty() ? 0 : ExitStatus.FAILED;
   }
 
   /// Returns false if the server has no intact copy.
@@ -138,17 +188,21 @@ final class BackupCommand extends ConfiguredCommand {
     }
   }
 
-  /// The chosen server, also one that the file does not have. Without a choice the backup server
-  /// with the lowest lag, to keep the load off the primary, which is used only if it is alone.
-  private Optional<Member> choose(ServerConfig config) throws InterruptedException {
-    ClusterStatus status = ClusterStatus.askCluster(config);
-    return status.answers().stream()
-        .filter(answer -> answer.own().isPresent())
-        .filter(answer -> server.isEmpty() || server.get().equals(answer.member().id()))
-        .min(
-            Comparator.<ClusterStatus.Answer, Boolean>comparing(ClusterStatus.Answer::isPrimary)
-                .thenComparingLong(answer -> answer.own().orElseThrow().lagMs()))
-        .map(ClusterStatus.Answer::member);
+  /// The chosen server, also one that the file does not have. Without a choice all that answer, by
+  /// their lag. The primary comes last, to keep the load off it.
+  private List<Member> sources(ServerConfig config) throws InterruptedException, ConfigException {
+    List<Member> answering =
+        ClusterStatus.askCluster(config).answers().stream()
+            .filter(answer -> answer.own().isPresent())
+            .filter(answer -> server.isEmpty() || server.get().equals(answer.member().id()))
+            .sorted(
+                Comparator.<ClusterStatus.Answer, Boolean>comparing(ClusterStatus.Answer::isPrimary)
+                    .thenComparingLong(answer -> answer.own().orElseThrow().lagMs()))
+            .map(ClusterStatus.Answer::member)
+            .toList();
+    return answering.isEmpty() && server.isPresent()
+        ? List.of(config.server(server.get()))
+        : answering;
   }
 
   private static LongConsumer progress(PrintWriter err) {
@@ -168,9 +222,6 @@ final class BackupCommand extends ConfiguredCommand {
   /// @param progress receives the percentage
   private static StateFile downloadDatabase(DirectClient link, Path target, LongConsumer progress)
       throws IOException, StoreException {
-    if (Files.exists(target)) {
-      throw new IOException(target + " already exists: choose another name");
-    }
     return BackupFile.<IOException>write(
         target.resolveSibling(target.getFileName() + ".part"),
         target,

@@ -26,7 +26,7 @@ import tools.jackson.core.JsonParser;
 public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The newest command version that this server writes and reads. A command has the version that
   /// introduced its type, so that older servers can read everything else.
-  public static final int VERSION = 6;
+  public static final int VERSION = 7;
 
   private static final byte[] VERSION_NAME = ascii("{\"v\":");
 

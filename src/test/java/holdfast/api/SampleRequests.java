@@ -205,6 +205,7 @@ public final class SampleRequests {
         new UserAdmin.CreateAccount(header, "bob", "kibomu-tasole"),
         new UserAdmin.SetRegistration(header, "invite"),
         new UserAdmin.SetRegistration(header, "guests"),
+        new UserAdmin.SetReadOnly(header, true),
         new UserAdmin.AllInviteCodes(header, Optional.of("id-00ff00ff00ff00ff"), 10),
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", none(), 1_000, 365),
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", Optional.of("#r"), 1, 7),

@@ -82,6 +82,7 @@ final class IdTranslationTest {
             new Command.ResetPassword(9, OPERATOR, 2, "hash"),
             new Command.DisableAccount(9, OPERATOR, 2, false),
             new Command.SetRegistration(9, OPERATOR, Registration.CLOSED),
+            new Command.SetReadOnly(9, OPERATOR, true),
             new Command.Announce(9, OPERATOR, "soon"));
     for (Command.Write write : writes) {
       assertEquals(Optional.empty(), translated(write, Optional::of));

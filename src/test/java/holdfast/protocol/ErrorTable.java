@@ -451,6 +451,9 @@ public final class ErrorTable {
       SET_REGISTRATION | alice | {'registration':'open'} | FORBIDDEN
       SET_REGISTRATION | operator | {'registration':'shut'} | BAD_REQUEST
 
+      SET_READ_ONLY | alice | {'read_only':true} | FORBIDDEN
+      SET_READ_ONLY | operator | {'read_only':'yes'} | BAD_REQUEST
+
       ALL_INVITE_CODES | alice | {} | FORBIDDEN
       ALL_INVITE_CODES | operator | {'after':'x'} | BAD_REQUEST
       ISSUE_INVITE_CODE | alice | {'invite_code':'bo-bo-bo-bo-bo-bo'} | FORBIDDEN

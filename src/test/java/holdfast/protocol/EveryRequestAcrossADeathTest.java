@@ -39,6 +39,7 @@ final class EveryRequestAcrossADeathTest {
           "ANNOUNCE",
           "CREATE_ACCOUNT",
           "SET_REGISTRATION",
+          "SET_READ_ONLY",
           "ISSUE_INVITE_CODE",
           "ALL_INVITE_CODES",
           "ACCOUNTS",

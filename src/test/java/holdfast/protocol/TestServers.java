@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Servers of one cluster in this process, on free loopback ports, in a folder of the test.
@@ -86,6 +87,14 @@ public final class TestServers implements AutoCloseable {
     return startAt(folder, FreePorts.take(2 * count), sets);
   }
 
+  /// Starts servers whose data `prepare` makes from their configuration file.
+  static TestServers startPrepared(Path folder, int count, Consumer<Path> prepare, String... sets)
+      throws Exception {
+    Server.Surroundings usual = with(InstantSource.system(), ChatLimits.defaults());
+    return start(
+        folder, FreePorts.take(2 * count), Collections.nCopies(count, usual), prepare, sets);
+  }
+
   /// Starts a server for each of the wall clocks.
   static TestServers startWithClocks(Path folder, List<InstantSource> clocks) throws Exception {
     return start(
@@ -123,6 +132,16 @@ public final class TestServers implements AutoCloseable {
   private static TestServers start(
       Path folder, List<Integer> ports, List<Server.Surroundings> surroundings, String... sets)
       throws Exception {
+    return start(folder, ports, surroundings, _ -> {}, sets);
+  }
+
+  private static TestServers start(
+      Path folder,
+      List<Integer> ports,
+      List<Server.Surroundings> surroundings,
+      Consumer<Path> prepare,
+      String... sets)
+      throws Exception {
     int count = surroundings.size();
     TestServers cluster = new TestServers();
     cluster.surroundings = surroundings;
@@ -133,6 +152,7 @@ public final class TestServers implements AutoCloseable {
       cluster.clientPorts.add(ports.get(2 * i));
     }
     Path file = Files.writeString(folder.resolve("servers.properties"), text);
+    prepare.accept(file);
     List<String> all = new ArrayList<>(List.of(CALM, "http.address=off", "web.address=off"));
     all.addAll(Arrays.asList(sets));
     cluster.sets = all;

@@ -454,6 +454,7 @@ class ClientCodecTest {
             "END_ACCOUNT_SESSION",
             "CREATE_ACCOUNT",
             "SET_REGISTRATION",
+            "SET_READ_ONLY",
             "ALL_INVITE_CODES",
             "ISSUE_INVITE_CODE",
             "ACCOUNTS",

@@ -100,7 +100,8 @@ class CommandCodecTest {
             Optional.empty(),
             0,
             true),
-        new Command.SetRegistration(TIME, BY_OPERATOR, Registration.GUESTS));
+        new Command.SetRegistration(TIME, BY_OPERATOR, Registration.GUESTS),
+        new Command.SetReadOnly(TIME, BY_OPERATOR, true));
   }
 
   private static List<Command.Write> writesUpToVersion3() {
@@ -289,7 +290,7 @@ class CommandCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{\"v\":7,\"time\":5,\"type\":\"NOOP\"}",
+        "{\"v\":8,\"time\":5,\"type\":\"NOOP\"}",
         "{\"v\":1,\"time\":5,\"type\":\"TELEPORT\"}",
         "{\"v\":1,\"time\":5,\"type\":\"JOIN_ROOM\",\"account\":1,\"request_id\":\"r\","
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\"}",
@@ -329,7 +330,7 @@ class CommandCodecTest {
     assertEquals(2, CommandCodec.versionOf(ban));
     assertEquals(2, CommandCodec.versionOf(CommandCodec.stamp(ban, TIME)));
     assertEquals(OptionalLong.of(TIME), CommandCodec.timeOf(CommandCodec.stamp(ban, TIME)));
-    assertEquals(0, CommandCodec.versionOf("{\"v\":7,".getBytes(UTF_8)));
+    assertEquals(0, CommandCodec.versionOf("{\"v\":8,".getBytes(UTF_8)));
     assertEquals(0, CommandCodec.versionOf(new byte[0]));
   }
 

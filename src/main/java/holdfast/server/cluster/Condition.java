@@ -145,6 +145,13 @@ public sealed interface Condition {
     }
   }
 
+  record ReadOnly(ServerId server) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "all writes are stopped for the last backup: `restore` creates a new cluster from it, `backup --resume` lets this one take writes again";
+    }
+  }
+
   // ---- clocks
 
   record ClockOff(ServerId server, long aheadMs) implements SeenByPrimary {

@@ -37,6 +37,7 @@ public final class PendingWrites {
   /// Bytes of pending commands; beyond, new writes get BUSY.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
+  private final Supplier<ChatMachine> machine;
   private final RepeatedRequests repeats;
   private final Channel channel;
   private final Function<byte[], Optional<RequestRefused>> versionRefusal;
@@ -95,6 +96,7 @@ public final class PendingWrites {
       LongSupplier nanoTime,
       long firstSessionId) {
     this.nextSessionId = firstSessionId;
+    this.machine = machine;
     this.repeats = new RepeatedRequests(machine);
     this.channel = channel;
     this.versionRefusal = versionRefusal;
@@ -310,9 +312,10 @@ public final class PendingWrites {
     find(sessionId, number).ifPresent(w -> acked(w.session(), w.write(), acked));
   }
 
-  /// ack=primary: the write is on the primary's disk.
+  /// ack=primary: the write is on the primary's disk. In a read-only cluster it waits for its
+  /// refusal instead.
   void accepted(WriteSession session, PendingWrite write) {
-    if (session.pending.contains(write)) {
+    if (session.pending.contains(write) && !machine.get().isReadOnly()) {
       finish(session, write);
       write.reply.accepted();
     }

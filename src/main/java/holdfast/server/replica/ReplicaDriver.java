@@ -526,6 +526,9 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     if (replica.role() == Role.PRIMARY) {
       views.onTime(clock.now());
       warnings.addAll(clock.warnings(replica.membership().voters(), settings.clockSkewMax()));
+      if (applier.machine().isReadOnly()) {
+        warnings.add(new Condition.ReadOnly(self));
+      }
     }
     warnings.addAll(members.warnings(now));
     warnings.addAll(takeover.warnings());

@@ -80,6 +80,7 @@ final class AuditLog {
           Optional.of("end session " + r.session() + " of " + r.username());
       case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
       case UserAdmin.SetRegistration r -> Optional.of("set registration to " + r.registration());
+      case UserAdmin.SetReadOnly r -> Optional.of(r.readOnly() ? "stop writes" : "resume writes");
       case UserAdmin.IssueInviteCode r ->
           Optional.of(
               "set an invite code%s: %d uses, %d days"

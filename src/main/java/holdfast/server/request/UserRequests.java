@@ -126,6 +126,8 @@ final class UserRequests {
       case UserAdmin.SetRegistration set ->
           new Command.SetRegistration(
               WriteHandler.UNSTAMPED, key, Registration.of(set.registration()).orElseThrow());
+      case UserAdmin.SetReadOnly set ->
+          new Command.SetReadOnly(WriteHandler.UNSTAMPED, key, set.readOnly());
       case UserAdmin.IssueInviteCode issue ->
           new Command.SetInviteCode(
               WriteHandler.UNSTAMPED,

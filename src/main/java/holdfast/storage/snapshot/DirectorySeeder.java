@@ -1,5 +1,6 @@
 package holdfast.storage.snapshot;
 
+import holdfast.chat.Command;
 import holdfast.chat.model.EntryId;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -121,6 +122,12 @@ public final class DirectorySeeder {
     // The new key voids all tokens. Backups of older versions have no such table.
     if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'login_session'") > 0) {
       sqlite.run("DELETE FROM login_session");
+    }
+    if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'preference'") > 0) {
+      sqlite
+          .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
+          .set(1, Command.SetReadOnly.PREFERENCE)
+          .update();
     }
     correctTimes(sqlite, stateFile.time() - cluster.begun(), cluster.begun());
     sqlite.run("COMMIT");

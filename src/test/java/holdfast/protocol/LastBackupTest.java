@@ -1,0 +1,166 @@
+package holdfast.protocol;
+
+import static holdfast.protocol.FileClient.download;
+import static holdfast.protocol.FileClient.link;
+import static holdfast.protocol.FileClient.picture;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.command.HoldfastCommand;
+import holdfast.protocol.TestServers.Person;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+
+/// Moving a cluster with `backup --last` and `restore`, also from the last build before version 1.
+@Timeout(180)
+final class LastBackupTest {
+  private static final String WEB = "web.address=127.0.0.1:0";
+  private static final String LINEARIZABLE = "'read':'linearizable'";
+  private static final byte[] PICTURE = picture(2_000);
+
+  @TempDir private Path folder;
+
+  /// Runs a command that must succeed.
+  private static void run(Path config, String... arguments) {
+    StringWriter printed = new StringWriter();
+    CommandLine line = HoldfastCommand.commandLine();
+    line.setOut(new PrintWriter(printed, true));
+    line.setErr(new PrintWriter(printed, true));
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.add("--config=" + config);
+    assertEquals(0, line.execute(all.toArray(String[]::new)), printed::toString);
+  }
+
+  private TestServers restore(Path backup, int count) throws Exception {
+    return TestServers.startPrepared(
+        Files.createDirectories(folder.resolve("new")),
+        count,
+        config -> run(config, "restore", backup.toString()),
+        WEB);
+  }
+
+  private static RawClient login(TestServers servers, int number, String name) throws IOException {
+    RawClient client = servers.client(number);
+    client.ok("LOGIN", TestServers.credentials(name));
+    return client;
+  }
+
+  private static JsonNode history(RawClient client, String conversation) throws IOException {
+    return client
+        .ok("HISTORY", "{'conversation':'%s'}".formatted(conversation), LINEARIZABLE)
+        .path("messages");
+  }
+
+  private static List<String> texts(JsonNode messages) {
+    return messages.valueStream().map(message -> message.path("text").asString()).toList();
+  }
+
+  @Test
+  void nothingIsWrittenAfterTheLastBackupUntilItIsRestoredOrWritesAreResumed() throws Exception {
+    Path backup = folder.resolve("last.backup");
+    Path config = folder.resolve("servers.properties");
+    Person alice;
+    String file;
+    String note;
+    try (TestServers servers = TestServers.start(folder, 3)) {
+      alice = servers.person("alice");
+      note = "{'to':'@%s','text':'later'}".formatted(alice.name());
+      try (RawClient client = servers.as(alice, 1)) {
+        file = FileClient.send(client, "@" + alice.name(), PICTURE);
+      }
+      run(config, "backup", "--last", backup.toString());
+      assertReadOnly(servers, alice, note);
+
+      servers.endAll();
+      for (int number = 1; number <= servers.size(); number++) {
+        servers.restart(number);
+      }
+      servers.awaitPrimary();
+      assertReadOnly(servers, alice, note);
+
+      run(config, "backup", "--resume");
+      try (RawClient client = servers.as(alice, 1)) {
+        assertEquals(2, client.ok("SEND", note).path("seq").asInt());
+      }
+    }
+    try (TestServers servers = restore(backup, 1);
+        RawClient client = login(servers, 1, alice.name())) {
+      assertArrayEquals(PICTURE, download(servers, 1, link(client, file)));
+      assertEquals(2, client.ok("SEND", note).path("seq").asInt());
+    }
+  }
+
+  private static void assertReadOnly(TestServers servers, Person person, String note)
+      throws Exception {
+    for (int number = 1; number <= servers.size(); number++) {
+      try (RawClient client = servers.as(person, number)) {
+        JsonNode refusal = client.error("FORBIDDEN", "SEND", note);
+        assertTrue(refusal.toString().contains("stopped all writes"), refusal::toString);
+        client.error("FORBIDDEN", "SEND", note, "'ack':'primary'");
+        assertEquals(List.of("look"), texts(history(client, "@" + person.name())));
+      }
+    }
+    try (RawClient client = servers.client(servers.primary())) {
+      while (!client.ok("STATUS", "{}").path("warning").asString("").contains("--resume")) {
+        Thread.sleep(20);
+      }
+    }
+  }
+
+  /// The file was made by `backup --last` of that build, and cannot be made again.
+  @Test
+  void theLastBackupBeforeVersion1IsRestored() throws Exception {
+    unpack("/holdfast/storage/last-backup-before-1.zip");
+    try (TestServers servers = restore(folder.resolve("last.backup"), 3);
+        RawClient alice = login(servers, 1, "alice");
+        RawClient bob = login(servers, 2, "bob")) {
+      JsonNode garden = history(bob, "#garden");
+      assertEquals(List.of("tomatoes are ripe", "save me one, @alice", "", "look"), texts(garden));
+      assertTrue(garden.at("/0/reactions").toString().contains("🍅"), garden::toString);
+      assertTrue(garden.get(0).has("edited"), garden::toString);
+      assertEquals(1, garden.at("/1/reply_to").asInt());
+      String file = garden.at("/3/files/0/file").asString();
+      assertArrayEquals(PICTURE, download(servers, 2, link(bob, file)));
+      assertEquals(
+          List.of("hello bob", "grüß dich", "are you there?"), texts(history(bob, "@alice")));
+      JsonNode direct = bob.ok("CONVERSATIONS", "{}").at("/conversations/0");
+      assertEquals("@alice", direct.path("conversation").asString());
+      assertEquals(1, direct.path("unread").asInt());
+      assertEquals(
+          "Alice Liddell",
+          bob.ok("PROFILES", "{'usernames':['alice']}").at("/profiles/0/name").asString());
+      assertEquals("on", bob.ok("PREFERENCES", "{}").at("/preferences/mute.#garden").asString());
+      while (bob.ok("SEARCH", "{'query':'tomatoes'}").path("messages").isEmpty()) {
+        Thread.sleep(20);
+      }
+
+      assertEquals(5, alice.ok("SEND", "{'to':'#garden','text':'we moved'}").path("seq").asInt());
+      FileClient.send(alice, "#garden", picture(3_000));
+      alice.ok("KICK", "{'room':'#garden','username':'carol'}");
+      assertEquals(List.of("we moved", "look"), texts(history(bob, "#garden")).subList(4, 6));
+    }
+  }
+
+  private void unpack(String resource) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(resource))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = folder.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+      }
+    }
+  }
+}
