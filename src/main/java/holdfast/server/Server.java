@@ -20,6 +20,7 @@ import holdfast.server.cluster.ChangeResult;
 import holdfast.server.cluster.ClusterViews;
 import holdfast.server.cluster.Host;
 import holdfast.server.cluster.ScheduledBackups;
+import holdfast.server.cluster.Scrubber;
 import holdfast.server.cluster.ServerStatsProbe;
 import holdfast.server.cluster.WorkerThread;
 import holdfast.server.cluster.Workers;
@@ -133,6 +134,7 @@ public final class Server implements AutoCloseable {
   private final HostCheck hosts = new HostCheck(this::ownHosts);
   private final ScheduledBackups backups;
   private final MessagePurge messagePurge;
+  private final Scrubber scrubber;
   private final FileService files;
   private final Optional<AcmeOrders> acmeOrders;
   private final PushSender pushSender;
@@ -153,13 +155,18 @@ public final class Server implements AutoCloseable {
   /// @param limits the same on all servers
   /// @param hashKib the memory, and so the time, that hashing a password takes
   public record Surroundings(
-      InstantSource wallClock, ChatLimits limits, int hashKib, PushSender.Settings push) {
+      InstantSource wallClock,
+      ChatLimits limits,
+      int hashKib,
+      PushSender.Settings push,
+      Scrubber.Settings scrub) {
     public static final Surroundings USUAL =
         new Surroundings(
             InstantSource.system(),
             ChatLimits.defaults(),
             PasswordHasher.MEMORY_KIB,
-            PushSender.Settings.USUAL);
+            PushSender.Settings.USUAL,
+            Scrubber.Settings.USUAL);
   }
 
   /// @param configured the members until the log has a membership
@@ -209,6 +216,7 @@ public final class Server implements AutoCloseable {
     this.replicaExecutor = new ReplicaExecutor(replica, sessionRegistry, flushQueue, reads);
     this.consistency = new ReadConsistency(replicaExecutor, reads);
     this.messagePurge = messagePurge(limits);
+    this.scrubber = replica.addScrubber(surroundings.scrub(), scrubbedDatabase());
     this.files = files(surroundings);
     this.acmeOrders = acmeOrders(keys, reads);
     this.admin = admin(keys, nameCache, presence);
@@ -249,6 +257,11 @@ public final class Server implements AutoCloseable {
 
   private MessagePurge messagePurge(ChatLimits limits) {
     return new MessagePurge(store.reads(), views, limits.requestAgeMs(), replicaExecutor::propose);
+  }
+
+  private Scrubber.Database scrubbedDatabase() {
+    return new Scrubber.Database(
+        store.check()::digests, replicaExecutor.loop()::commitStore, replicaExecutor::postFromPeer);
   }
 
   private FileService files(Surroundings surroundings) {
@@ -485,7 +498,11 @@ public final class Server implements AutoCloseable {
     links.start(own.host(), own.peerPort());
     replicaExecutor.start();
     watchdog.start();
-    backups.start(views, store.snapshots(), FileDirectory.in(config.directory(self)));
+    backups.start(
+        views,
+        store.snapshots(),
+        FileDirectory.in(config.directory(self)),
+        replica.snapshots()::suspects);
     files.start();
     ClientPorts ports = new ClientPorts(config, connections, encryption.certificates());
     clientPorts = Optional.of(ports);
@@ -575,6 +592,11 @@ public final class Server implements AutoCloseable {
         && status.row(self).map(own -> own.lagMs() == 0 && own.appliedIndex() > 0).orElse(false);
   }
 
+  /// The comparisons of all rows that this server has led.
+  public Scrubber.Counts scrubs() {
+    return scrubber.counts();
+  }
+
   /// Where browsers reach this server, if they do.
   public Optional<String> web() {
     return webPort.flatMap(WebPort::url);
@@ -643,6 +665,7 @@ public final class Server implements AutoCloseable {
     Duration readersMax = exitsWith(RESTART) ? READERS_END_ANEW_MAX : READERS_END_MAX;
     admin.close(readersMax);
     replica.snapshots().close(readersMax);
+    scrubber.close(readersMax);
     backups.close(readersMax);
     links.close();
     hasher.close();

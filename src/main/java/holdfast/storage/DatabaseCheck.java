@@ -1,6 +1,7 @@
 package holdfast.storage;
 
 import holdfast.chat.model.EntryId;
+import holdfast.storage.TableDigests.Slice;
 import holdfast.storage.log.LogTable.LogRow;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
@@ -8,15 +9,10 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Sqlite.LongRead;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// Checks the tables of a data directory while its server runs, through connections of its own:
@@ -153,43 +149,26 @@ public final class DatabaseCheck {
 
   // ---- digests
 
+  /// Opens a connection for digests alone, which the caller closes.
+  public TableDigests digests() {
+    return new TableDigests(Sqlite.openToRead(main, CACHE_KIB));
+  }
+
   private void appended(Sqlite sqlite, String table, long logIndex) throws InterruptedException {
-    PreparedQuery stepEnd =
-        sqlite.prepare(
-            "SELECT coalesce(max(id), 0) FROM (SELECT id FROM %s WHERE id > ? ORDER BY id LIMIT %d)"
-                .formatted(table, STEP_ROWS));
-    PreparedQuery rows =
-        sqlite.prepare(
-            "SELECT %s FROM %s WHERE id > ? AND id <= ? ORDER BY %s"
-                .formatted(columns(sqlite, table), table, key(sqlite, table)));
-    MessageDigest sha = sha256();
-    long[] count = {0};
-    long last = 0;
-    while (true) {
+    TableDigests digests = new TableDigests(sqlite);
+    Slice all = new Slice(0, "", OptionalLong.of(0));
+    while (all.next().isPresent()) {
       long begun = System.nanoTime();
-      long upTo = stepEnd.with(last).number();
-      if (upTo == 0) {
-        break;
-      }
-      boolean[] beyond = {false};
-      rows.with(last, upTo)
-          .visit(row -> {
-            beyond[0] = EntryId.indexOf(row.getLong("id")) > logIndex;
-            if (!beyond[0]) {
-              add(sha, row);
-              count[0]++;
-            }
-            return !beyond[0];
-          });
-      if (beyond[0]) {
-        break;
-      }
-      last = upTo;
+      long from = all.next().getAsLong();
+      all =
+          all.then(
+              digests.read(
+                  table, from, TableDigests.SLICE_BYTES, id -> EntryId.indexOf(id) > logIndex));
       rest(begun);
     }
     boolean changes = SnapshotTables.OF_MESSAGES.contains(table);
     long asOf = changes ? Math.max(logIndex, lastChange(sqlite)) : logIndex;
-    tables.add(new Table(table, asOf, count[0], HexFormat.of().formatHex(sha.digest())));
+    tables.add(new Table(table, asOf, all.rows(), all.digest()));
   }
 
   /// The log index of the last command that changed a message. Older message rows may have been
@@ -200,66 +179,15 @@ public final class DatabaseCheck {
 
   /// Reads all these tables in one snapshot.
   private void changed(Sqlite sqlite) {
-    sqlite.run("BEGIN");
-    long applied = sqlite.number("SELECT applied_index FROM state");
+    TableDigests digests = new TableDigests(sqlite);
+    long applied = digests.begin();
     List<String> names = new ArrayList<>(SnapshotTables.CHANGED);
     names.add("reaction");
     for (String table : names) {
-      MessageDigest sha = sha256();
-      long[] count = {0};
-      sqlite
-          .prepare("SELECT * FROM %s ORDER BY %s".formatted(table, key(sqlite, table)))
-          .visit(row -> {
-            add(sha, row);
-            count[0]++;
-            return true;
-          });
-      tables.add(new Table(table, applied, count[0], HexFormat.of().formatHex(sha.digest())));
+      Slice all = digests.read(table, Long.MIN_VALUE, Long.MAX_VALUE, _ -> false);
+      tables.add(new Table(table, applied, all.rows(), all.digest()));
     }
-    sqlite.run("COMMIT");
-  }
-
-  /// All columns but the text of refusals, which a newer version may word otherwise.
-  private static String columns(Sqlite sqlite, String table) {
-    return String.join(
-        ", ",
-        sqlite
-            .prepare(
-                "SELECT name FROM pragma_table_info(?1)"
-                    + " WHERE NOT (?1 = 'request' AND name = 'message') ORDER BY cid")
-            .set(1, table)
-            .list(row -> row.getString(1)));
-  }
-
-  /// The columns of the table's primary key.
-  private static String key(Sqlite sqlite, String table) {
-    return String.join(
-        ", ",
-        sqlite
-            .prepare("SELECT name FROM pragma_table_info(?) WHERE pk > 0 ORDER BY pk")
-            .set(1, table)
-            .list(row -> row.getString(1)));
-  }
-
-  private static void add(MessageDigest sha, ResultSet row) throws SQLException {
-    int columns = row.getMetaData().getColumnCount();
-    for (int i = 1; i <= columns; i++) {
-      Object value = row.getObject(i);
-      byte[] bytes =
-          value instanceof byte[] blob
-              ? blob
-              : String.valueOf(value).getBytes(StandardCharsets.UTF_8);
-      sha.update((bytes.length + ":").getBytes(StandardCharsets.US_ASCII));
-      sha.update(bytes);
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    digests.end();
   }
 
   // ---- what must agree

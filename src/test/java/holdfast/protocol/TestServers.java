@@ -9,6 +9,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import holdfast.server.cluster.Scrubber;
 import holdfast.server.session.PushSender;
 import java.io.File;
 import java.io.IOException;
@@ -115,7 +116,20 @@ public final class TestServers implements AutoCloseable {
   static TestServers startWithPush(Path folder, int count, PushSender.Settings push)
       throws Exception {
     var surroundings =
-        new Server.Surroundings(InstantSource.system(), ChatLimits.defaults(), HASH_KIB, push);
+        new Server.Surroundings(
+            InstantSource.system(), ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.USUAL);
+    return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
+  }
+
+  static TestServers startWithScrub(Path folder, int count, Scrubber.Settings scrub)
+      throws Exception {
+    var surroundings =
+        new Server.Surroundings(
+            InstantSource.system(),
+            ChatLimits.defaults(),
+            HASH_KIB,
+            PushSender.Settings.USUAL,
+            scrub);
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
   }
 
@@ -126,7 +140,8 @@ public final class TestServers implements AutoCloseable {
   }
 
   private static Server.Surroundings with(InstantSource clock, ChatLimits limits) {
-    return new Server.Surroundings(clock, limits, HASH_KIB, PushSender.Settings.USUAL);
+    return new Server.Surroundings(
+        clock, limits, HASH_KIB, PushSender.Settings.USUAL, Scrubber.Settings.USUAL);
   }
 
   private static TestServers start(

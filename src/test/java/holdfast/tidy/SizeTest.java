@@ -21,10 +21,11 @@ class SizeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "src/main/.*[.]java, 66_400",
+    // Raised for the scrubber, as was the limit for tests.
+    "src/main/.*[.]java, 66_900",
     // These two were raised for files, push, profiles and webhooks.
     "src/main/.*[.]js, 6_600",
-    "src/test.*[.](java|js), 61_900",
+    "src/test.*[.](java|js), 62_200",
     "test-scripts/.*[.](java|sh|py), 3_850"
   })
   void linesOfCode(String files, long max) throws IOException {

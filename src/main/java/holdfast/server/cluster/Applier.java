@@ -54,6 +54,9 @@ public final class Applier {
   private long digestIndex;
   private Optional<String> stopped = Optional.empty();
 
+  /// No entry after this index is applied.
+  private long stopIndex = Long.MAX_VALUE;
+
   public Applier(Store store, ChatLimits limits) {
     this.store = store;
     this.limits = limits;
@@ -112,14 +115,19 @@ public final class Applier {
     return stopped;
   }
 
+  /// Applies nothing after `index` until the next call, so that the state at `index` can be read.
+  void stopAt(long index) {
+    stopIndex = index;
+  }
+
   public boolean hasWork(Replica replica) {
-    return stopped.isEmpty() && appliedIndex < replica.commitIndex();
+    return stopped.isEmpty() && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
   }
 
   /// Applies the next committed entries, up to the limits of one transaction. Everything up to the
   /// commit index must be on disk, or be written by the open transaction.
   public List<AppliedEntry> apply(Replica replica) {
-    long last = replica.commitIndex();
+    long last = Math.min(replica.commitIndex(), stopIndex);
     int wanted = (int) Math.min(ENTRIES_MAX, last - appliedIndex);
     List<AppliedEntry> applied = new ArrayList<>(Math.max(wanted, 0));
     if (wanted <= 0 || stopped.isPresent()) {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Decides when a backup is due and which server makes it. Every server decides for itself, from
 /// the table that STATUS shows: the first in turn begins when the backup is due, the next one
-/// `TURN_MS` later if there is still none, and so on. The primary's turn comes last. All times are
-/// ms since the epoch.
+/// `TURN_MS` later if there is still none, and so on. The primary's turn comes last, but before
+/// that of a server whose rows may be wrong. All times are ms since the epoch.
 ///
 /// @param hour the hour of the day, UTC
 /// @param upSince when this server started
@@ -41,7 +41,13 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// Whether this server should begin a backup now.
   ///
   /// @param last when the newest backup in its own folder was begun; 0: there is none
-  boolean isOurTurn(long now, long last, Optional<String> primary, List<ServerStatus> servers) {
+  /// @param suspects see `SnapshotManager.suspects`
+  boolean isOurTurn(
+      long now,
+      long last,
+      Optional<String> primary,
+      List<ServerStatus> servers,
+      List<ServerId> suspects) {
     List<ServerStatus> up = servers.stream().filter(ServerStatus::up).toList();
     // What is not known yet may be a backup.
     boolean isKnown = primary.isPresent() && up.stream().allMatch(row -> row.vitals().isPresent());
@@ -53,7 +59,8 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
     up.stream()
         .filter(row -> row.vitals().flatMap(ServerStats::lastBackup).isPresent())
         .sorted(
-            Comparator.<ServerStatus, Boolean>comparing(
+            Comparator.<ServerStatus, Boolean>comparing(row -> suspects.contains(row.member().id()))
+                .thenComparing(
                     row -> primary.equals(Optional.of(row.serverId())) || row.lagMs() > LAG_MAX_MS)
                 .thenComparingInt(row -> Integer.parseInt(row.serverId())))
         .forEach(row -> turns.add(row.serverId()));

@@ -100,6 +100,17 @@ public final class ClusterStatusTable {
     return row == null ? 0 : row.commitIndex();
   }
 
+  /// The version of this server's program.
+  String version() {
+    return version;
+  }
+
+  /// On the primary: whether `peer` last reported this server's version.
+  boolean runsOwnVersion(ServerId peer) {
+    LastAck last = lastAcks.get(peer);
+    return last != null && last.report().version().equals(version);
+  }
+
   /// Duration of a disk sync at `server`, ms; 0: below 1, or unknown.
   public long syncMs(ServerId server) {
     LastAck last = lastAcks.get(server);

@@ -90,7 +90,7 @@ public sealed interface Condition {
   /// The databases of other servers differ from that of the primary `server`.
   ///
   /// @param indexes the log index at which each one differs
-  /// @param isDecided a majority agrees with the primary
+  /// @param isDecided a majority of the voters agrees, and `indexes` has those outside it
   record DatabaseDiffers(ServerId server, SortedMap<ServerId, Long> indexes, boolean isDecided)
       implements SeenByPrimary {
     @Override
@@ -102,7 +102,7 @@ public sealed interface Condition {
       return isDecided
           ? "the database of server %s differs from the majority: it is being replaced by a snapshot; check its disk"
               .formatted(servers)
-          : "the databases of the primary and of server %s differ, and no majority shows which one is right: find the server with the damaged disk, stop it and replace it"
+          : "the databases of the primary and of server %s differ, and no majority shows which one is right, so no server gets a snapshot: find the server with the damaged disk, stop it and replace it"
               .formatted(servers);
     }
   }

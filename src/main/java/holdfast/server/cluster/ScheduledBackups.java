@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,10 +68,16 @@ public final class ScheduledBackups {
   }
 
   /// Begins to watch the clock.
-  public void start(ClusterViews views, SnapshotStore snapshots, FileDirectory uploads) {
+  ///
+  /// @param suspects see `SnapshotManager.suspects`
+  public void start(
+      ClusterViews views,
+      SnapshotStore snapshots,
+      FileDirectory uploads,
+      Supplier<List<ServerId>> suspects) {
     worker =
-        folder.map(
-            found -> WorkerThread.start("backup", new Watch(found, views, snapshots, uploads)));
+        folder.map(found ->
+            WorkerThread.start("backup", new Watch(found, views, snapshots, uploads, suspects)));
   }
 
   /// Ends the thread, and waits until it has closed the store. It may still verify a copy.
@@ -119,9 +126,16 @@ public final class ScheduledBackups {
     private final ClusterViews views;
     private final SnapshotStore snapshots;
     private final FileDirectory uploads;
+    private final Supplier<List<ServerId>> suspects;
     private long lookedNanos = System.nanoTime();
 
-    Watch(BackupFolder files, ClusterViews views, SnapshotStore snapshots, FileDirectory uploads) {
+    Watch(
+        BackupFolder files,
+        ClusterViews views,
+        SnapshotStore snapshots,
+        FileDirectory uploads,
+        Supplier<List<ServerId>> suspects) {
+      this.suspects = suspects;
       this.uploads = uploads;
       this.files = files;
       this.views = views;
@@ -155,7 +169,7 @@ public final class ScheduledBackups {
       ClusterView view = views.current();
       Optional<String> primary = ClusterViews.name(view.primary());
       return view.clusterId().isPresent()
-          && schedule.isOurTurn(clock.millis(), last, primary, view.servers());
+          && schedule.isOurTurn(clock.millis(), last, primary, view.servers(), suspects.get());
     }
 
     private void make() throws InterruptedException, IOException, StoreException {

@@ -45,7 +45,7 @@ public final class SnapshotManager {
   private final Peers peers;
   private final Workers workers;
   private final LongSupplier nanoTime;
-  private final Predicate<ServerId> linked;
+  private final ClusterStatusTable statusTable;
   private final boolean survives;
   private final LogCompaction compaction;
   private final DigestComparison digests;
@@ -67,6 +67,11 @@ public final class SnapshotManager {
 
   /// The commit index at the last `onTime`: a member that has reached it keeps up.
   private long commitIndexBefore;
+
+  /// What `digests` had at the last `onTime`, for other threads.
+  private volatile int differing;
+
+  private volatile List<ServerId> suspects = List.of();
 
   /// @param heardNanos when the receiver was heard last, or the transfer began
   private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long heardNanos) {
@@ -104,12 +109,22 @@ public final class SnapshotManager {
     this.peers = peers;
     this.workers = host;
     this.nanoTime = host.nanoTime();
-    this.linked = statusTable::isLinked;
+    this.statusTable = statusTable;
     this.survives = survives;
     this.compaction =
         new LogCompaction(store, logKeepBytes, () -> statusTable.appliedByAll(replica), nanoTime);
     this.digests = new DigestComparison(self);
     this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, host::restart);
+  }
+
+  /// Creates the scrubber, whose results lead to snapshots.
+  public Scrubber newScrubber(Scrubber.Settings settings, Scrubber.Database database) {
+    return new Scrubber(settings, self, replica, applier, digests, statusTable, peers, database);
+  }
+
+  /// Any thread: the servers whose rows may be wrong, as of the last round of the scrubber.
+  public List<ServerId> suspects() {
+    return suspects;
   }
 
   /// Compacts the log as part of the store's open transaction.
@@ -136,7 +151,7 @@ public final class SnapshotManager {
 
   /// Any thread: on the primary, the number of servers whose databases differ from its own.
   public int differing() {
-    return digests.differing();
+    return differing;
   }
 
   /// Whether a member is being sent a snapshot, or catches up after one.
@@ -147,6 +162,10 @@ public final class SnapshotManager {
   /// Starts and ends transfers. Returns an event for the core, if there is one.
   public Optional<Event> onTime(long nowNanos) {
     compaction.onTime(nowNanos, replica, applier.appliedIndex());
+    // What was wrong with a server is over once it has been removed or replaced.
+    digests.onMembership(replica.membership());
+    suspects = digests.suspects();
+    differing = replica.role() == Role.PRIMARY ? digests.differing() : 0;
     if (replica.role() != Role.PRIMARY) {
       endSending();
       backoff.clear();
@@ -158,8 +177,6 @@ public final class SnapshotManager {
       return Optional.empty();
     }
     sending.filter(s -> isOver(s, nowNanos)).ifPresent(_ -> endSending());
-    // What was wrong with a server is over once it has been removed or replaced.
-    digests.onMembership(replica.membership());
     failure = failure.filter(failed -> replica.membership().member(failed.server()).isPresent());
     updateProgress(nowNanos);
     if (sending.isEmpty() && last.map(Workers.Worker::hasEnded).orElse(true)) {
@@ -171,14 +188,30 @@ public final class SnapshotManager {
             catchingUp.map(f -> replica.matchIndex(f.peer())).orElse(Long.MAX_VALUE)));
     // A primary with wrong tables must not send them to others (DESIGN, rule 19).
     return digests.isSelfDivergent() && !replica.handingOver()
-        ? Optional.of(new Event.TakeOverRequested(Optional.empty()))
+        ? Optional.of(new Event.TakeOverRequested(successor()))
         : Optional.empty();
   }
 
+  /// A voter that agrees with the majority; empty: the core chooses.
+  private Optional<ServerId> successor() {
+    return digests.agreeing().stream()
+        .filter(server -> !server.equals(self))
+        .filter(server -> replica.membership().isVoter(server) && replica.isInSync(server))
+        .findFirst();
+  }
+
+  /// The members that should get a snapshot. A database that differs is replaced only after the
+  /// previous receiver has caught up, and only between equal versions: otherwise the difference may
+  /// be theirs.
   private List<ServerId> candidates() {
+    if (!digests.mayCopy()) {
+      return List.of();
+    }
     List<ServerId> wanting = new ArrayList<>(replica.lacking());
-    if (!digests.isSelfDivergent()) {
-      digests.divergent().stream().filter(Predicate.not(wanting::contains)).forEach(wanting::add);
+    if (catchingUp.isEmpty()) {
+      digests.divergent().stream()
+          .filter(peer -> !wanting.contains(peer) && statusTable.runsOwnVersion(peer))
+          .forEach(wanting::add);
     }
     wanting.removeIf(Predicate.not(this::isReachable));
     return wanting;
@@ -186,7 +219,7 @@ public final class SnapshotManager {
 
   /// A server of another timeline acknowledges no heartbeats, so it is never up.
   private boolean isReachable(ServerId peer) {
-    return replica.isUp(peer) || (replica.strayed(peer) && linked.test(peer));
+    return replica.isUp(peer) || (replica.strayed(peer) && statusTable.isLinked(peer));
   }
 
   private void begin(ServerId peer, long nowNanos) {
@@ -209,7 +242,7 @@ public final class SnapshotManager {
   private boolean isOver(Sending current, long nowNanos) {
     SnapshotTransfer transfer = current.transfer();
     long silenceMax =
-        isReachable(transfer.to()) || candidates().isEmpty()
+        isReachable(transfer.to()) || replica.lacking().stream().noneMatch(this::isReachable)
             ? SILENCE_NANOS_MAX
             : ABSENCE_NANOS_MAX;
     boolean silent = nowNanos - current.heardNanos() > silenceMax;
@@ -219,6 +252,8 @@ public final class SnapshotManager {
     }
     return installed
         || silent
+        || digests.isRowsInDoubt()
+        || digests.isSelfDivergent()
         || transfer.failure().isPresent()
         || transfer.term() != replica.term()
         || replica.membership().member(transfer.to()).isEmpty();
@@ -313,6 +348,7 @@ public final class SnapshotManager {
     List<Condition> warnings = new ArrayList<>();
     sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
+      digests.warning().ifPresent(warnings::add);
       for (ServerId peer : replica.lacking()) {
         if (sending.filter(current -> current.transfer().to().equals(peer)).isEmpty()) {
           warnings.add(new Condition.SnapshotNeeded(peer, Cause.TOO_FAR_BEHIND, Optional.empty()));
@@ -327,7 +363,6 @@ public final class SnapshotManager {
     }
     receiver.refusal().ifPresent(why -> warnings.add(new Condition.SnapshotRefused(self, why)));
     failure.ifPresent(warnings::add);
-    digests.warning().ifPresent(warnings::add);
     return warnings;
   }
 

@@ -27,6 +27,7 @@ import holdfast.server.cluster.Host;
 import holdfast.server.cluster.LocalClients;
 import holdfast.server.cluster.PeerConditions;
 import holdfast.server.cluster.Peers;
+import holdfast.server.cluster.Scrubber;
 import holdfast.server.cluster.SnapshotManager;
 import holdfast.server.replica.Proposals.ProposalOrigin;
 import holdfast.server.replica.ReplicaLoop.CoreMessageSender;
@@ -89,6 +90,9 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private final PreferredPrimary preferred;
   private final PlacementProbes probes;
   private final PrimaryPlacement placement;
+
+  /// Empty in the simulation, whose disks have no tables to read.
+  private Optional<Scrubber> scrubber = Optional.empty();
 
   private final List<Event> events = new ArrayList<>();
   private long term;
@@ -311,6 +315,16 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return snapshots;
   }
 
+  /// Adds the scrubber. Called once, before the replica thread starts.
+  public Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
+    scrubber = Optional.of(snapshots.newScrubber(schedule, database));
+    return scrubber.get();
+  }
+
+  public Optional<Scrubber> scrubber() {
+    return scrubber;
+  }
+
   public ClusterFounding founding() {
     return founding;
   }
@@ -399,6 +413,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   }
 
   void afterPass() {
+    scrubber.ifPresent(Scrubber::afterPass);
     boolean isIdle =
         primary.isPresent()
             && pendingWrites.isEmpty()
@@ -502,7 +517,10 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private void movePrimary(long now) {
     transferRoleIfDiskFull();
     slowDisk.check(replica, this::syncMs, now).ifPresent(events::add);
-    Predicate<ServerId> isFit = voter -> !SlowDiskMonitor.isSlow(syncMs(voter), syncMs(self));
+    Predicate<ServerId> isFit =
+        voter ->
+            !SlowDiskMonitor.isSlow(syncMs(voter), syncMs(self))
+                && !snapshots.suspects().contains(voter);
     preferred.check(replica, isFit, now).ifPresent(events::add);
     probes.onTime(replica.membership().members(), now);
     boolean isQuiet = !members.hasPendingChanges() && !snapshots.isSending() && !mayRescue();
@@ -736,6 +754,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
       case PeerFrame.Probe probe -> probes.onProbe(from, probe);
       case PeerFrame.ProbeReply reply -> probes.onReply(from, reply);
+      case PeerFrame.ScrubFrame scrub -> scrubber.ifPresent(one -> one.onFrame(from, scrub));
       // The link handler passes these to the files.
       case PeerFrame.FileFrame _ -> {}
     }
@@ -788,6 +807,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onShown(peer, identity);
     probes.onLinkUp(peer, identity);
+    scrubber.ifPresent(one -> one.onLinkUp(peer, identity.bootId()));
     statusTable.linkUp(peer);
     founding.onLinkUp(peer, identity);
     events.add(new Event.PeerAlive(peer));

@@ -11,6 +11,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.Applier;
 import holdfast.server.cluster.ClusterView;
 import holdfast.server.cluster.ClusterViews;
+import holdfast.server.cluster.Scrubber;
 import holdfast.server.files.FileService;
 import holdfast.server.replica.ReadConsistency;
 import holdfast.server.replica.ReplicaExecutor;
@@ -262,6 +263,8 @@ public final class AdminHandler {
             .call((driver, _) -> driver.applier().digestAt(digestIndex))
             .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
+    // A difference that the operator is about to see should be repaired soon.
+    replicaExecutor.post((driver, _) -> driver.scrubber().ifPresent(Scrubber::hurry));
     return new OkPayload.Checked(
         logIndex,
         digestIndex,

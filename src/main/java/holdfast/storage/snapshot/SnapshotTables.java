@@ -1,6 +1,7 @@
 package holdfast.storage.snapshot;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The tables of the main file by how their rows change, which decides how they are copied.
 public final class SnapshotTables {
@@ -29,6 +30,10 @@ public final class SnapshotTables {
           "webhook",
           "timeline",
           "state");
+
+  /// All replicated tables.
+  public static final List<String> ALL =
+      Stream.of(OF_MESSAGES, APPENDED, CHANGED).flatMap(List::stream).toList();
 
   private SnapshotTables() {}
 }

@@ -72,6 +72,7 @@ public final class PeerCodec {
       case PeerFrame.Warnings f -> bound(self, f.term(), f);
       case PeerFrame.Probe f -> bound(self, f.term(), f);
       case PeerFrame.ProbeReply f -> bound(self, f.term(), f);
+      case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
     };
   }

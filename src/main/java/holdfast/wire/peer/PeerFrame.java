@@ -192,6 +192,42 @@ public sealed interface PeerFrame {
   /// The reply to a probe.
   record ProbeReply(long term, long number) implements PeerFrame {}
 
+  /// A frame of the comparison of all rows, which the primary leads. Keys are decimal strings,
+  /// because they take all 64 bits.
+  sealed interface ScrubFrame extends PeerFrame {
+    long term();
+  }
+
+  /// Asks for the digest of the slice of `table` that begins at the key `from`, as of the applied
+  /// index `index`. Only a server that runs `version` answers.
+  record ScrubAsk(long term, long number, String version, long index, String table, String from)
+      implements ScrubFrame {
+    public ScrubAsk {
+      from = Long.toString(Long.parseLong(from));
+    }
+  }
+
+  /// The reply to SCRUB_ASK.
+  ///
+  /// @param digest absent: SQLite reports the slice as corrupt
+  /// @param next the key at which the next slice begins; absent at the end of the table
+  /// @param tookUs how long hashing took
+  record ScrubReply(
+      long term, long number, Optional<String> digest, Optional<String> next, long tookUs)
+      implements ScrubFrame {
+    public ScrubReply {
+      next = next.map(key -> Long.toString(Long.parseLong(key)));
+    }
+  }
+
+  /// The result of the last whole round, which began at the log index `index`.
+  record ScrubResult(long term, long index, List<ScrubGroup> groups) implements ScrubFrame {}
+
+  /// Servers with the same `group` have equal rows, unless it is `UNREADABLE`.
+  record ScrubGroup(ServerId serverId, int group) {
+    public static final int UNREADABLE = 0;
+  }
+
   /// A frame about the files of messages. Files never change, so these frames need no term and hold
   /// in every timeline. Only for servers that know them (`PeerIdentity.FILES_VERSION`).
   sealed interface FileFrame extends PeerFrame {}

@@ -41,6 +41,9 @@ final class PeerReader {
               PeerFrame.Warnings.class,
               PeerFrame.DiskFull.class,
               PeerFrame.Typing.class,
+              PeerFrame.ScrubAsk.class,
+              PeerFrame.ScrubReply.class,
+              PeerFrame.ScrubResult.class,
               PeerFrame.Probe.class,
               PeerFrame.ProbeReply.class));
 

@@ -54,28 +54,39 @@ final class BackupScheduleTest {
   @Test
   void theFirstBackupServerMakesItAtTheHour() {
     List<ServerStatus> servers = allWith(YESTERDAY);
-    assertFalse(of(2).isOurTurn(at("2026-12-22T02:59:59Z"), YESTERDAY, PRIMARY, servers));
-    assertTrue(of(2).isOurTurn(at("2026-12-22T03:00:00Z"), YESTERDAY, PRIMARY, servers));
-    assertFalse(of(3).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers));
-    assertFalse(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers));
+    assertFalse(
+        of(2).isOurTurn(at("2026-12-22T02:59:59Z"), YESTERDAY, PRIMARY, servers, List.of()));
+    assertTrue(of(2).isOurTurn(at("2026-12-22T03:00:00Z"), YESTERDAY, PRIMARY, servers, List.of()));
+    assertFalse(of(3).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
+    assertFalse(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
   }
 
   @Test
   void othersFollowAsLongAsThereIsNone() {
     List<ServerStatus> servers = allWith(YESTERDAY);
-    assertTrue(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, servers));
-    assertFalse(of(1).isOurTurn(at("2026-12-22T06:59:59Z"), 0, PRIMARY, servers));
-    assertTrue(of(1).isOurTurn(at("2026-12-22T07:00:00Z"), 0, PRIMARY, servers));
+    assertTrue(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, servers, List.of()));
+    assertFalse(of(1).isOurTurn(at("2026-12-22T06:59:59Z"), 0, PRIMARY, servers, List.of()));
+    assertTrue(of(1).isOurTurn(at("2026-12-22T07:00:00Z"), 0, PRIMARY, servers, List.of()));
     List<ServerStatus> done = allWith(at("2026-12-22T03:00:02Z"));
-    assertFalse(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, done));
+    assertFalse(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, done, List.of()));
+  }
+
+  @Test
+  void serverWhoseRowsDifferComesLast() {
+    List<ServerStatus> servers = allWith(YESTERDAY);
+    List<ServerId> suspects = List.of(new ServerId(2));
+    assertTrue(of(3).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, suspects));
+    assertTrue(of(1).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, servers, suspects));
+    assertFalse(of(2).isOurTurn(at("2026-12-22T06:59:59Z"), 0, PRIMARY, servers, suspects));
   }
 
   @Test
   void thePrimaryMakesItIfItIsAlone() {
     List<ServerStatus> servers =
         List.of(row(1, true, Optional.of(0L)), row(2, false, Optional.of(YESTERDAY)));
-    assertTrue(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers));
-    assertFalse(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, Optional.empty(), servers));
+    assertTrue(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
+    assertFalse(
+        of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, Optional.empty(), servers, List.of()));
   }
 
   @Test

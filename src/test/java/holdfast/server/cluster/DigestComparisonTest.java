@@ -37,6 +37,56 @@ final class DigestComparisonTest {
         members(voters));
   }
 
+  /// The result of a round: the groups of the servers from 1 on. Further voters did not answer.
+  private void scrubbed(int voters, int... groups) {
+    digests.onMembership(members(voters));
+    List<PeerFrame.ScrubGroup> result = new ArrayList<>();
+    for (int i = 0; i < groups.length; i++) {
+      result.add(new PeerFrame.ScrubGroup(id(i + 1), groups[i]));
+    }
+    digests.onScrubbed(500, result);
+  }
+
+  @Test
+  void rowsAreReplacedOnlyIfAMajorityOfAllVotersAgrees() {
+    scrubbed(5, 1, 1, 2);
+    assertEquals(List.of(), digests.divergent(), "two of five");
+    assertFalse(digests.mayCopy());
+    scrubbed(5, 1, 1, 2, 1);
+    assertEquals(List.of(id(3)), digests.divergent());
+    assertEquals(500, digests.differsAt(id(3)));
+    assertTrue(digests.mayCopy());
+    digests.forget(id(3));
+    assertEquals(Optional.empty(), digests.warning());
+  }
+
+  @Test
+  void primaryWithOtherRowsThanTheMajoritySendsNoCopies() {
+    scrubbed(3, 1, 2, 2);
+    assertTrue(digests.isSelfDivergent());
+    assertFalse(digests.mayCopy());
+    assertEquals(List.of(id(2), id(3)), digests.agreeing());
+    assertEquals(List.of(), digests.divergent());
+  }
+
+  @Test
+  void noCopyBeginsWhileARoundHasFoundADifferenceButNoResult() {
+    scrubbed(3, 1, 1, 1);
+    assertTrue(digests.mayCopy());
+    digests.setRoundSplit(true);
+    assertFalse(digests.mayCopy());
+  }
+
+  @Test
+  void unreadableDatabasesAreNoMajority() {
+    scrubbed(3, 1, PeerFrame.ScrubGroup.UNREADABLE, PeerFrame.ScrubGroup.UNREADABLE);
+    assertFalse(digests.isSelfDivergent());
+    assertEquals(List.of(), digests.divergent());
+    assertTrue(digests.warning().isPresent());
+    digests.onMembership(members(1));
+    assertTrue(digests.mayCopy(), "the others are removed");
+  }
+
   @Test
   void equalDigestsGiveNoWarning() {
     report(2, 3, 1_000, "01");
@@ -50,6 +100,7 @@ final class DigestComparisonTest {
   void serverThatDiffersFromTheMajorityIsDivergent() {
     report(3, 3, 2_000, "02");
     assertEquals(List.of(), digests.divergent(), "one against one");
+    assertFalse(digests.mayCopy());
     assertTrue(digests.warning().isPresent());
     report(2, 3, 1_000, "01");
     assertEquals(List.of(), digests.divergent(), "equality at 1,000 proves nothing about 2,000");

@@ -1,0 +1,146 @@
+package holdfast.storage;
+
+import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+
+/// Hashes slices of the replicated tables, so that servers can be compared. A slice is a range of
+/// the first column of the primary key, which is an integer in every table. For one thread at a
+/// time.
+public final class TableDigests implements AutoCloseable {
+  /// A slice ends at the next key after this many bytes: about 2,000 messages.
+  static final long SLICE_BYTES = 1L << 20;
+
+  /// What a value counts beyond its length, so that short values bound a slice, too.
+  private static final int VALUE_BYTES = 16;
+
+  private final Sqlite sqlite;
+  private final Map<String, PreparedQuery> queries = new HashMap<>();
+
+  /// A hashed range of rows.
+  ///
+  /// @param digest SHA-256 over the rows and `next`, hex
+  /// @param next the key at which the next slice begins; empty at the end of the table
+  public record Slice(long rows, String digest, OptionalLong next) {
+    /// Joins this slice and the one after it.
+    Slice then(Slice after) {
+      byte[] both = HexFormat.of().parseHex(digest + after.digest);
+      return new Slice(
+          rows + after.rows, HexFormat.of().formatHex(sha256().digest(both)), after.next);
+    }
+  }
+
+  TableDigests(Sqlite sqlite) {
+    this.sqlite = sqlite;
+  }
+
+  /// Begins a read transaction. Returns the applied index that reads see until `end`.
+  public long begin() {
+    sqlite.run("BEGIN");
+    return sqlite.number("SELECT applied_index FROM state");
+  }
+
+  /// Ends the read transaction, if there is one, and drops the cached pages.
+  public void end() {
+    sqlite.rollBack();
+    sqlite.run("PRAGMA shrink_memory");
+  }
+
+  /// Hashes the slice of `table` that begins at the key `from`.
+  public Slice read(String table, long from) {
+    return read(table, from, SLICE_BYTES, _ -> false);
+  }
+
+  /// @param isEnd whether the table is taken to end before a key
+  Slice read(String table, long from, long bytesMax, LongPredicate isEnd) {
+    Hasher hasher = new Hasher(bytesMax);
+    queries
+        .computeIfAbsent(table, this::rowsFrom)
+        .with(from)
+        .visit(row -> !isEnd.test(row.getLong(1)) && hasher.add(row));
+    return hasher.slice();
+  }
+
+  /// Selects the key, then all columns but the text of refusals, which versions word differently.
+  private PreparedQuery rowsFrom(String table) {
+    List<String> key = columns(table, "pk > 0 ORDER BY pk");
+    List<String> all = columns(table, "NOT (?1 = 'request' AND name = 'message') ORDER BY cid");
+    return sqlite.prepare(
+        "SELECT %1$s, %2$s FROM %3$s WHERE %1$s >= ? ORDER BY %4$s"
+            .formatted(key.getFirst(), String.join(", ", all), table, String.join(", ", key)));
+  }
+
+  private List<String> columns(String table, String condition) {
+    return sqlite
+        .query("SELECT name FROM pragma_table_info(?1) WHERE " + condition)
+        .set(1, table)
+        .list(row -> row.getString(1));
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    sqlite.close();
+  }
+
+  /// The digest of one slice while it is read.
+  private static final class Hasher {
+    private final MessageDigest sha = sha256();
+    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private long bytesLeft;
+    private long rows;
+    private long lastKey;
+    private OptionalLong next = OptionalLong.empty();
+
+    Hasher(long bytesMax) {
+      bytesLeft = bytesMax;
+    }
+
+    /// Adds a row. Returns false if it belongs to the next slice instead.
+    boolean add(ResultSet row) throws SQLException {
+      long key = row.getLong(1);
+      if (bytesLeft <= 0 && key != lastKey) {
+        next = OptionalLong.of(key);
+        add(key);
+        return false;
+      }
+      for (int i = row.getMetaData().getColumnCount(); i > 1; i--) {
+        byte[] value = row.getBytes(i);
+        int length = value == null ? 0 : value.length;
+        add(length);
+        if (length > 0) {
+          sha.update(value);
+        }
+        bytesLeft -= VALUE_BYTES + length;
+      }
+      lastKey = key;
+      rows++;
+      return true;
+    }
+
+    private void add(long value) {
+      sha.update(number.putLong(0, value).array());
+    }
+
+    Slice slice() {
+      return new Slice(rows, HexFormat.of().formatHex(sha.digest()), next);
+    }
+  }
+}
