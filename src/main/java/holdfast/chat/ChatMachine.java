@@ -182,7 +182,6 @@ public final class ChatMachine {
       state.addRequest(request, outcome);
     }
     requests.add(request);
-    state.onRemembered(request);
     return new ApplyResult(outcome, false, change.events());
   }
 

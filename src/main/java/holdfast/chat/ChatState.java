@@ -284,11 +284,6 @@ public interface ChatState {
   /// The outcome that `addRequest` recorded for the command `id`.
   Optional<Outcome> requestOutcome(long id);
 
-  /// Called after the row or message of the request was added. From now on `newestRequests` returns
-  /// it as the newest one. The implementation may keep a copy in another form; it must agree with
-  /// the rows.
-  void onRemembered(RememberedRequest request);
-
   /// Passes the newest `limit` requests with a time of at least `since` to `into`, oldest first.
   /// Stored messages are included. Returns the id of the request before them; 0 if there is none.
   long newestRequests(long since, int limit, Consumer<RememberedRequest> into);

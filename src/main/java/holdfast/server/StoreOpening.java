@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// Opens a server's data directory. Meanwhile other servers are told which cluster it belongs to.
 final class StoreOpening {
-  /// Rows that may wait in memory for the index. More means longer but rarer merges.
+  /// Messages that are indexed in memory. More means less work per message and a longer start.
   private static final int INDEX_TAIL_MAX = 262_144;
 
   /// Reads queued for the read pool; beyond: BUSY.

@@ -29,10 +29,10 @@ final class Checkpointer implements AutoCloseable {
   /// log's syncs.
   private static final Duration SYNC_INTERVAL = Duration.ofMillis(10);
 
-  /// The number of rows that make a sync worthwhile.
-  private static final int SYNC_ROWS_MIN = 64;
+  /// The number of applied entries that make a sync worthwhile.
+  private static final int SYNC_ENTRIES_MIN = 64;
 
-  /// After this time fewer rows are synced, too.
+  /// After this time fewer entries are synced, too.
   private static final Duration SYNC_INTERVAL_MAX = Duration.ofMillis(50);
 
   /// How often the thread checks for work when idle. It polls, because a wake-up would cost a
@@ -119,7 +119,7 @@ final class Checkpointer implements AutoCloseable {
   /// Syncs if that is worthwhile. Returns false if there was nothing to sync for a while.
   private boolean sync() {
     long waited = System.nanoTime() - syncedAtNanos;
-    if (writeAheadLog.rowsBehind() < SYNC_ROWS_MIN && waited < SYNC_INTERVAL_MAX.toNanos()) {
+    if (writeAheadLog.entriesBehind() < SYNC_ENTRIES_MIN && waited < SYNC_INTERVAL_MAX.toNanos()) {
       return true;
     }
     syncedAtNanos = System.nanoTime();

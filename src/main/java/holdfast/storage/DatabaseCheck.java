@@ -22,9 +22,6 @@ import java.util.concurrent.TimeUnit;
 public final class DatabaseCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// Rows read in one step.
-  private static final int STEP_ROWS = 8_192;
-
   /// Rows of the log read in one step; they are larger.
   private static final int LOG_STEP_ROWS = 64;
 
@@ -35,13 +32,13 @@ public final class DatabaseCheck {
   private static final int FAULTS_MAX = 10;
 
   private final Path main;
-  private final Path index;
+  private final Path search;
   private final List<String> faults = new ArrayList<>();
   private final List<Table> tables = new ArrayList<>();
 
   DatabaseCheck(DataDirectory data) {
     main = data.main();
-    index = data.index();
+    search = data.search();
   }
 
   /// The result for one table.
@@ -72,10 +69,10 @@ public final class DatabaseCheck {
       }
       unlessTooLong(longRead, main + ", accounts and rooms", () -> changed(sqlite));
       unlessTooLong(longRead, main + ", members of rooms", () -> rooms(sqlite));
-      try (Sqlite merged = Sqlite.openToRead(index, CACHE_KIB);
-          LongRead longMerged = new LongRead(merged, LongRead.LOG_GROWTH_BYTES_MAX)) {
-        soundness(merged, longMerged);
-        unlessTooLong(longMerged, index.toString(), () -> index(sqlite, merged));
+      unlessTooLong(longRead, main + ", the index", () -> index(sqlite));
+      try (Sqlite words = Sqlite.openToRead(search, CACHE_KIB);
+          LongRead longWords = new LongRead(words, LongRead.LOG_GROWTH_BYTES_MAX)) {
+        soundness(words, longWords);
       }
     } catch (DiskFailedException e) {
       faults.add(e.getMessage());
@@ -204,59 +201,28 @@ public final class DatabaseCheck {
                     .formatted(main, row.getString(1), row.getLong(2), row.getLong(3))));
   }
 
-  /// Checks that the numbers of each conversation's messages have no gap, and that the index has as
-  /// many messages as the main file up to the merge point. It may still have some that were purged.
-  /// All in one read transaction, so that no merge comes in between.
-  private void index(Sqlite sqlite, Sqlite merged) {
-    merged.run("BEGIN");
-    long mergePoint = merged.number("SELECT id FROM merge_point");
-    long[] before = {-1, -1, 0};
-    long[] count = {0};
-    merged
-        .prepare(
-            "SELECT low, high, first_seq, length(ids) / 8 FROM message_index"
-                + " ORDER BY low, high, first_seq")
-        .visit(row -> {
-          boolean goesOn = row.getLong(1) == before[0] && row.getLong(2) == before[1];
-          long expected = goesOn ? before[2] : row.getLong(3);
-          if (row.getLong(3) != expected) {
+  /// Checks that the index has no gap in the numbers of a conversation's messages, and as many
+  /// messages as are stored up to the merge point. It may have more: purged ones, and later ones.
+  private void index(Sqlite sqlite) {
+    sqlite.run("BEGIN");
+    sqlite
+        .query(
+            """
+            SELECT low, high, before FROM (SELECT low, high, last_seq - length(ids) / 8 AS follows,
+              lag(last_seq) OVER (PARTITION BY low, high ORDER BY last_seq) AS before
+              FROM message_index) WHERE follows <> before LIMIT ?
+            """)
+        .with(FAULTS_MAX)
+        .visit(row ->
             faults.add(
-                "%s: conversation (%d, %d) continues with message %d instead of %d; the index can be rebuilt: stop the server and delete index.db"
-                    .formatted(index, row.getLong(1), row.getLong(2), row.getLong(3), expected));
-          }
-          before[0] = row.getLong(1);
-          before[1] = row.getLong(2);
-          before[2] = row.getLong(3) + row.getLong(4);
-          count[0] += row.getLong(4);
-          return faults.size() < FAULTS_MAX;
-        });
-    merged.run("COMMIT");
-    long messages = messagesUpTo(sqlite, mergePoint);
-    if (messages > count[0] && faults.isEmpty()) {
-      faults.add(
-          "%s has %d messages instead of %d; it can be rebuilt: stop the server and delete it"
-              .formatted(index, count[0], messages));
+                "%s: the index of conversation (%d, %d) does not continue after message %d"
+                    .formatted(main, row.getLong(1), row.getLong(2), row.getLong(3))));
+    long indexed = sqlite.number("SELECT coalesce(sum(length(ids)), 0) / 8 FROM message_index");
+    long stored =
+        sqlite.number("SELECT count(*) FROM message WHERE id <= (SELECT id FROM merge_point)");
+    sqlite.run("COMMIT");
+    if (stored > indexed) {
+      faults.add("%s: the index has %d messages instead of %d".formatted(main, indexed, stored));
     }
-  }
-
-  /// Counts in steps, each in a read transaction of its own.
-  private static long messagesUpTo(Sqlite sqlite, long lastId) {
-    PreparedQuery step =
-        sqlite.prepare(
-            "SELECT count(*), coalesce(max(id), 0) FROM"
-                + " (SELECT id FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT %d)"
-                    .formatted(STEP_ROWS));
-    long count = 0;
-    long[] found = {0, 0};
-    do {
-      step.with(found[1], lastId)
-          .visit(row -> {
-            found[0] = row.getLong(1);
-            found[1] = row.getLong(2);
-            return true;
-          });
-      count += found[0];
-    } while (found[0] == STEP_ROWS);
-    return count;
   }
 }

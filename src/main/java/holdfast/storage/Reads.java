@@ -14,23 +14,35 @@ import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import holdfast.check.Check;
 import holdfast.check.ProcessEnd;
+import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ConversationReads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.MessageWithReactions;
 import holdfast.storage.chat.ConversationReads.Unread;
+import holdfast.storage.chat.ExportReads;
 import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.FileRows;
+import holdfast.storage.chat.ListReads;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MissedEventsScan;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
+import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.index.SearchFile;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Threads;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Reads of applied and committed data, for any thread. A small pool of threads does the work; the
@@ -57,6 +70,8 @@ public final class Reads {
   public static final int LIMIT_MAX = 1_000;
 
   private final ReaderPool pool;
+  private final ConversationIndex index;
+  private final int rowsPerConversation;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition moved = lock.newCondition();
 
@@ -71,8 +86,16 @@ public final class Reads {
   /// called.
   private volatile Runnable hurry = () -> {};
 
-  Reads(ReaderPool pool, String clusterId, long appliedId, Timelines timelines) {
+  Reads(
+      ReaderPool pool,
+      ConversationIndex index,
+      StoreSettings settings,
+      String clusterId,
+      long appliedId,
+      Timelines timelines) {
     this.pool = pool;
+    this.index = index;
+    rowsPerConversation = settings.rowsPerConversation();
     this.clusterId = clusterId;
     this.appliedId = appliedId;
     this.announcedId = appliedId;
@@ -105,9 +128,15 @@ public final class Reads {
     }
   }
 
-  private <T> T read(Function<ReadConnection, T> work) {
+  /// Runs `work`, each of whose statements has a snapshot of its own.
+  private <T> T read(Function<Sqlite, T> work) {
     awaitAnnounced();
-    return pool.read(work);
+    return pool.read(reader -> work.apply(reader.main));
+  }
+
+  /// Runs `work` in one snapshot of the messages and their index.
+  private <T> T indexed(BiFunction<Sqlite, IndexRows, T> work) {
+    return read(main -> index.read(main, rows -> work.apply(main, rows)));
   }
 
   /// Waits until everything announced is committed, as every read does. Throws
@@ -163,98 +192,115 @@ public final class Reads {
 
   /// The number of accounts.
   public long accounts() {
-    return read(reader -> reader.rows().accounts());
+    return read(main -> main.query("SELECT count(*) FROM account").number());
   }
 
   public Optional<Account> account(long id) {
-    return read(reader -> reader.rows().account(id));
+    return read(main -> new ChatRows(main).account(id));
   }
 
   public Optional<Account> accountNamed(String username) {
-    return read(reader -> reader.rows().accountNamed(username));
+    return read(main -> new ChatRows(main).accountNamed(username));
   }
 
   /// The room with this id, open or closed.
   public Optional<Room> room(long id) {
-    return read(reader -> reader.rows().room(id));
+    return read(main -> new ChatRows(main).room(id));
   }
 
   /// The open room with this name, which begins with `#`.
   public Optional<Room> roomNamed(String name) {
-    return read(reader -> reader.rows().roomNamed(name));
+    return read(main -> new ChatRows(main).roomNamed(name));
   }
 
   public Optional<RoomMember> member(long room, long account) {
-    return read(reader -> reader.rows().member(room, account));
+    return read(main -> new ChatRows(main).member(room, account));
   }
 
   /// The rooms of `account`, ascending.
   public List<Long> roomsOf(long account) {
-    return read(reader -> reader.rows().roomsOf(account));
+    return read(main -> new ChatRows(main).roomsOf(account));
   }
 
   public List<Long> blocked(long account) {
-    return read(reader -> reader.rows().blocked(account));
+    return read(main ->
+        main.query("SELECT blocked FROM block WHERE account = ?")
+            .with(account)
+            .list(row -> row.getLong(1)));
   }
 
   /// The login sessions of `account` that have not ended, the last used first.
   public List<LoginSession> sessions(long account) {
-    return read(reader -> reader.rows().sessions(account));
+    return read(main -> new ChatRows(main).sessions(account));
   }
 
   /// The ids below `before` of the messages that `account` has saved, descending.
   public List<Long> saved(long account, long before, int limit) {
-    return read(reader -> reader.rows().saved(account, before, limit));
+    return read(main ->
+        main.query(
+                "SELECT message FROM saved WHERE account = ? AND message < ? ORDER BY message DESC LIMIT ?")
+            .with(account, before, limit)
+            .list(row -> row.getLong(1)));
   }
 
   public Optional<Message> message(long id) {
-    return read(reader -> reader.rows().message(id));
+    return read(main -> new ChatRows(main).message(id));
   }
 
   /// See `PushReads.after`. `upToId` is at most `appliedId`, so this hurries no transaction.
   public PushReads.Slice pushReceivers(long afterId, long upToId) {
-    return pool.read(reader -> reader.push().after(afterId, upToId));
+    return pool.read(reader -> new PushReads(reader.main).after(afterId, upToId));
   }
 
   /// See `PushReads.lastBefore`.
   public long lastIdBefore(long time, long upToId) {
-    return pool.read(reader -> reader.push().lastBefore(time, upToId));
+    return pool.read(reader -> new PushReads(reader.main).lastBefore(time, upToId));
   }
 
   /// The account's preferences, ordered by name.
   public Map<String, String> preferences(long account) {
-    return read(reader -> reader.rows().preferences(account));
+    Map<String, String> found = new LinkedHashMap<>();
+    read(main ->
+            main.query("SELECT name, value FROM preference WHERE account = ? ORDER BY name")
+                .with(account)
+                .list(row -> Map.entry(row.getString(1), row.getString(2))))
+        .forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+    return found;
   }
 
   /// Up to `limit` accounts that `account` has a direct conversation with, other than itself.
   public List<Long> talksWith(long account, int limit) {
     Check.that(limit >= 1, "limit %d", limit);
-    return read(reader -> reader.snapshot(reads -> reads.talksWith(account, limit)));
+    return indexed((_, rows) -> rows.directs(account, limit)).stream()
+        .map(direct -> direct.other(account))
+        .filter(other -> other != account)
+        .sorted()
+        .toList();
   }
 
   /// The seq of the conversation's last message; 0 if there is none.
   public long lastSeq(ConversationId conversation) {
-    return read(reader -> reader.snapshot(reads -> reads.lastSeq(conversation)));
+    return indexed((_, rows) -> rows.lastSeq(conversation));
   }
 
   public long readSeq(long account, ConversationId conversation) {
-    return read(reader -> reader.snapshot(reads -> reads.readSeq(account, conversation)));
+    return indexed((_, rows) -> rows.readSeq(account, conversation));
   }
 
   /// The rooms closed and accounts deleted after `after` and before the time `before`, in the order
   /// of these times, with the conversations that nobody can read since.
   public List<ConversationReads.Ended> ended(
       ConversationReads.Ended after, long before, int limit) {
-    return read(reader -> reader.snapshot(reads -> reads.ended(after, before, limit)));
+    return indexed((main, rows) -> new ConversationReads(main, rows).ended(after, before, limit));
   }
 
   /// The ids of the first messages of a conversation that are not purged.
   public List<Long> oldest(ConversationId conversation, int limit) {
-    return read(reader -> reader.snapshot(reads -> reads.oldest(conversation, limit)));
+    return indexed((main, rows) -> new ConversationReads(main, rows).oldest(conversation, limit));
   }
 
   public Optional<Message> messageAt(ConversationId conversation, long seq) {
-    return read(reader -> reader.snapshot(reads -> reads.messageAt(conversation, seq)));
+    return indexed((main, rows) -> new ConversationReads(main, rows).messageAt(conversation, seq));
   }
 
   /// Returns messages of a conversation in ascending order: the nearest ones before `before`, or
@@ -268,8 +314,8 @@ public final class Reads {
       int limit) {
     Check.that(before.isEmpty() || after.isEmpty(), "history before and after");
     checkLimit(limit);
-    return read(reader ->
-        reader.snapshot(reads -> reads.history(account, conversation, before, after, limit)));
+    return indexed((main, rows) ->
+        new ConversationReads(main, rows).history(account, conversation, before, after, limit));
   }
 
   /// Returns messages with ids below `before` that match `query`, newest first: of `conversation`,
@@ -283,7 +329,18 @@ public final class Reads {
       long before,
       int limit) {
     checkLimit(limit);
-    return read(reader -> reader.search(account, query, conversation, before, limit));
+    awaitAnnounced();
+    return pool.read(reader -> {
+      SearchReads search = new SearchReads(reader.main, reader.search);
+      try {
+        return reader.search.inSnapshot(() ->
+            reader.main.inSnapshot(
+                () -> search.search(account, query, conversation, before, limit)));
+      } catch (DiskFailedException e) {
+        SearchFile.condemnIfDamaged(reader.search.file(), e);
+        throw e;
+      }
+    });
   }
 
   /// The conversations of `account`, newest first: by the last message, or by the time of joining
@@ -292,11 +349,12 @@ public final class Reads {
   public Page<ConversationRow> conversations(
       long account, Optional<ConversationId> after, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.snapshot(reads -> reads.conversations(account, after, limit)));
+    return indexed(
+        (main, rows) -> new ConversationReads(main, rows).conversations(account, after, limit));
   }
 
   public Unread unread(long account) {
-    return read(reader -> reader.snapshot(reads -> reads.unread(account)));
+    return indexed((main, rows) -> new ConversationReads(main, rows).unread(account));
   }
 
   /// Existing accounts whose names match `pattern`, in which `*` matches any text, ordered by name.
@@ -307,32 +365,32 @@ public final class Reads {
   /// Those of `users` whose real name contains `folded` (see `Profile.folded`); empty: all.
   public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.lists().users(pattern, folded, after, limit));
+    return read(main -> new ListReads(main).users(pattern, folded, after, limit));
   }
 
   /// The profiles of those accounts that have one. Leaves out disabled accounts, and those that
   /// `viewer` blocks.
   public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
-    return read(reader -> reader.lists().profiles(viewer, usernames, withFaces));
+    return read(main -> new ListReads(main).profiles(viewer, usernames, withFaces));
   }
 
   /// Open rooms whose names (with `#`) match `pattern`, ordered by name: public ones, and those
   /// that `account` is in or invited to.
   public Page<RoomRow> rooms(long account, String pattern, Optional<String> after, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.lists().rooms(account, pattern, after, limit));
+    return read(main -> new ListReads(main).rooms(account, pattern, after, limit));
   }
 
   /// The members of a room, ordered by name.
   public Page<MemberRow> members(long room, Optional<String> afterUsername, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.lists().members(room, afterUsername, limit));
+    return read(main -> new ListReads(main).members(room, afterUsername, limit));
   }
 
   /// The accounts that are banned from a room, ordered by name.
   public Page<BanRow> bans(long room, Optional<String> afterUsername, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.lists().bans(room, afterUsername, limit));
+    return read(main -> new ListReads(main).bans(room, afterUsername, limit));
   }
 
   /// The valid invite codes of a room, or all there are, ordered by id.
@@ -340,20 +398,20 @@ public final class Reads {
   /// @param after an id
   public Page<InviteCodeRow> inviteCodes(OptionalLong room, Optional<String> after, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.lists().inviteCodes(room, after, limit));
+    return read(main -> new ListReads(main).inviteCodes(room, after, limit));
   }
 
   public Optional<InviteCode> inviteCode(Digest code) {
-    return read(reader -> reader.rows().inviteCode(code));
+    return read(main -> new ChatRows(main).inviteCode(code));
   }
 
   /// The webhook, working or not.
   public Optional<Webhook> webhook(Digest secret) {
-    return read(reader -> reader.rows().webhook(secret));
+    return read(main -> new ChatRows(main).webhook(secret));
   }
 
   public List<Webhook> webhooks(long room) {
-    return read(reader -> reader.rows().webhooks(room));
+    return read(main -> new ChatRows(main).webhooks(room));
   }
 
   /// See `Webhook.work`.
@@ -362,21 +420,29 @@ public final class Reads {
   }
 
   public boolean isBanned(long room, long account) {
-    return read(reader -> reader.lists().isBanned(room, account));
+    return read(main ->
+        main.query("SELECT count(*) FROM ban WHERE room = ? AND account = ?")
+                .with(room, account)
+                .number()
+            > 0);
   }
 
   /// The names of the rooms that `account` is invited to.
   public List<String> invitations(long account) {
-    return read(reader -> reader.lists().invitations(account));
+    return read(main -> new ListReads(main).invitations(account));
   }
 
   public boolean isInvited(long room, long account) {
-    return read(reader -> reader.lists().isInvited(room, account));
+    return read(main ->
+        main.query("SELECT count(*) FROM invitation WHERE room = ? AND account = ?")
+                .with(room, account)
+                .number()
+            > 0);
   }
 
   /// The newest `limit` announcements after `time`, oldest first.
   public List<ChatEvent.Announced> announcementsSince(long time, int limit) {
-    return read(reader -> reader.lists().announcementsSince(time, limit));
+    return read(main -> new ListReads(main).announcementsSince(time, limit));
   }
 
   /// Returns messages after the id `afterId` in log order: those that `account` sent anywhere, its
@@ -385,7 +451,8 @@ public final class Reads {
   /// page may be empty and still have `more`.
   public ExportPage exported(long account, long afterId, int limit) {
     checkLimit(limit);
-    return read(reader -> reader.exported(account, afterId, limit));
+    return read(
+        main -> main.inSnapshot(() -> new ExportReads(main).exported(account, afterId, limit)));
   }
 
   /// Returns the events that `account` has missed after the position (`afterId`, `afterPart`) up to
@@ -395,16 +462,35 @@ public final class Reads {
     awaitAnnounced();
     Check.that(upToId <= appliedId, "missed up to %d, applied %d", upToId, appliedId);
     Timelines seen = timelines;
-    return read(reader -> reader.missed(account, afterId, afterPart, upToId, limit, seen));
+    return indexed((main, rows) ->
+        new MissedEventsScan(main, rows, rowsPerConversation)
+            .scan(account, afterId, afterPart, upToId, limit, seen));
   }
 
   /// Runs a query about the files of messages.
   public <T> T files(Function<FileRows, T> query) {
-    return read(reader -> query.apply(reader.files()));
+    return read(main -> query.apply(new FileRows(main)));
   }
 
   private static void checkLimit(int limit) {
     Check.that(limit >= 1 && limit <= LIMIT_MAX, "limit %d is not in 1..%d", limit, LIMIT_MAX);
+  }
+
+  /// The read-only connections of one reading thread.
+  record Connections(Sqlite main, Sqlite search) implements AutoCloseable {
+    private static final int CACHE_KIB = 8 * 1024;
+
+    static Connections open(DataDirectory data) {
+      return new Connections(
+          Sqlite.openToRead(data.main(), CACHE_KIB), Sqlite.openToRead(data.search(), CACHE_KIB));
+    }
+
+    @Override
+    public void close() {
+      try (main) {
+        search.close();
+      }
+    }
   }
 
   /// A few platform threads that read, with a bounded queue. Virtual threads do not read
@@ -416,8 +502,8 @@ public final class Reads {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closing;
 
-    private record Job<T>(Function<ReadConnection, T> work, CompletableFuture<T> result) {
-      void run(ReadConnection reader) {
+    private record Job<T>(Function<Connections, T> work, CompletableFuture<T> result) {
+      void run(Connections reader) {
         try {
           result.complete(work.apply(reader));
         } catch (RuntimeException | Error e) {
@@ -426,16 +512,16 @@ public final class Reads {
       }
     }
 
-    ReaderPool(List<ReadConnection> readers, int waitingMax) {
+    ReaderPool(List<Connections> readers, int waitingMax) {
       queue = new ArrayBlockingQueue<>(waitingMax);
       for (int i = 0; i < readers.size(); i++) {
-        ReadConnection reader = readers.get(i);
+        Connections reader = readers.get(i);
         threads.add(
             ProcessEnd.vitalThread("reader-" + (i + 1)).daemon().start(() -> serve(reader)));
       }
     }
 
-    private void serve(ReadConnection reader) {
+    private void serve(Connections reader) {
       try {
         while (!closing) {
           queue.take().run(reader);
@@ -447,7 +533,7 @@ public final class Reads {
 
     /// Runs `work` on a reading thread and waits for it. Throws what it throws, or
     /// RejectedReadException.
-    <T> T read(Function<ReadConnection, T> work) {
+    <T> T read(Function<Connections, T> work) {
       Job<T> job = new Job<>(work, new CompletableFuture<>());
       if (closing || !queue.offer(job)) {
         throw new RejectedReadException(

@@ -11,15 +11,12 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.StoredLog;
+import holdfast.storage.Reads.Connections;
 import holdfast.storage.Reads.ReaderPool;
 import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.SqliteChatState;
-import holdfast.storage.index.BackgroundThrottle;
-import holdfast.storage.index.IndexFile;
-import holdfast.storage.index.MemtableFlusher;
-import holdfast.storage.index.MemtableList;
-import holdfast.storage.index.RequestBackfill;
-import holdfast.storage.index.RequestBlock.RequestPacker;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogTable;
 import holdfast.storage.log.RedoLog;
@@ -51,12 +48,11 @@ import org.slf4j.LoggerFactory;
 /// - `holdfast.db` has the log, hard state, memberships and chat tables. It only changes in
 ///   transactions, so it is consistent after a crash at any moment.
 /// - The redo log has the newest entries and hard state. They are on disk there before a step ends.
-/// - `index.db` has the index by conversation. It is updated in the background and can be rebuilt.
+/// - `search.db` has the full-text index. It is updated in the background and can be rebuilt.
 ///
 /// All methods but `reads`, `check` and `syncTimes` belong to the replica thread.
 public final class SqliteStore implements Store, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
-  private static final int INDEX_CACHE_KIB = 8 * 1024;
   private static final int SEARCH_CACHE_KIB = 1024;
 
   /// The maximum size of log entries that wait for their rows. Beyond it the transaction is
@@ -71,7 +67,6 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final ServerLog serverLog;
   private final SqliteChatState chat;
   private final SqliteRescuedWrites rescuedWrites;
-  private final MemtableList memtableList;
   private final Checkpointer checkpointer;
   private final Reads reads;
   private final Snapshots snapshots;
@@ -108,8 +103,8 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   private long heldBytesBefore;
 
-  /// Opens the directory, or creates it if it is missing. Returns when the index is complete; if it
-  /// was lost, that takes about ten seconds per million messages.
+  /// Opens the directory, or creates it if it is missing. Returns when the index is complete; after
+  /// a restore, that takes a few seconds per million messages.
   public static SqliteStore open(
       Path directory, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
       throws StoreException {
@@ -132,49 +127,42 @@ public final class SqliteStore implements Store, AutoCloseable {
     commitDelayNanos = settings.commitDelayNanos();
     sequence = main.number("SELECT sequence FROM redo");
     redo = beginRedo(data, settings.redoFileBytes());
-    // Makes all committed data durable, so that the index cannot be ahead of it.
+    // Makes all committed data durable.
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     main.run("PRAGMA synchronous=NORMAL");
     // What is deleted is overwritten with zeros.
     main.run("PRAGMA secure_delete=ON");
     data.reserveLog(settings.walBytesReserved());
-    memtableList = new MemtableList(settings.indexTailMax());
     writeAheadLog = data.writeAheadLog(this::onDurable);
     toClose.push(writeAheadLog);
     state = new AppliedState(main);
     serverLog = new ServerLog(new LogTable(main, memberships, state.appliedIndex()));
     rescuedWrites = new SqliteRescuedWrites(main, state, writes);
-    IndexFile index = files.completeIndex(state.appliedId());
-    toClose.push(index);
+    ConversationIndex index = ConversationIndex.open(main, settings.indexTailMax());
+    chat = new SqliteChatState(main, state, index);
+    SearchFile searchFile = SearchFile.open(data.search(), memberKey, state.appliedId());
+    toClose.push(searchFile);
     Sqlite searched = Sqlite.openToRead(data.main(), SEARCH_CACHE_KIB);
     toClose.push(searched);
-    SearchIndexer search =
-        new SearchIndexer(searched, index, BackgroundThrottle.ofLeisure(memtableList));
-    RequestBackfill backfill =
-        new RequestBackfill(
-            searched, index, settings.blockRequests(), BackgroundThrottle.ofLeisure(memtableList));
-    MemtableFlusher flusher = new MemtableFlusher(index, memtableList, search, backfill);
-    toClose.push(flusher);
-    Sqlite heads = Sqlite.openToRead(data.index(), INDEX_CACHE_KIB);
-    toClose.push(heads);
-    RequestPacker packer = new RequestPacker(memtableList, settings.blockRequests());
-    chat = new SqliteChatState(main, heads, state, memtableList, packer);
+    SearchIndexer search = new SearchIndexer(searched, searchFile);
+    toClose.push(search);
     checkpointer = new Checkpointer(data, files.mainFile(), writeAheadLog);
     toClose.push(checkpointer);
     if (settings.background()) {
-      flusher.start();
+      search.start();
       checkpointer.start();
     }
-    List<ReadConnection> readers = new ArrayList<>();
+    List<Connections> readers = new ArrayList<>();
     for (int i = 0; i < ReaderPool.THREADS; i++) {
-      ReadConnection reader =
-          new ReadConnection(data, memtableList, settings.rowsPerConversation());
+      Connections reader = Connections.open(data);
       toClose.push(reader);
       readers.add(reader);
     }
     ReaderPool pool = new ReaderPool(readers, settings.readsWaitingMax());
     toClose.push(pool);
-    reads = new Reads(pool, clusterId().orElse(""), state.appliedId(), state.timelines());
+    reads =
+        new Reads(
+            pool, index, settings, clusterId().orElse(""), state.appliedId(), state.timelines());
     snapshots = new Snapshots(data, new SpareRoom(data.directory()), memberKey);
   }
 
@@ -192,7 +180,6 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// Called by the thread that synced.
   private void onDurable(WriteAheadLog.Commit upTo) {
     redo.ifPresent(redoLog -> redoLog.covered(upTo.sequence()));
-    memtableList.durable(upTo.rows());
   }
 
   @Override
@@ -248,10 +235,6 @@ public final class SqliteStore implements Store, AutoCloseable {
   @Override
   public void beginStep(boolean sync) {
     Check.that(!inStep, "a step has begun");
-    if (memtableList.isFull()) {
-      writeAheadLog.sync();
-      memtableList.awaitRoom();
-    }
     if (!uncommitted) {
       main.begin();
       uncommitted = true;
@@ -370,7 +353,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     state.committed();
     chat.committed();
     rescuedWrites.committed();
-    writeAheadLog.committed(new WriteAheadLog.Commit(sequence, memtableList.rowsEver()));
+    writeAheadLog.committed(new WriteAheadLog.Commit(sequence, state.appliedIndex()));
     if (failedBefore) {
       // The failed commit may be complete in the write-ahead log on disk, with the same number but
       // other content. A start must not find that one instead of this.

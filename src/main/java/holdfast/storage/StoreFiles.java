@@ -3,8 +3,6 @@ package holdfast.storage;
 import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.RunningDigest;
 import holdfast.replication.log.Membership.MembershipReader;
-import holdfast.storage.index.IndexFile;
-import holdfast.storage.index.IndexRebuild;
 import holdfast.storage.log.RedoRecovery;
 import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.snapshot.Snapshots;
@@ -23,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,20 +124,6 @@ record StoreFiles(
     Sqlite main = Sqlite.open(data.main(), MAIN_CACHE_KIB);
     opened.push(main);
     return new StoreFiles(data, file, main, MainTables.prepare(data, main), opened);
-  }
-
-  /// Opens the index and merges missing rows. If it proves to be damaged, it is rebuilt.
-  IndexFile completeIndex(long appliedId) throws IOException, StoreException {
-    IndexRebuild rebuild = new IndexRebuild(main);
-    try {
-      return rebuild.caughtUp(IndexFile.open(data, memberKey, appliedId), appliedId);
-    } catch (DiskFailedException e) {
-      if (!e.damagedFile().equals(Optional.of(data.index()))) {
-        throw e;
-      }
-      log.warn("{}: rebuilding the index from the messages", e.getMessage());
-      return rebuild.caughtUp(IndexFile.create(data.index(), memberKey), appliedId);
-    }
   }
 
   static void closeAll(Deque<AutoCloseable> opened) {

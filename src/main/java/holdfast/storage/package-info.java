@@ -2,5 +2,5 @@
 /// thread.
 ///
 /// The sub-packages hold its parts: `sqlite` (connections, files, schema), `log`, `chat` (tables),
-/// `index` (`index.db`), `snapshot`.
+/// `index` (what is derived from them), `snapshot`.
 package holdfast.storage;

@@ -253,7 +253,7 @@ final class StartIT {
 
   @Tag("slow")
   @Test
-  void aDamagedIndexIsRebuilt() throws Exception {
+  void aDamagedSearchIndexIsRebuilt() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       servers.start(1);
       servers.awaitPrimary();
@@ -261,19 +261,19 @@ final class StartIT {
       writer.awaitReady();
       writer.awaitMore(MESSAGES);
       writer.stop();
-      Path index = servers.directory(1).resolve("index.db");
+      Path index = servers.directory(1).resolve("search.db");
       List<Damage> damages =
           List.of(
               d -> {
                 for (String suffix : List.of("", "-wal", "-shm")) {
-                  Files.deleteIfExists(d.resolve("index.db" + suffix));
+                  Files.deleteIfExists(d.resolve("search.db" + suffix));
                 }
               },
               d -> flip(index),
               d -> truncate(index, 5_000),
               d -> Files.writeString(index, "rubbish"),
               d -> Files.write(index, new byte[0], StandardOpenOption.TRUNCATE_EXISTING),
-              d -> sql(index, "DELETE FROM message_index"),
+              d -> sql(index, "DELETE FROM searched"),
               d -> sql(index, "PRAGMA user_version=999"));
       for (Damage damage : damages) {
         servers.signal(1, "TERM");

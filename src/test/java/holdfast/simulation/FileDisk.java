@@ -108,13 +108,13 @@ final class FileDisk extends Disk {
     delete(before);
   }
 
-  /// The index is built anew from the database; the rest belongs to the process.
+  /// The search index is built anew from the database; the rest belongs to the process.
   private static boolean survives(Path file) {
     String name = file.getFileName().toString();
     return Files.isRegularFile(file)
         && !name.equals("lock")
         && !name.endsWith("-shm")
-        && !name.startsWith("index.db");
+        && !name.startsWith("search.db");
   }
 
   @Override

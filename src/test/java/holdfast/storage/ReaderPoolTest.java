@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.storage.Reads.Connections;
 import holdfast.storage.Reads.ReaderPool;
 import holdfast.storage.Reads.RejectedReadException;
-import holdfast.storage.index.MemtableList;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import java.nio.file.Path;
@@ -27,14 +27,14 @@ final class ReaderPoolTest {
 
   private final CountDownLatch release = new CountDownLatch(1);
   private final CountDownLatch running = new CountDownLatch(1);
-  private ReadConnection reader;
+  private Connections reader;
   private ReaderPool pool;
 
   private void open() throws StoreException {
     // Creates the files, then opens a reader of its own.
     StoreBench.open(temp.resolve("data"), StoreSettings.defaults()).close();
     DataDirectory data = DataDirectory.lock(temp.resolve("data"));
-    reader = new ReadConnection(data, new MemtableList(16), 1);
+    reader = Connections.open(data);
     pool = new ReaderPool(List.of(reader), WAITING_MAX);
     data.close();
   }
@@ -111,7 +111,7 @@ final class ReaderPoolTest {
                 pool.read(_ -> {
                   throw thrown;
                 })));
-    Integer later = pool.read(reader -> reader.snapshot(_ -> 7));
+    Integer later = pool.read(reader -> reader.main().inSnapshot(() -> 7));
     assertEquals(7, later);
   }
 

@@ -72,7 +72,6 @@ final class ReadsModelTest {
       // A short limit causes constant merges, a long one none.
       StoreSettings settings =
           new StoreSettings(seed % 2 == 0 ? 16 : 400, 10, 0)
-              .blocksOf(1 + (int) seed * 3)
               .lookingFor(LOOKS.get((int) seed % LOOKS.size()));
       try (StoreBench opened = new StoreBench(directory.resolve("seed" + seed), settings)) {
         bench = opened;

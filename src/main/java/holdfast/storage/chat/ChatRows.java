@@ -12,13 +12,10 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.RequestIdColumn;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -37,9 +34,10 @@ public final class ChatRows {
       "SELECT account, id, client, begin, last_seen, ended, asker, push_endpoint, push_p256dh,"
           + " push_auth FROM login_session WHERE account = ?";
 
+  static final String INVITE_CODES =
+      "SELECT high, low, room, by, uses, until, made FROM invite_code";
+
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
-  static final String WEBHOOK = WEBHOOKS + " WHERE high = ? AND low = ?";
-  static final String WEBHOOKS_OF_ROOM = WEBHOOKS + " WHERE room = ? ORDER BY high, low";
 
   /// The columns that `readMessage` reads: those that SEND writes, and those that it leaves at
   /// their defaults.
@@ -55,85 +53,54 @@ public final class ChatRows {
 
   private static final String MEMBER_COLUMNS = "room, account, role, joined";
 
-  private final PreparedQuery account;
-  private final PreparedQuery accounts;
-  private final PreparedQuery accountNamed;
-  private final PreparedQuery room;
-  private final PreparedQuery roomNamed;
-  private final PreparedQuery member;
-  private final PreparedQuery roomsOf;
-  private final PreparedQuery blocked;
-  private final PreparedQuery saved;
-  private final PreparedQuery preferences;
-  private final PreparedQuery message;
-  private final PreparedQuery sessions;
-  private final PreparedQuery inviteCode;
-  private final PreparedQuery webhook;
-  private final PreparedQuery webhooks;
+  private final Sqlite main;
 
   public ChatRows(Sqlite main) {
-    account = main.prepare("SELECT " + ACCOUNT_COLUMNS + " FROM account WHERE id = ?");
-    accounts = main.prepare("SELECT count(*) FROM account");
-    accountNamed = main.prepare("SELECT " + ACCOUNT_COLUMNS + " FROM account WHERE username = ?");
-    room = main.prepare("SELECT " + ROOM_COLUMNS + " FROM room WHERE id = ?");
-    roomNamed = main.prepare("SELECT " + ROOM_COLUMNS + " FROM room WHERE name = ? AND closed = 0");
-    member =
-        main.prepare(
-            "SELECT " + MEMBER_COLUMNS + " FROM room_member WHERE room = ? AND account = ?");
-    roomsOf = main.prepare("SELECT room FROM room_member WHERE account = ? ORDER BY room");
-    blocked = main.prepare("SELECT blocked FROM block WHERE account = ?");
-    saved =
-        main.prepare(
-            "SELECT message FROM saved WHERE account = ? AND message < ? ORDER BY message DESC LIMIT ?");
-    preferences =
-        main.prepare("SELECT name, value FROM preference WHERE account = ? ORDER BY name");
-    sessions = main.prepare(SESSIONS + " AND ended = 0 ORDER BY last_seen DESC, id");
-    message = main.prepare("SELECT " + MESSAGE_NOW + " FROM message WHERE id = ?");
-    inviteCode = inviteCodeQuery(main);
-    webhook = main.prepare(WEBHOOK);
-    webhooks = main.prepare(WEBHOOKS_OF_ROOM);
-  }
-
-  /// Finds a code by the two halves of its digest.
-  static final String INVITE_CODES =
-      "SELECT high, low, room, by, uses, until, made FROM invite_code";
-
-  static PreparedQuery inviteCodeQuery(Sqlite main) {
-    return main.prepare(INVITE_CODES + " WHERE high = ? AND low = ?");
-  }
-
-  /// The number of accounts.
-  public long accounts() {
-    return accounts.first(row -> row.getLong(1)).orElse(0L);
+    this.main = main;
   }
 
   public Optional<Account> account(long id) {
-    return account.with(id).first(ChatRows::readAccount);
+    return main.query("SELECT " + ACCOUNT_COLUMNS + " FROM account WHERE id = ?")
+        .with(id)
+        .first(ChatRows::readAccount);
   }
 
   public Optional<Account> accountNamed(String username) {
-    return accountNamed.set(1, username).first(ChatRows::readAccount);
+    return main.query("SELECT " + ACCOUNT_COLUMNS + " FROM account WHERE username = ?")
+        .set(1, username)
+        .first(ChatRows::readAccount);
   }
 
   public Optional<Room> room(long id) {
-    return room.with(id).first(ChatRows::readRoom);
+    return main.query("SELECT " + ROOM_COLUMNS + " FROM room WHERE id = ?")
+        .with(id)
+        .first(ChatRows::readRoom);
   }
 
   public Optional<Room> roomNamed(String name) {
-    return roomNamed.set(1, name).first(ChatRows::readRoom);
+    return main.query("SELECT " + ROOM_COLUMNS + " FROM room WHERE name = ? AND closed = 0")
+        .set(1, name)
+        .first(ChatRows::readRoom);
   }
 
   public Optional<RoomMember> member(long roomId, long accountId) {
-    return member.with(roomId, accountId).first(ChatRows::readMember);
+    return main.query(
+            "SELECT " + MEMBER_COLUMNS + " FROM room_member WHERE room = ? AND account = ?")
+        .with(roomId, accountId)
+        .first(ChatRows::readMember);
   }
 
   public List<Long> roomsOf(long accountId) {
-    return roomsOf.with(accountId).list(row -> row.getLong(1));
+    return main.query("SELECT room FROM room_member WHERE account = ? ORDER BY room")
+        .with(accountId)
+        .list(row -> row.getLong(1));
   }
 
   /// The login sessions of an account that have not ended, the last used first.
   public List<LoginSession> sessions(long accountId) {
-    return sessions.with(accountId).list(ChatRows::readSession);
+    return main.query(SESSIONS + " AND ended = 0 ORDER BY last_seen DESC, id")
+        .with(accountId)
+        .list(ChatRows::readSession);
   }
 
   static LoginSession readSession(ResultSet row) throws SQLException {
@@ -151,37 +118,22 @@ public final class ChatRows {
             .filter(subscription -> !subscription.endpoint().isEmpty()));
   }
 
-  public List<Long> blocked(long accountId) {
-    return blocked.with(accountId).list(row -> row.getLong(1));
-  }
-
-  /// The ids below `before` of the messages that the account has saved, descending.
-  public List<Long> saved(long accountId, long before, int limit) {
-    return saved.with(accountId, before, limit).list(row -> row.getLong(1));
-  }
-
-  /// The preferences, ordered by name.
-  public Map<String, String> preferences(long accountId) {
-    Map<String, String> found = new LinkedHashMap<>();
-    preferences
-        .with(accountId)
-        .visit(row -> {
-          found.put(row.getString(1), row.getString(2));
-          return true;
-        });
-    return found;
-  }
-
   public Optional<InviteCode> inviteCode(Digest code) {
-    return inviteCode.with(code.high(), code.low()).first(ChatRows::readInviteCode);
+    return main.query(INVITE_CODES + " WHERE high = ? AND low = ?")
+        .with(code.high(), code.low())
+        .first(ChatRows::readInviteCode);
   }
 
   public Optional<Webhook> webhook(Digest secret) {
-    return webhook.with(secret.high(), secret.low()).first(ChatRows::readWebhook);
+    return main.query(WEBHOOKS + " WHERE high = ? AND low = ?")
+        .with(secret.high(), secret.low())
+        .first(ChatRows::readWebhook);
   }
 
   public List<Webhook> webhooks(long roomId) {
-    return webhooks.with(roomId).list(ChatRows::readWebhook);
+    return main.query(WEBHOOKS + " WHERE room = ? ORDER BY high, low")
+        .with(roomId)
+        .list(ChatRows::readWebhook);
   }
 
   static Webhook readWebhook(ResultSet row) throws SQLException {
@@ -190,7 +142,9 @@ public final class ChatRows {
   }
 
   public Optional<Message> message(long id) {
-    return message.with(id).first(ChatRows::readMessage);
+    return main.query("SELECT " + MESSAGE_NOW + " FROM message WHERE id = ?")
+        .with(id)
+        .first(ChatRows::readMessage);
   }
 
   static Account readAccount(ResultSet row) throws SQLException {

@@ -5,73 +5,35 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.check.Check;
 import holdfast.storage.index.IndexRows;
-import holdfast.storage.index.Memtable;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
-/// Reads ordered by conversation. Ids and read positions come from the memtables and then the
-/// index, the messages from the main file. The time of a read is proportional to its result; for
-/// lists of an account's conversations, to the number of these.
+/// Reads ordered by conversation. Ids and read positions come from the index, in one snapshot with
+/// the messages. The time of a read is proportional to its result; for lists of an account's
+/// conversations, to the number of these.
 public final class ConversationReads {
   private final Sqlite main;
   private final ChatRows rows;
   private final MessageRows messageRows;
   private final IndexRows index;
-  private final PreparedQuery beginMain;
-  private final PreparedQuery endMain;
 
-  /// The memtables of the current read.
-  private List<Memtable> memtables = List.of();
-
-  public ConversationReads(
-      Sqlite main, ChatRows rows, IndexRows index, PreparedQuery beginMain, PreparedQuery endMain) {
+  public ConversationReads(Sqlite main, IndexRows index) {
     this.main = main;
-    this.beginMain = beginMain;
-    this.endMain = endMain;
-    this.rows = rows;
-    messageRows = new MessageRows(main);
     this.index = index;
-  }
-
-  /// Sets the memtables that the next reads see. They must be older than the reads' snapshots.
-  public ConversationReads withTail(List<Memtable> tail) {
-    memtables = tail;
-    return this;
-  }
-
-  public long lastSeq(ConversationId conversation) {
-    return head(conversation).map(IndexRows.Head::lastSeq).orElse(0L);
-  }
-
-  private Optional<IndexRows.Head> head(ConversationId conversation) {
-    return recentHead(conversation).or(() -> index.head(conversation));
-  }
-
-  private Optional<IndexRows.Head> recentHead(ConversationId conversation) {
-    return Memtable.newestRun(memtables, conversation)
-        .map(run -> new IndexRows.Head(run.lastSeq(), run.lastId()));
-  }
-
-  public long readSeq(long account, ConversationId conversation) {
-    OptionalLong recent = Memtable.readSeq(memtables, account, conversation);
-    return recent.isPresent() ? recent.getAsLong() : index.readSeq(account, conversation);
+    rows = new ChatRows(main);
+    messageRows = new MessageRows(main);
   }
 
   /// See `Reads.oldest`. Messages are purged in the order of their seqs.
   public List<Long> oldest(ConversationId conversation, int limit) {
-    long last = lastSeq(conversation);
+    long last = index.lastSeq(conversation);
     long purged = 0;
     long first = last + 1;
     while (first - purged > 1) {
@@ -86,11 +48,7 @@ public final class ConversationReads {
   }
 
   private boolean isStored(ConversationId conversation, long seq) {
-    OptionalLong recent = Memtable.idOf(memtables, conversation, seq);
-    return (recent.isPresent()
-            ? Stream.of(recent.getAsLong())
-            : index.ids(conversation, seq, seq).stream())
-        .anyMatch(id -> rows.message(id).isPresent());
+    return index.ids(conversation, seq, seq).stream().anyMatch(id -> rows.message(id).isPresent());
   }
 
   /// See `Reads.ended`.
@@ -116,8 +74,7 @@ public final class ConversationReads {
         id,
         isRoom
             ? List.of(ConversationId.room(id))
-            : directs(id).stream()
-                .map(IndexRows.Direct::conversation)
+            : index.directs(id, Integer.MAX_VALUE).stream()
                 .filter(direct -> isDeletedBy(time, direct.other(id)))
                 .toList());
   }
@@ -135,7 +92,7 @@ public final class ConversationReads {
   }
 
   public Optional<Message> messageAt(ConversationId conversation, long seq) {
-    return seq < 1 || seq > lastSeq(conversation)
+    return seq < 1 || seq > index.lastSeq(conversation)
         ? Optional.empty()
         : Optional.of(stored(ids(conversation, seq, seq).getFirst()));
   }
@@ -148,33 +105,25 @@ public final class ConversationReads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    long last = lastSeq(conversation);
-    // Begun after the end of the conversation was read, so this snapshot has all those messages.
-    return PreparedQuery.inTransaction(
-        beginMain,
-        endMain,
-        () -> {
-          boolean forward = after.isPresent();
-          Page<Long> seqs =
-              forward
-                  ? messageRows.shownUp(
-                      account,
-                      conversation,
-                      Math.max(Math.min(after.getAsLong(), last), 0) + 1,
-                      last,
-                      limit)
-                  : messageRows.shownDown(
-                      account,
-                      conversation,
-                      before.isPresent()
-                          ? Math.min(Math.max(before.getAsLong(), 1) - 1, last)
-                          : last,
-                      limit);
-          List<Message> found = stored(conversation, seqs.items());
-          return new Page<>(
-              messageRows.withReactions(forward ? found : found.reversed()),
-              seqs.more() || found.size() < seqs.items().size());
-        });
+    long last = index.lastSeq(conversation);
+    boolean forward = after.isPresent();
+    Page<Long> seqs =
+        forward
+            ? messageRows.shownUp(
+                account,
+                conversation,
+                Math.max(Math.min(after.getAsLong(), last), 0) + 1,
+                last,
+                limit)
+            : messageRows.shownDown(
+                account,
+                conversation,
+                before.isPresent() ? Math.min(Math.max(before.getAsLong(), 1) - 1, last) : last,
+                limit);
+    List<Message> found = stored(conversation, seqs.items());
+    return new Page<>(
+        messageRows.withReactions(forward ? found : found.reversed()),
+        seqs.more() || found.size() < seqs.items().size());
   }
 
   /// The messages with these seqs, which must exist and ascend or descend, up to `Page.TEXTS_MAX`.
@@ -199,18 +148,7 @@ public final class ConversationReads {
 
   /// The ids of the messages `from` to `to`, which must exist.
   private List<Long> ids(ConversationId conversation, long from, long to) {
-    List<Long> ids = new ArrayList<>();
-    // Memtables are merged oldest first, so they have the newest messages of a conversation.
-    long waiting = from;
-    while (waiting <= to && Memtable.idOf(memtables, conversation, waiting).isEmpty()) {
-      waiting++;
-    }
-    if (from < waiting) {
-      ids.addAll(index.ids(conversation, from, waiting - 1));
-    }
-    for (long seq = waiting; seq <= to; seq++) {
-      ids.add(Memtable.idOf(memtables, conversation, seq).orElseThrow());
-    }
+    List<Long> ids = index.ids(conversation, from, to);
     Check.that(
         ids.size() == Math.max(0, to - from + 1),
         "%d of the messages %d to %d of %s are indexed",
@@ -238,38 +176,13 @@ public final class ConversationReads {
   /// See `Reads.conversations`.
   public Page<ConversationRow> conversations(
       long account, Optional<ConversationId> after, int limit) {
-    Optional<Page<ConversationRow>> page = Optional.empty();
-    while (page.isEmpty()) {
-      List<Entry> entries = entries(account);
-      entries.sort(Comparator.comparingLong(Entry::place).reversed());
-      int begin = after.isPresent() ? indexAfter(entries, after.get()) : 0;
-      int end = Math.min(entries.size(), begin + limit);
-      page =
-          PreparedQuery.inTransaction(
-              beginMain,
-              endMain,
-              () ->
-                  rowsOf(account, entries.subList(begin, end))
-                      .map(found -> new Page<>(found, begin + found.size() < entries.size())));
-    }
-    return page.get();
-  }
-
-  /// The first rows, up to `Page.TEXTS_MAX`. Empty if the account is no longer in one of the rooms,
-  /// whose messages it must not get then.
-  private Optional<List<ConversationRow>> rowsOf(long account, List<Entry> entries) {
-    Set<Long> rooms = new HashSet<>(rows.roomsOf(account));
-    boolean maySeeAll =
-        entries.stream()
-            .map(Entry::conversation)
-            .allMatch(shown -> !shown.isRoom() || rooms.contains(shown.roomId()));
-    if (!maySeeAll) {
-      return Optional.empty();
-    }
+    List<Entry> entries = entries(account);
+    entries.sort(Comparator.comparingLong(Entry::place).reversed());
+    int begin = after.isPresent() ? indexAfter(entries, after.get()) : 0;
     boolean hides = messageRows.hidesAny(account);
     List<ConversationRow> found = new ArrayList<>();
     int characters = 0;
-    for (Entry entry : entries) {
+    for (Entry entry : entries.subList(begin, Math.min(entries.size(), begin + limit))) {
       if (characters > Page.TEXTS_MAX) {
         break;
       }
@@ -277,7 +190,7 @@ public final class ConversationReads {
       characters += row.last().map(last -> last.text().length()).orElse(0);
       found.add(row);
     }
-    return Optional.of(found);
+    return new Page<>(found, begin + found.size() < entries.size());
   }
 
   private ConversationRow rowOf(long account, Entry entry, boolean hides) {
@@ -299,7 +212,8 @@ public final class ConversationReads {
         conversation.isRoom()
             ? Optional.empty()
             : Optional.of(
-                Math.min(readSeq(conversation.other(account), conversation), entry.lastSeq()));
+                Math.min(
+                    index.readSeq(conversation.other(account), conversation), entry.lastSeq()));
     return new ConversationRow(
         conversation,
         entry.lastSeq(),
@@ -339,11 +253,12 @@ public final class ConversationReads {
     List<News> news = new ArrayList<>();
     rooms.forEach((room, joined) -> {
       ConversationId conversation = ConversationId.room(room);
-      head(conversation)
+      index
+          .head(conversation)
           .ifPresent(head -> news.add(new News(conversation, head, Math.max(from, joined))));
     });
-    for (IndexRows.Direct direct : directs(account)) {
-      news.add(new News(direct.conversation(), direct.head(), from));
+    for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
+      index.head(direct).ifPresent(head -> news.add(new News(direct, head, from)));
     }
     news.removeIf(some -> some.head.lastId() < some.from);
     return news;
@@ -404,62 +319,20 @@ public final class ConversationReads {
 
   /// All conversations of an account, in no particular order.
   private List<Entry> entries(long account) {
-    List<Entry> entries = new ArrayList<>();
-    main.query("SELECT room, joined FROM room_member WHERE account = ?")
-        .with(account)
-        .visit(row -> entries.add(roomEntry(account, row.getLong(1), row.getLong(2))));
-    for (IndexRows.Direct direct : directs(account)) {
-      IndexRows.Head head = direct.head();
-      entries.add(
-          new Entry(direct.conversation(), head.lastId(), head.lastSeq(), direct.readSeq()));
+    List<Entry> entries =
+        main.query("SELECT room, joined FROM room_member WHERE account = ?")
+            .with(account)
+            .list(row -> entry(account, ConversationId.room(row.getLong(1)), row.getLong(2)));
+    for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
+      entries.add(entry(account, direct, 0));
     }
     return entries;
   }
 
-  /// The account's direct conversations, including those in the memtables.
-  private List<IndexRows.Direct> directs(long account) {
-    Map<ConversationId, IndexRows.Direct> directs = new HashMap<>();
-    for (IndexRows.Direct direct : index.directs(account)) {
-      directs.put(direct.conversation(), direct);
-    }
-    for (Memtable memtable : memtables) {
-      for (ConversationId started : memtable.started(account)) {
-        directs.computeIfAbsent(started, id -> new IndexRows.Direct(id, head(id).orElseThrow(), 0));
-      }
-    }
-    return directs.values().stream()
-        .map(direct ->
-            new IndexRows.Direct(
-                direct.conversation(),
-                recentHead(direct.conversation()).orElse(direct.head()),
-                Memtable.readSeq(memtables, account, direct.conversation())
-                    .orElse(direct.readSeq())))
-        .toList();
-  }
-
-  /// See `Reads.talksWith`.
-  public List<Long> talksWith(long account, int limit) {
-    TreeSet<Long> others = new TreeSet<>();
-    for (ConversationId conversation : index.directsOf(account, limit)) {
-      others.add(conversation.other(account));
-    }
-    for (Memtable memtable : memtables) {
-      for (ConversationId started : memtable.started(account)) {
-        others.add(started.other(account));
-      }
-    }
-    others.remove(account);
-    return others.stream().limit(limit).toList();
-  }
-
-  private Entry roomEntry(long account, long room, long joined) {
-    ConversationId conversation = ConversationId.room(room);
-    Optional<IndexRows.Head> head = head(conversation);
+  private Entry entry(long account, ConversationId conversation, long joined) {
+    IndexRows.Head head = index.head(conversation).orElse(new IndexRows.Head(0, joined));
     return new Entry(
-        conversation,
-        head.map(IndexRows.Head::lastId).orElse(joined),
-        head.map(IndexRows.Head::lastSeq).orElse(0L),
-        readSeq(account, conversation));
+        conversation, head.lastId(), head.lastSeq(), index.readSeq(account, conversation));
   }
 
   /// A conversation in the list of an account's conversations.

@@ -70,13 +70,6 @@ public final class ListReads {
     return Page.cut(found, limit);
   }
 
-  public boolean isBanned(long room, long account) {
-    return main.query("SELECT EXISTS (SELECT 1 FROM ban WHERE room = ? AND account = ?)")
-            .with(room, account)
-            .number()
-        != 0;
-  }
-
   /// The names of the rooms that an account is invited to, the newest rooms first.
   public List<String> invitations(long account) {
     return main.query(
@@ -85,13 +78,6 @@ public final class ListReads {
                 + INVITATIONS_MAX)
         .with(account)
         .list(row -> row.getString(1));
-  }
-
-  public boolean isInvited(long room, long account) {
-    return main.query("SELECT EXISTS (SELECT 1 FROM invitation WHERE room = ? AND account = ?)")
-            .with(room, account)
-            .number()
-        != 0;
   }
 
   /// See `Reads.bans`.

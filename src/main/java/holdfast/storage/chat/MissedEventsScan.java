@@ -8,6 +8,7 @@ import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.MessageChange;
 import holdfast.chat.model.Timelines;
+import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -45,27 +46,22 @@ public final class MissedEventsScan {
   private static final int TEXTS_MAX = 64 << 10;
 
   private final Sqlite main;
+  private final ConversationReads conversations;
   private final int rowsPerConversation;
   private final ChatRows rows;
   private final MessageRows messageRows;
 
-  public MissedEventsScan(Sqlite main, ChatRows rows, int rowsPerConversation) {
+  public MissedEventsScan(Sqlite main, IndexRows index, int rowsPerConversation) {
     this.main = main;
-    this.rows = rows;
+    conversations = new ConversationReads(main, index);
+    rows = new ChatRows(main);
     this.rowsPerConversation = rowsPerConversation;
     messageRows = new MessageRows(main);
   }
 
-  /// See `Reads.missed`. Reads one snapshot of each file; `conversations` has that of the index,
-  /// with the memtables.
+  /// See `Reads.missed`.
   public MissedEvents scan(
-      ConversationReads conversations,
-      long account,
-      long afterId,
-      int afterPart,
-      long upToId,
-      int limit,
-      Timelines timelines) {
+      long account, long afterId, int afterPart, long upToId, int limit, Timelines timelines) {
     if (afterId > upToId || timelines.isLost(afterId)) {
       return new MissedEvents.TooOld();
     }
@@ -79,7 +75,7 @@ public final class MissedEventsScan {
     EventFilter filter = new EventFilter(account, joined);
     long end = timelines.idAt(EntryId.indexOf(afterId) + SCAN_IDS_MAX);
     Stretch stretch = new Stretch(afterId, afterPart, Math.min(upToId, end));
-    readMessages(conversations, filter, stretch, limit);
+    readMessages(filter, stretch, limit);
     readChanges(filter, stretch, limit);
     readMarks(filter, stretch, limit);
     readRoomEvents(filter, stretch, limit);
@@ -87,8 +83,7 @@ public final class MissedEventsScan {
     return stretch.page(upToId, limit);
   }
 
-  private void readMessages(
-      ConversationReads conversations, EventFilter filter, Stretch stretch, int limit) {
+  private void readMessages(EventFilter filter, Stretch stretch, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     long from = stretch.fromWhole();
     List<ConversationReads.News> news =

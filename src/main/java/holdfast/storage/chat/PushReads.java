@@ -1,7 +1,6 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 
@@ -42,10 +41,7 @@ public final class PushReads {
         ORDER BY message.id
       """;
 
-  private final PreparedQuery hasSubscriptions;
-  private final PreparedQuery sliceEnd;
-  private final PreparedQuery receivers;
-  private final PreparedQuery lastBefore;
+  private final Sqlite main;
 
   /// An account that a message is meant for.
   ///
@@ -57,26 +53,22 @@ public final class PushReads {
   public record Slice(List<Receiver> receivers, long upTo) {}
 
   public PushReads(Sqlite main) {
-    hasSubscriptions =
-        main.prepare("SELECT EXISTS (SELECT 1 FROM login_session WHERE push_endpoint <> '')");
-    sliceEnd =
-        main.prepare(
-            "SELECT id FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT 1 OFFSET ?");
-    receivers = main.prepare(RECEIVERS);
-    lastBefore =
-        main.prepare(
-            "SELECT coalesce(min(id) - 1, ?1) FROM (SELECT id, time FROM message WHERE id <= ?1"
-                + " ORDER BY id DESC LIMIT ?3) WHERE time >= ?2");
+    this.main = main;
   }
 
   /// Looks at the next messages after the id `after`, at most up to `upTo`.
   public Slice after(long after, long upTo) {
-    if (hasSubscriptions.number() == 0) {
+    if (main.query("SELECT EXISTS (SELECT 1 FROM login_session WHERE push_endpoint <> '')").number()
+        == 0) {
       return new Slice(List.of(), upTo);
     }
-    long end = sliceEnd.with(after, upTo, SLICE - 1).first(row -> row.getLong(1)).orElse(upTo);
+    long end =
+        main.query("SELECT id FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT 1 OFFSET ?")
+            .with(after, upTo, SLICE - 1)
+            .first(row -> row.getLong(1))
+            .orElse(upTo);
     List<Receiver> found =
-        receivers
+        main.query(RECEIVERS)
             .with(after, end)
             .list(row ->
                 new Receiver(
@@ -90,6 +82,10 @@ public final class PushReads {
 
   /// An id up to `upTo` after which the messages since `time` follow, or the newest of them.
   public long lastBefore(long time, long upTo) {
-    return lastBefore.with(upTo, time, BACK_MAX).number();
+    return main.query(
+            "SELECT coalesce(min(id) - 1, ?1) FROM (SELECT id, time FROM message WHERE id <= ?1"
+                + " ORDER BY id DESC LIMIT ?3) WHERE time >= ?2")
+        .with(upTo, time, BACK_MAX)
+        .number();
   }
 }

@@ -43,42 +43,38 @@ public final class SearchReads {
   /// found once they are indexed.
   private static final int EDITED_MAX = 1_000;
 
+  private static final String SCAN =
+      "SELECT " + ChatRows.MESSAGE_NOW + " FROM message WHERE id > ?1 AND id <= ?2 AND deleted = 0";
+  private static final String SCAN_ONE = SCAN + " AND low = ?3 AND high = ?4 ORDER BY id DESC";
+  private static final String SCAN_ALL =
+      SCAN
+          + " AND (low = ?3 OR high = ?3"
+          + " OR (low = 0 AND high IN (SELECT value FROM json_each(?4)))) ORDER BY id DESC";
+
   private final Sqlite main;
   private final Sqlite index;
   private final ChatRows rows;
   private final MessageRows messageRows;
-  private final PreparedQuery scanOne;
-  private final PreparedQuery scanAll;
 
-  public SearchReads(Sqlite main, Sqlite index, ChatRows rows) {
+  public SearchReads(Sqlite main, Sqlite index) {
     this.main = main;
     this.index = index;
-    this.rows = rows;
+    rows = new ChatRows(main);
     messageRows = new MessageRows(main);
-    String scan =
-        "SELECT "
-            + ChatRows.MESSAGE_NOW
-            + " FROM message WHERE id > ?1 AND id <= ?2 AND deleted = 0";
-    scanOne = main.prepare(scan + " AND low = ?3 AND high = ?4 ORDER BY id DESC");
-    scanAll =
-        main.prepare(
-            scan
-                + " AND (low = ?3 OR high = ?3"
-                + " OR (low = 0 AND high IN (SELECT value FROM json_each(?4)))) ORDER BY id DESC");
   }
 
-  /// See `Reads.search`. Needs a transaction of the index, and one of the main file that began
-  /// after it.
+  /// See `Reads.search`. Needs a transaction of each file that has not read yet. The index is read
+  /// first, so that the main file has everything that it refers to.
   public SearchPage search(
       long account,
       SearchQuery query,
       Optional<ConversationId> conversation,
       long before,
       int limit) {
+    long searched = index.query("SELECT id FROM searched").number();
     List<Long> rooms = conversation.isPresent() ? List.of() : rows.roomsOf(account);
     Search search = new Search(account, query, conversation, rooms, limit);
     long top = Math.min(before - 1, main.query("SELECT applied_id FROM state").number());
-    long searched = index.query("SELECT searched_id FROM merge_point").number();
     Optional<String> expression = SearchTerms.expressionOf(query, account, rooms, conversation);
     if (expression.isEmpty()) {
       search.scan(0, top);
@@ -146,8 +142,9 @@ public final class SearchReads {
       if (top > end) {
         PreparedQuery scan =
             conversation.isPresent()
-                ? scanOne.with(end, newest, conversation.get().low(), conversation.get().high())
-                : scanAll.with(end, newest, account).set(4, rooms.toString());
+                ? main.query(SCAN_ONE)
+                    .with(end, newest, conversation.get().low(), conversation.get().high())
+                : main.query(SCAN_ALL).with(end, newest, account).set(4, rooms.toString());
         reached = end == 0 ? 0 : end + 1;
         scan.visit(row -> {
           Message message = ChatRows.readMessage(row);

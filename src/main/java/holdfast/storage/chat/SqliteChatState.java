@@ -15,33 +15,21 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.check.Check;
+import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
-import holdfast.storage.index.IndexRows;
-import holdfast.storage.index.Memtable;
-import holdfast.storage.index.Memtable.MemtableRow;
-import holdfast.storage.index.MemtableList;
-import holdfast.storage.index.RequestBlock.RequestPacker;
 import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The chat tables as the replica thread sees them, including its open transaction. Last seqs and
-/// read positions have no rows of their own: they are looked up in the open transaction, then in
-/// the memtables, then in the index.
+/// The chat tables as the replica thread sees them, including its open transaction.
 public final class SqliteChatState extends AccountRelations {
-  /// The maximum number of conversations whose last seq is cached.
-  private static final int HEADS_MAX = 32_768;
-
   private static final String GUESTS =
       "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
 
@@ -53,17 +41,10 @@ public final class SqliteChatState extends AccountRelations {
   /// The maximum number of accounts for which it is cached whether they block anybody.
   private static final int BLOCKERS_MAX = 16_384;
 
-  private final Sqlite main;
   private final AppliedState state;
-  private final MemtableList memtableList;
-  private final ChatRows rows;
-  private final IndexRows index;
+  private final ConversationIndex index;
   private final MessageRows messages;
   private final FileRows files;
-  private final RequestPacker packer;
-  private final DedupTableLoader newestRequests;
-  private final PreparedQuery countMembers;
-  private final RequestOutcomes requests;
 
   private final RowCache<Long, Account> accounts;
   private final RowCache<String, Long> names;
@@ -73,42 +54,17 @@ public final class SqliteChatState extends AccountRelations {
 
   private record MemberKey(long room, long account) {}
 
-  /// The rows of the open transaction that must be added to the index, with the values that follow
-  /// from them.
-  private final List<MemtableRow> pending = new ArrayList<>();
-
-  private final Map<ConversationId, Long> pendingHeads = new HashMap<>();
-  private final Map<Memtable.ReadKey, Long> pendingReads = new HashMap<>();
-
-  /// Last seqs without the open transaction. Every commit updates those that it changed, so a
-  /// cached one is never older than the memtables or the index.
-  private final RowCache<ConversationId, Long> heads;
-
-  /// @param packer packs the remembered requests
-  public SqliteChatState(
-      Sqlite main,
-      Sqlite indexFile,
-      AppliedState state,
-      MemtableList memtableList,
-      RequestPacker packer) {
-    this.main = main;
+  public SqliteChatState(Sqlite main, AppliedState state, ConversationIndex index) {
     super(main);
     this.state = state;
-    this.memtableList = memtableList;
-    this.packer = packer;
-    index = new IndexRows(indexFile);
-    rows = new ChatRows(main);
+    this.index = index;
     messages = new MessageRows(main);
     files = new FileRows(main);
-    newestRequests = new DedupTableLoader(main, indexFile, packer);
-    heads = new RowCache<>(HEADS_MAX, this::committedLastSeq);
     accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
     names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
     rooms = new RowCache<>(ROOMS_MAX, rows::room);
     members = new RowCache<>(MEMBERS_MAX, key -> rows.member(key.room(), key.account()));
-    countMembers = main.prepare("UPDATE room SET members = members + ? WHERE id = ?");
-    requests = new RequestOutcomes(main);
   }
 
   @Override
@@ -379,7 +335,7 @@ public final class SqliteChatState extends AccountRelations {
     main.query("INSERT INTO room_member(room, account, role, joined) VALUES (?, ?, ?, ?)")
         .with(member.room(), member.account(), ChatRows.codeOf(member.role()), member.joined())
         .update();
-    mustChange(countMembers.with(1, member.room()), "room", member.room());
+    countMembers(member.room(), 1);
   }
 
   @Override
@@ -389,7 +345,14 @@ public final class SqliteChatState extends AccountRelations {
         main.query("DELETE FROM room_member WHERE room = ? AND account = ?").with(room, account),
         "member",
         account);
-    mustChange(countMembers.with(-1, room), "room", room);
+    countMembers(room, -1);
+  }
+
+  private void countMembers(long room, int more) {
+    mustChange(
+        main.query("UPDATE room SET members = members + ? WHERE id = ?").with(more, room),
+        "room",
+        room);
   }
 
   @Override
@@ -441,14 +404,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public long lastSeq(ConversationId conversation) {
-    Long recent = pendingHeads.get(conversation);
-    return recent != null ? recent : heads.row(conversation).orElse(0L);
-  }
-
-  private Optional<Long> committedLastSeq(ConversationId conversation) {
-    return Memtable.newestRun(memtableList.tables(), conversation)
-        .map(Memtable.Run::lastSeq)
-        .or(() -> index.head(conversation).map(IndexRows.Head::lastSeq));
+    return index.rows().lastSeq(conversation);
   }
 
   @Override
@@ -479,10 +435,7 @@ public final class SqliteChatState extends AccountRelations {
     if (!message.files().isEmpty()) {
       files.add(message);
     }
-    MemtableRow row =
-        new MemtableRow.Sent(message.id(), conversation, message.seq(), message.sender());
-    pendingHeads.put(conversation, message.seq());
-    addPending(row);
+    index.addMessage(message.id(), message.sender(), conversation, message.seq());
   }
 
   @Override
@@ -490,34 +443,86 @@ public final class SqliteChatState extends AccountRelations {
     return files.isSent(id);
   }
 
-  @Override
-  public void addMention(long message, long account, ConversationId room, long seq) {
-    messages.addMention(message, account, room, seq);
-  }
-
-  @Override
-  public Optional<Long> lastMentionOfAll(ConversationId room) {
-    return messages.lastMention(ALL_MEMBERS, room);
-  }
-
+  /// Each update of a `message` row also appends a `message_change` row. A copy that is made at the
+  /// same time uses these to find rows that it must copy again.
   @Override
   public void editMessage(long message, String text, long edited) {
-    messages.edit(message, text, edited);
+    mustChange(
+        main.query("UPDATE message SET text = ?, edited = ? WHERE id = ?")
+            .set(1, text)
+            .set(2, edited)
+            .set(3, message),
+        "message",
+        message);
   }
 
   @Override
   public void deleteMessage(long message) {
-    messages.delete(message);
+    mustChange(
+        main.query("UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?")
+            .with(message),
+        "message",
+        message);
+    main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
+  /// Deletes the row. The caller appends a change of the kind DELETED.
   @Override
   public void purgeMessage(long message) {
-    messages.purge(message);
+    message(message).ifPresent(purged -> index.dropBefore(purged.conversation(), purged.seq()));
+    mustChange(main.query("DELETE FROM message WHERE id = ?").with(message), "message", message);
+    main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
   @Override
   public void addChange(MessageChange change) {
-    messages.addChange(change);
+    main.query(
+            "INSERT INTO message_change("
+                + MessageRows.CHANGE_COLUMNS
+                + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")
+        .with(
+            change.id(),
+            change.part(),
+            MessageRows.KINDS.indexOf(change.kind()),
+            change.message(),
+            change.conversation().low(),
+            change.conversation().high(),
+            change.seq(),
+            change.account())
+        .set(9, change.detail())
+        .update();
+  }
+
+  @Override
+  public void addReaction(Reaction reaction) {
+    main.query("INSERT INTO reaction(id, message, account, emoji) VALUES (?, ?, ?, ?)")
+        .with(reaction.id(), reaction.message(), reaction.account())
+        .set(4, reaction.emoji())
+        .update();
+  }
+
+  @Override
+  public void removeReaction(Reaction reaction) {
+    mustChange(
+        main.query("DELETE FROM reaction WHERE message = ? AND id = ?")
+            .with(reaction.message(), reaction.id()),
+        "reaction",
+        reaction.id());
+  }
+
+  @Override
+  public void addMention(long message, long account, ConversationId room, long seq) {
+    main.query("INSERT INTO mention(id, account, room, seq) VALUES (?, ?, ?, ?)")
+        .with(message, account, room.roomId(), seq)
+        .update();
+  }
+
+  @Override
+  public Optional<Long> lastMentionOfAll(ConversationId room) {
+    return main.query(
+            "SELECT id FROM mention WHERE account = ? AND room = ? ORDER BY seq DESC LIMIT 1")
+        .with(ALL_MEMBERS, room.roomId())
+        .first(row -> row.getLong(1));
   }
 
   @Override
@@ -536,23 +541,8 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
-  public void addReaction(Reaction reaction) {
-    messages.addReaction(reaction);
-  }
-
-  @Override
-  public void removeReaction(Reaction reaction) {
-    messages.removeReaction(reaction);
-  }
-
-  @Override
   public long readSeq(long account, ConversationId conversation) {
-    Long recent = pendingReads.get(new Memtable.ReadKey(account, conversation));
-    if (recent != null) {
-      return recent;
-    }
-    OptionalLong waiting = Memtable.readSeq(memtableList.tables(), account, conversation);
-    return waiting.isPresent() ? waiting.getAsLong() : index.readSeq(account, conversation);
+    return index.rows().readSeq(account, conversation);
   }
 
   @Override
@@ -560,13 +550,7 @@ public final class SqliteChatState extends AccountRelations {
     main.query("INSERT INTO mark(id, account, low, high, seq) VALUES (?, ?, ?, ?, ?)")
         .with(id, account, conversation.low(), conversation.high(), seq)
         .update();
-    addPending(new MemtableRow.Read(id, conversation, seq, account));
-  }
-
-  private void addPending(MemtableRow row) {
-    pending.add(row);
-    pendingReads.merge(
-        new Memtable.ReadKey(row.account(), row.conversation()), row.seq(), Math::max);
+    index.addMark(id, account, conversation, seq);
   }
 
   @Override
@@ -592,30 +576,44 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addRequest(RememberedRequest request, Outcome outcome) {
-    requests.add(request, outcome);
+    PreparedQuery add =
+        main.query(
+                "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low,"
+                    + " code, message) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")
+            .with(
+                request.id(),
+                request.time(),
+                request.principal(),
+                request.key().high(),
+                request.key().low(),
+                request.payload().high(),
+                request.payload().low());
+    switch (outcome) {
+      case Outcome.Done(long _) -> add.set(8, "").set(9, "");
+      case Outcome.Refused(long _, Refusal code, String message) ->
+          add.set(8, code.name()).set(9, message);
+      case Outcome.Sent sent -> Check.that(false, "%s is remembered by its message", sent);
+    }
+    add.update();
   }
 
   @Override
   public Optional<Outcome> requestOutcome(long id) {
-    return requests.outcome(id);
-  }
-
-  @Override
-  public void onRemembered(RememberedRequest request) {
-    packer.add(request);
+    return main.query("SELECT code, message FROM request WHERE id = ?")
+        .with(id)
+        .first(row ->
+            row.getString(1).isEmpty()
+                ? new Outcome.Done(id)
+                : new Outcome.Refused(id, Refusal.valueOf(row.getString(1)), row.getString(2)));
   }
 
   @Override
   public long newestRequests(long since, int limit, Consumer<RememberedRequest> into) {
-    return newestRequests.read(since, limit, state.appliedId(), into);
+    return DedupTableLoader.load(main, since, limit, into);
   }
 
-  /// The transaction was committed: makes its rows visible to readers.
   public void committed() {
-    pendingHeads.forEach(heads::put);
-    memtableList.add(pending);
-    packer.committed();
-    clearPending();
+    index.committed();
   }
 
   public void rolledBack() {
@@ -624,23 +622,16 @@ public final class SqliteChatState extends AccountRelations {
     blockers.clear();
     rooms.clear();
     members.clear();
-    packer.rolledBack();
-    clearPending();
+    index.rolledBack();
   }
 
-  private void clearPending() {
-    pending.clear();
-    pendingHeads.clear();
-    pendingReads.clear();
-  }
-
-  static void mustChange(PreparedQuery query, String what, long id) {
+  private static void mustChange(PreparedQuery query, String what, long id) {
     Check.that(query.update() == 1, "no %s %d", what, id);
   }
 
   /// An LRU cache of rows by key for the replica thread, because rules look up the same accounts
-  /// for every message. The code that changes a row must call `put` or `forget`, and `clear` after
-  /// a rollback.
+  /// for every message. The code that changes a row must call `forget`, and `clear` after a
+  /// rollback.
   private static final class RowCache<K, V> {
     private final Map<K, Optional<V>> rows;
     private final Function<K, Optional<V>> load;
@@ -668,60 +659,12 @@ public final class SqliteChatState extends AccountRelations {
       return row;
     }
 
-    void put(K key, V row) {
-      rows.put(key, Optional.of(row));
-    }
-
     void forget(K key) {
       rows.remove(key);
     }
 
     void clear() {
       rows.clear();
-    }
-  }
-
-  /// The table `request`: the outcomes of requests other than stored messages, whose own rows have
-  /// them. Owned by the replica thread.
-  private static final class RequestOutcomes {
-    private final PreparedQuery add;
-    private final PreparedQuery outcome;
-
-    RequestOutcomes(Sqlite main) {
-      add =
-          main.prepare(
-              "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low,"
-                  + " code, message) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
-      outcome = main.prepare("SELECT code, message FROM request WHERE id = ?");
-    }
-
-    void add(RememberedRequest request, Outcome result) {
-      add.with(
-          request.id(),
-          request.time(),
-          request.principal(),
-          request.key().high(),
-          request.key().low(),
-          request.payload().high(),
-          request.payload().low());
-      switch (result) {
-        case Outcome.Done(long _) -> add.set(8, "").set(9, "");
-        case Outcome.Refused(long _, Refusal code, String message) ->
-            add.set(8, code.name()).set(9, message);
-        case Outcome.Sent sent -> Check.that(false, "%s is remembered by its message", sent);
-      }
-      add.update();
-    }
-
-    Optional<Outcome> outcome(long id) {
-      return outcome
-          .with(id)
-          .first(row -> {
-            String code = row.getString(1);
-            return code.isEmpty()
-                ? new Outcome.Done(id)
-                : new Outcome.Refused(id, Refusal.valueOf(code), row.getString(2));
-          });
     }
   }
 }

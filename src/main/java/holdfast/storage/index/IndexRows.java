@@ -1,85 +1,102 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.index.IndexFile.PackedIds;
+import holdfast.storage.index.Memtable.Run;
 import holdfast.storage.sqlite.Sqlite;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Look-ups in the index through one connection. They see merged rows only.
+/// Look-ups in the index of conversations, as one transaction sees it: in the memtables up to the
+/// transaction's applied id, and in the database for what is older.
 public final class IndexRows {
-  private final Sqlite index;
+  private final Sqlite main;
+  private final Memtable older;
+  private final Memtable filling;
+  private final long upToId;
 
   /// The newest message of a conversation.
   public record Head(long lastSeq, long lastId) {}
 
-  /// A direct conversation with its newest message, and the account's read position.
-  public record Direct(ConversationId conversation, Head head, long readSeq) {}
-
-  public IndexRows(Sqlite index) {
-    this.index = index;
-  }
-
-  /// Starts the snapshot of the open transaction by reading something.
-  public void fixSnapshot() {
-    index.query("SELECT id FROM merge_point").first(row -> row.getLong(1));
+  IndexRows(Sqlite main, Memtable older, Memtable filling, long upToId) {
+    this.main = main;
+    this.older = older;
+    this.filling = filling;
+    this.upToId = upToId;
   }
 
   public Optional<Head> head(ConversationId conversation) {
-    return index
-        .query("SELECT last_seq, last_id FROM head WHERE low = ? AND high = ?")
+    return filling
+        .run(conversation, upToId)
+        .or(() -> older.run(conversation, upToId))
+        .map(run -> new Head(run.lastSeq(), run.ids()[run.count() - 1]))
+        .or(() -> mergedHead(conversation));
+  }
+
+  private Optional<Head> mergedHead(ConversationId conversation) {
+    return main.query(
+            "SELECT last_seq, substr(ids, -8) FROM message_index WHERE low = ? AND high = ?"
+                + " ORDER BY last_seq DESC LIMIT 1")
         .with(conversation.low(), conversation.high())
-        .first(row -> new Head(row.getLong(1), row.getLong(2)));
+        .first(row -> new Head(row.getLong(1), ByteBuffer.wrap(row.getBytes(2)).getLong()));
   }
 
-  /// The merged read position; 0 if there is none.
+  /// The seq of the conversation's last message; 0 if there is none.
+  public long lastSeq(ConversationId conversation) {
+    return head(conversation).map(Head::lastSeq).orElse(0L);
+  }
+
+  /// The read position; 0 if there is none.
   public long readSeq(long account, ConversationId conversation) {
-    return index
-        .query("SELECT seq FROM read_position WHERE account = ? AND low = ? AND high = ?")
-        .with(account, conversation.low(), conversation.high())
-        .first(row -> row.getLong(1))
-        .orElse(0L);
+    long seq = filling.readSeq(account, conversation, upToId);
+    seq = seq > 0 ? seq : older.readSeq(account, conversation, upToId);
+    return seq > 0
+        ? seq
+        : main.query("SELECT seq FROM read_position WHERE low = ? AND high = ? AND account = ?")
+            .with(conversation.low(), conversation.high(), account)
+            .first(row -> row.getLong(1))
+            .orElse(0L);
   }
 
-  /// The merged ids of the messages `from` to `to` (seqs, inclusive), ascending.
+  /// The ids of the messages `from` to `to` (seqs, inclusive), ascending. Purged ones may be
+  /// missing.
   public List<Long> ids(ConversationId conversation, long from, long to) {
+    List<Run> runs = new ArrayList<>();
+    older.run(conversation, upToId).ifPresent(runs::add);
+    filling.run(conversation, upToId).ifPresent(runs::add);
+    long mergedTo = runs.isEmpty() ? to : Math.min(to, runs.getFirst().firstSeq() - 1);
+    List<Long> found =
+        from <= mergedTo ? mergedIds(conversation, from, mergedTo) : new ArrayList<>();
+    for (Run run : runs) {
+      for (long seq = Math.max(from, run.firstSeq()); seq <= Math.min(to, run.lastSeq()); seq++) {
+        found.add(run.ids()[(int) (seq - run.firstSeq())]);
+      }
+    }
+    return found;
+  }
+
+  private List<Long> mergedIds(ConversationId conversation, long from, long to) {
     List<Long> found = new ArrayList<>();
-    index
-        .query(
-            "SELECT first_seq, ids FROM message_index WHERE low = ?1 AND high = ?2"
-                + " AND first_seq <= ?4 AND first_seq >= coalesce((SELECT max(first_seq)"
-                + " FROM message_index WHERE low = ?1 AND high = ?2 AND first_seq <= ?3), 0)"
-                + " ORDER BY first_seq")
-        .with(conversation.low(), conversation.high(), from, to)
+    main.query(
+            "SELECT last_seq, ids FROM message_index WHERE low = ? AND high = ? AND last_seq >= ?"
+                + " ORDER BY last_seq")
+        .with(conversation.low(), conversation.high(), from)
         .visit(row -> {
-          PackedIds.unpack(row.getBytes(2), row.getLong(1), from, to, found);
-          return true;
+          ByteBuffer ids = ByteBuffer.wrap(row.getBytes(2));
+          long last = row.getLong(1);
+          long first = last + 1 - ids.capacity() / Long.BYTES;
+          for (long seq = Math.max(from, first); seq <= Math.min(to, last); seq++) {
+            found.add(ids.getLong((int) (seq - first) * Long.BYTES));
+          }
+          return last < to;
         });
     return found;
   }
 
-  public List<Direct> directs(long account) {
-    return index
-        .query(
-            "SELECT c.low, c.high, h.last_seq, h.last_id, coalesce(r.seq, 0)"
-                + " FROM account_conversation c"
-                + " JOIN head h ON h.low = c.low AND h.high = c.high"
-                + " LEFT JOIN read_position r"
-                + " ON r.account = c.account AND r.low = c.low AND r.high = c.high"
-                + " WHERE c.account = ?")
-        .with(account)
-        .list(row ->
-            new Direct(
-                new ConversationId(row.getLong(1), row.getLong(2)),
-                new Head(row.getLong(3), row.getLong(4)),
-                row.getLong(5)));
-  }
-
   /// Up to `limit` direct conversations of the account.
-  public List<ConversationId> directsOf(long account, int limit) {
-    return index
-        .query("SELECT low, high FROM account_conversation WHERE account = ? LIMIT ?")
+  public List<ConversationId> directs(long account, int limit) {
+    return main.query("SELECT low, high FROM account_conversation WHERE account = ? LIMIT ?")
         .with(account, limit)
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
   }

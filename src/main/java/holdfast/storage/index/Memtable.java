@@ -3,188 +3,151 @@ package holdfast.storage.index;
 import holdfast.chat.model.ConversationId;
 import holdfast.check.Check;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A range of the log's rows in memory, organized like the index, until it is merged into the
-/// index. One thread adds rows while others read. Rows are never removed.
-public final class Memtable {
-  /// The weight of an account's first row in a conversation; any other row weighs 1. The first one
-  /// takes about 300 bytes, the others 8 to 16, and merging a conversation with one message takes
-  /// as long as with a hundred.
-  static final int FIRST_WEIGHT = 4;
+/// The index rows of a range of the log, in memory. The writer adds to it before its transaction
+/// commits, so readers name the id up to which they see. They may call `run` and `readSeq` only.
+final class Memtable {
+  /// The maximum number of ids in one row of `message_index`. With more, a row would need an
+  /// overflow page.
+  static final int ROW_IDS_MAX = 120;
 
-  private final ConcurrentHashMap<ConversationId, Run> runs = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<ReadKey, Long> reads = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Long, Set<ConversationId>> started = new ConcurrentHashMap<>();
-  private int size;
-  private int weight;
+  /// What a row of the index weighs in addition to its messages and read marks, which weigh 1 each.
+  /// It takes about 200 bytes, an id 8 to 16.
+  private static final int ROW_WEIGHT = 2;
+
+  private final Map<ConversationId, Run> runs = new ConcurrentHashMap<>();
+  private final Map<Row, Position> positions = new ConcurrentHashMap<>();
+
+  /// The rows to write, in the order of the database, so that neighbors share a page. After a
+  /// rollback some may have no content.
+  final NavigableSet<Row> unmerged = new TreeSet<>();
+
+  private long weight;
   private long lastId;
+  private long committedWeight;
+  private long committedId;
 
-  /// The key of a read position.
-  public record ReadKey(long account, ConversationId conversation) implements Comparable<ReadKey> {
+  /// A row of the index: the read position of `account`, or, if that is 0, the ids of a run from
+  /// `offset` on.
+  record Row(ConversationId conversation, long account, int offset) implements Comparable<Row> {
     @Override
-    public int compareTo(ReadKey other) {
-      int byAccount = Long.compare(account, other.account);
-      return byAccount != 0 ? byAccount : conversation.compareTo(other.conversation);
+    public int compareTo(Row other) {
+      int order = conversation.compareTo(other.conversation);
+      order = order != 0 ? order : Long.compare(account, other.account);
+      return order != 0 ? order : Integer.compare(offset, other.offset);
+    }
+
+    /// The generated hash would let small ids of accounts collide.
+    @Override
+    public int hashCode() {
+      long mix = 0x9E3779B97F4A7C15L;
+      return Long.hashCode(
+          ((conversation.low() * mix + conversation.high()) * mix + account) * mix);
     }
   }
 
   /// Consecutive messages of one conversation: the one with seq `firstSeq + i` has the id `ids[i]`.
   /// A run and its successors share the array; each reads only its own `count` ids.
-  public record Run(long firstSeq, int count, long[] ids) {
-    private static final int CAPACITY_FIRST = 4;
-
-    static Run of(long seq, long id) {
-      long[] ids = new long[CAPACITY_FIRST];
-      ids[0] = id;
-      return new Run(seq, 1, ids);
+  record Run(long firstSeq, int count, long[] ids) {
+    long lastSeq() {
+      return firstSeq + count - 1;
     }
 
-    Run plus(long seq, long id) {
-      Check.that(seq == lastSeq() + 1, "seq %d after %d", seq, lastSeq());
+    private Run plus(long id) {
       long[] room = count == ids.length ? Arrays.copyOf(ids, 2 * count) : ids;
       room[count] = id;
       return new Run(firstSeq, count + 1, room);
     }
 
-    public long lastSeq() {
-      return firstSeq + count - 1;
-    }
-
-    public long lastId() {
-      return ids[count - 1];
-    }
-
-    boolean holds(long seq) {
-      return seq >= firstSeq && seq <= lastSeq();
-    }
-
-    long idOf(long seq) {
-      Check.that(holds(seq), "seq %d is not in %d..%d", seq, firstSeq, lastSeq());
-      return ids[(int) (seq - firstSeq)];
-    }
-  }
-
-  /// Adds a committed row. Other threads may read in between, so the parts of a message are added
-  /// in the opposite order in which readers look them up: its sender's read position first, then
-  /// the conversation's head, then the new conversation. So a message never counts as unread for
-  /// its sender.
-  void add(MemtableRow row) {
-    ConversationId conversation = row.conversation();
-    ReadKey reader = new ReadKey(row.account(), conversation);
-    Long readBefore = reads.get(reader);
-    if (readBefore == null || readBefore < row.seq()) {
-      reads.put(reader, row.seq());
-    }
-    if (row instanceof MemtableRow.Sent) {
-      Run run = runs.get(conversation);
-      runs.put(
-          conversation, run == null ? Run.of(row.seq(), row.id()) : run.plus(row.seq(), row.id()));
-      if (row.seq() == 1 && !conversation.isRoom()) {
-        start(conversation.low(), conversation);
-        start(conversation.high(), conversation);
+    private Run upTo(long id) {
+      int kept = count;
+      while (kept > 0 && ids[kept - 1] > id) {
+        kept--;
       }
+      return kept == count ? this : new Run(firstSeq, kept, ids);
     }
-    size++;
-    weight += readBefore == null ? FIRST_WEIGHT : 1;
-    lastId = row.id();
   }
 
-  private void start(long account, ConversationId conversation) {
-    started.computeIfAbsent(account, _ -> ConcurrentHashMap.newKeySet()).add(conversation);
-  }
-
-  /// The messages of a conversation in the newest of `memtables` that has any.
-  public static Optional<Run> newestRun(List<Memtable> memtables, ConversationId conversation) {
-    for (Memtable memtable : memtables.reversed()) {
-      Run run = memtable.runs.get(conversation);
-      if (run != null) {
-        return Optional.of(run);
-      }
+  /// A read position that the command `id` has set. `before` is the one that was committed then; 0
+  /// if this table had none.
+  private record Position(long id, long seq, long before) {
+    long upTo(long lastId) {
+      return id <= lastId ? seq : before;
     }
-    return Optional.empty();
   }
 
-  /// The id of a message, if one of `memtables` has it.
-  public static OptionalLong idOf(List<Memtable> memtables, ConversationId conversation, long seq) {
-    for (Memtable memtable : memtables) {
-      Run run = memtable.runs.get(conversation);
-      if (run != null && run.holds(seq)) {
-        return OptionalLong.of(run.idOf(seq));
-      }
+  void addMessage(long id, ConversationId conversation, long seq) {
+    Run run = runs.get(conversation);
+    run = run == null ? new Run(seq, 0, new long[2]) : run;
+    Check.that(seq == run.lastSeq() + 1, "seq %d after %d", seq, run.lastSeq());
+    if (run.count % ROW_IDS_MAX == 0) {
+      addRow(new Row(conversation, 0, run.count));
     }
-    return OptionalLong.empty();
+    runs.put(conversation, run.plus(id));
   }
 
-  /// The read position of `account`, if one of `memtables` has it.
-  public static OptionalLong readSeq(
-      List<Memtable> memtables, long account, ConversationId conversation) {
-    ReadKey key = new ReadKey(account, conversation);
-    for (Memtable memtable : memtables.reversed()) {
-      Long seq = memtable.reads.get(key);
-      if (seq != null) {
-        return OptionalLong.of(seq);
-      }
+  /// Moves a read position. Called once for each message and each read mark.
+  void addPosition(long id, long account, ConversationId conversation, long seq) {
+    Row row = new Row(conversation, account, 0);
+    Position old = positions.get(row);
+    if (old == null) {
+      addRow(row);
+      positions.put(row, new Position(id, seq, 0));
+    } else {
+      positions.put(row, new Position(id, Math.max(seq, old.seq), old.upTo(committedId)));
     }
-    return OptionalLong.empty();
+    weight++;
+    lastId = id;
   }
 
-  /// The direct conversations of `account` whose first message is in this memtable.
-  public Set<ConversationId> started(long account) {
-    return started.getOrDefault(account, Set.of());
+  private void addRow(Row row) {
+    unmerged.add(row);
+    weight += ROW_WEIGHT;
   }
 
-  /// The number of rows. Only for the thread that adds them, or for a full memtable.
-  int size() {
-    return size;
+  /// The messages of a conversation with ids up to `upToId`, if there are any.
+  Optional<Run> run(ConversationId conversation, long upToId) {
+    return Optional.ofNullable(runs.get(conversation))
+        .map(run -> run.upTo(upToId))
+        .filter(run -> run.count > 0);
   }
 
-  /// The total weight, which limits memory. Only for the thread that adds rows, or for a full
-  /// memtable.
-  int weight() {
+  /// The read position after the command `upToId`, or a later committed one; 0 if there is none.
+  long readSeq(long account, ConversationId conversation, long upToId) {
+    Position position = positions.get(new Row(conversation, account, 0));
+    return position == null ? 0 : position.upTo(upToId);
+  }
+
+  /// A measure of the memory used.
+  long weight() {
     return weight;
   }
 
-  /// The id of the last row's command. Only for the thread that adds rows, or for a full memtable.
+  /// The id of the last message or read mark.
   long lastId() {
     return lastId;
   }
 
-  /// All runs in the order of the index. Only for a full memtable.
-  Map<ConversationId, Run> sortedRuns() {
-    return new TreeMap<>(runs);
+  void committed() {
+    committedId = lastId;
+    committedWeight = weight;
   }
 
-  Map<ReadKey, Long> sortedReads() {
-    return new TreeMap<>(reads);
-  }
-
-  Map<Long, Set<ConversationId>> sortedStarted() {
-    return new TreeMap<>(started);
-  }
-
-  /// A message or read mark to be added to the index. Sending a message also moves the sender's
-  /// read position.
-  public sealed interface MemtableRow {
-    long id();
-
-    ConversationId conversation();
-
-    /// The seq of the message, or the read position of `account`.
-    long seq();
-
-    long account();
-
-    record Sent(long id, ConversationId conversation, long seq, long account)
-        implements MemtableRow {}
-
-    record Read(long id, ConversationId conversation, long seq, long account)
-        implements MemtableRow {}
+  /// Removes what was added since the last commit.
+  void rolledBack() {
+    if (weight > committedWeight) {
+      runs.replaceAll((_, run) -> run.upTo(committedId));
+      runs.values().removeIf(run -> run.count == 0);
+      positions.replaceAll((_, old) ->
+          old.id <= committedId ? old : new Position(committedId, old.before, old.before));
+      positions.values().removeIf(position -> position.seq == 0);
+      lastId = committedId;
+      weight = committedWeight;
+    }
   }
 }

@@ -3,26 +3,35 @@ package holdfast.storage.index;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.check.LogThrottle;
+import holdfast.check.ProcessEnd;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Threads;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Adds messages to the full-text index in the background: a limited number at a time, read from
 /// the main file, with pauses in between (see `BackgroundThrottle`). Searches read messages that
-/// are not indexed yet row by row, so a delay only makes searches slower.
+/// are not indexed yet row by row, so a delay only makes searches slower. A full disk delays the
+/// thread; any other failure of the disk ends it until the next start.
 ///
 /// The messages read are committed by the cluster. If this server's disk loses them in a power
 /// failure, they come again under the same ids; words without their message do no harm.
-public final class SearchIndexer {
+public final class SearchIndexer implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(SearchIndexer.class);
+
   /// The approximate number of messages in one step, and the maximum number of edited or deleted
   /// ones in one read.
   static final int STEP_ROWS = 2_048;
@@ -39,46 +48,82 @@ public final class SearchIndexer {
   /// After a start, indexing begins after this time if there is more than one step to do.
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /// At most one line about a full disk in this time.
+  private static final Duration FULL_LOG_PAUSE = Duration.ofMinutes(10);
+
+  private final LogThrottle fullLog = new LogThrottle(FULL_LOG_PAUSE);
   private final Sqlite main;
-  private final IndexFile index;
+  private final SearchFile index;
   private final BackgroundThrottle throttle;
-  private final PreparedQuery applied;
-  private long restUntil;
+  private final Thread thread;
 
   /// Whether there may be segments to merge.
   private boolean unmerged = true;
 
   private record Row(long id, ConversationId conversation, String text) {}
 
-  private record Change(long id, long message, ConversationId conversation, long seq) {}
+  private record Change(long id, long message) {}
 
   /// The result of one read: messages by id, with empty values for deleted ones; the id up to which
-  /// it is complete; and whether there are more. `purged`: the last seq deleted with its row.
-  private record Found(
-      SortedMap<Long, Optional<Row>> rows,
-      Map<ConversationId, Long> purged,
-      long upTo,
-      boolean more) {}
+  /// it is complete; and whether there are more.
+  private record Found(SortedMap<Long, Optional<Row>> rows, long upTo, boolean more) {}
 
-  public SearchIndexer(Sqlite main, IndexFile index, BackgroundThrottle throttle) {
+  /// @param main a connection for this thread only
+  public SearchIndexer(Sqlite main, SearchFile index) {
     this.main = main;
     this.index = index;
-    this.throttle = throttle;
-    applied = main.prepare("SELECT applied_id FROM state");
-    restUntil = System.nanoTime() + (isBehind() ? START_NANOS : 0);
+    throttle = new BackgroundThrottle(this::appliedId, System::nanoTime, LockSupport::parkNanos);
+    thread = ProcessEnd.vitalThread("search-index").daemon().unstarted(this::run);
   }
 
-  /// How long to wait for more urgent work before the next step.
-  long restNanos() {
-    return Math.max(0, restUntil - System.nanoTime());
+  public void start() {
+    thread.start();
   }
 
-  /// Merges segments of the full-text index, then indexes the next messages. Merging comes first
-  /// because a step may end early, and segments must not accumulate until FTS5 merges many at once.
-  /// The number of merges is limited, because merging large segments takes minutes.
-  void step() {
+  private void run() {
+    try {
+      LockSupport.parkNanos(isBehind() ? START_NANOS : 0);
+      while (!thread.isInterrupted()) {
+        LockSupport.parkNanos(stepUnlessFull());
+      }
+    } catch (DiskFailedException e) {
+      log.error("new messages are not indexed for searches until the next start", e);
+      SearchFile.condemnIfDamaged(index.file(), e);
+    }
+  }
+
+  /// Returns how long to rest, in nanoseconds.
+  private long stepUnlessFull() {
+    try {
+      step();
+      long rest = throttle.restNanos();
+      return unmerged || isBehind() ? rest : Math.max(rest, IDLE_NANOS);
+    } catch (DiskFullException e) {
+      fullLog
+          .next(System.nanoTime())
+          .ifPresent(more ->
+              log.warn("the disk is full; the search index waits: {}{}", e.getMessage(), more));
+      return IDLE_NANOS;
+    }
+  }
+
+  /// Ends the thread after its current transaction.
+  @Override
+  public void close() {
+    thread.interrupt();
+    Threads.join(thread);
+  }
+
+  private long appliedId() {
+    return main.query("SELECT applied_id FROM state").number();
+  }
+
+  /// Merges segments of the full-text index, then indexes the next messages. Segments must not
+  /// accumulate until FTS5 merges many at once. The number of merges is limited, because merging
+  /// large segments takes minutes.
+  private void step() {
     throttle.begin();
-    for (int i = 0; i < MERGES_MAX && unmerged && !throttle.isUrgent(); i++) {
+    for (int i = 0; i < MERGES_MAX && unmerged && !thread.isInterrupted(); i++) {
       unmerged = index.mergeWords();
       checkpoint();
       throttle.breathe();
@@ -90,29 +135,25 @@ public final class SearchIndexer {
       unmerged = true;
       checkpoint();
     }
-    long rest = throttle.restNanos();
-    boolean more = unmerged || isBehind();
-    restUntil = System.nanoTime() + (more ? rest : Math.max(rest, IDLE_NANOS));
   }
 
   /// Time spent waiting for the disk does not count as work.
   private void checkpoint() {
     if (index.checkpointIfLong()) {
-      throttle.leaveOut();
+      throttle.begin();
     }
   }
 
   /// Whether there is more than one step to do.
   private boolean isBehind() {
-    return applied.number() - index.searchedId() > STEP_ROWS;
+    return appliedId() - index.searchedId() > STEP_ROWS;
   }
 
-  /// Indexes the messages found and the following ones, up to the limit of a step, or fewer if
-  /// another thread waits.
+  /// Indexes the messages found and the following ones, up to the limit of a step.
   private void put(Found first) {
     Found found = first;
     int rows = putWords(found);
-    while (found.more() && rows < STEP_ROWS && !throttle.isUrgent()) {
+    while (found.more() && rows < STEP_ROWS && !thread.isInterrupted()) {
       found = read(found.upTo());
       rows += putWords(found);
     }
@@ -126,43 +167,38 @@ public final class SearchIndexer {
           index.putWords(id, row.map(SearchIndexer::documentOf).orElse(""));
           throttle.breathe();
         });
-    found.purged().forEach(index::dropMessages);
     return found.rows().size();
   }
 
   /// Reads the next messages after `from`, and earlier ones that were changed after it.
   private Found read(long from) {
-    return PreparedQuery.inTransaction(
-        main.query("BEGIN"),
-        main.query("COMMIT"),
-        () -> {
-          List<Row> rows =
-              main.query(
-                      "SELECT id, low, high, text FROM message WHERE id > ? ORDER BY id LIMIT "
-                          + READ_ROWS)
-                  .with(from)
-                  .list(SearchIndexer::row);
-          boolean more = rows.size() == READ_ROWS;
-          long last = more ? rows.getLast().id() : applied.number();
-          // Edited or deleted messages.
-          List<Change> changesFound =
-              main.query(
-                      "SELECT id, message, low, high, seq FROM message_change WHERE id > ? AND id <= ? AND kind < 2"
-                          + " ORDER BY id LIMIT "
-                          + STEP_ROWS)
-                  .with(from, last)
-                  .list(SearchIndexer::change);
-          if (changesFound.size() < STEP_ROWS) {
-            return found(from, last, rows, changesFound, more);
-          }
-          // The rows of the last command may be incomplete.
-          return found(from, changesFound.getLast().id() - 1, rows, changesFound, true);
-        });
+    return main.inSnapshot(() -> {
+      List<Row> rows =
+          main.query(
+                  "SELECT id, low, high, text FROM message WHERE id > ? ORDER BY id LIMIT "
+                      + READ_ROWS)
+              .with(from)
+              .list(SearchIndexer::row);
+      boolean more = rows.size() == READ_ROWS;
+      long last = more ? rows.getLast().id() : appliedId();
+      // Edited or deleted messages.
+      List<Change> changesFound =
+          main.query(
+                  "SELECT id, message FROM message_change WHERE id > ? AND id <= ? AND kind < 2"
+                      + " ORDER BY id LIMIT "
+                      + STEP_ROWS)
+              .with(from, last)
+              .list(row -> new Change(row.getLong(1), row.getLong(2)));
+      if (changesFound.size() < STEP_ROWS) {
+        return found(from, last, rows, changesFound, more);
+      }
+      // The rows of the last command may be incomplete.
+      return found(from, changesFound.getLast().id() - 1, rows, changesFound, true);
+    });
   }
 
   private Found found(long from, long upTo, List<Row> rows, List<Change> changes, boolean more) {
     SortedMap<Long, Optional<Row>> found = new TreeMap<>();
-    Map<ConversationId, Long> purged = new HashMap<>();
     for (Change change : changes) {
       if (change.id() <= upTo && change.message() <= from) {
         Optional<Row> row =
@@ -170,13 +206,6 @@ public final class SearchIndexer {
                 .with(change.message())
                 .first(SearchIndexer::row);
         found.put(change.message(), row);
-        if (row.isEmpty()
-            && main.query("SELECT EXISTS (SELECT 1 FROM message WHERE id = ?)")
-                    .with(change.message())
-                    .number()
-                == 0) {
-          purged.merge(change.conversation(), change.seq(), Math::max);
-        }
       }
     }
     for (Row row : rows) {
@@ -184,7 +213,7 @@ public final class SearchIndexer {
         found.put(row.id(), Optional.of(row));
       }
     }
-    return new Found(found, purged, upTo, more && upTo > from);
+    return new Found(found, upTo, more && upTo > from);
   }
 
   private static String documentOf(Row row) {
@@ -194,14 +223,6 @@ public final class SearchIndexer {
   private static Row row(ResultSet row) throws SQLException {
     return new Row(
         row.getLong(1), new ConversationId(row.getLong(2), row.getLong(3)), row.getString(4));
-  }
-
-  private static Change change(ResultSet row) throws SQLException {
-    return new Change(
-        row.getLong(1),
-        row.getLong(2),
-        new ConversationId(row.getLong(3), row.getLong(4)),
-        row.getLong(5));
   }
 
   /// The terms in the full-text index, and the query expressions for it. A message is indexed with

@@ -131,7 +131,7 @@ public final class NewDirectories {
         OwnerOnly.createDirectory(directory);
         FileOwner.inherit(directory);
       }
-      DataDirectory.delete(directory.resolve("index.db"));
+      DataDirectory.delete(directory.resolve("search.db"));
       Files.move(added, directory.resolve("holdfast.db"), StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.sync(directory);
       DataDirectory.sync(ready.getParent());

@@ -13,15 +13,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The files of a data directory for snapshots: one that arrives, and a complete one with its
-/// index, to be installed at the next start.
+/// The files of a data directory for snapshots: one that arrives, and a complete one, to be
+/// installed at the next start.
 final class SnapshotFiles {
   /// The prefix of the names of files for `SnapshotTail`.
   static final String TAIL = "snapshot-tail-";
 
   private static final String ARRIVING = "snapshot-arriving.db";
   private static final String READY = "snapshot-ready.db";
-  private static final String INDEX = "snapshot-index.db";
 
   /// Files that a process may leave. Earlier versions had others.
   private static final String ANY = "(snapshot-|backup-out\\.db).*";
@@ -38,11 +37,6 @@ final class SnapshotFiles {
 
   Path ready() {
     return data.file(READY);
-  }
-
-  /// The index of the complete snapshot, or the one being built for the arriving snapshot.
-  Path index() {
-    return data.file(INDEX);
   }
 
   private Path installedMark() {
@@ -90,14 +84,10 @@ final class SnapshotFiles {
   /// have filled the disk.
   static void tidy(DataDirectory data, SpareRoom room) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
-    boolean isReady = Files.exists(files.ready());
     try (Stream<Path> all = Files.list(data.directory())) {
       for (Path file : all.toList()) {
         String name = file.getFileName().toString();
-        boolean isKept =
-            name.startsWith(ARRIVING)
-                || name.startsWith(READY)
-                || (isReady && name.startsWith(INDEX));
+        boolean isKept = name.startsWith(ARRIVING) || name.startsWith(READY);
         if (name.matches(ANY) && !isKept) {
           Files.delete(file);
         }
@@ -112,10 +102,9 @@ final class SnapshotFiles {
     }
   }
 
-  /// Deletes the complete snapshot that waits to be installed, and its index.
+  /// Deletes the complete snapshot that waits to be installed.
   void dropReady() throws IOException {
     DataDirectory.delete(ready());
-    DataDirectory.delete(index());
   }
 
   /// Copies a file, which must not change during that, to a new file for its owner only, and syncs

@@ -76,12 +76,9 @@ public final class SnapshotInstall {
       }
     }
     files.noteInstalled(complete.get().index());
-    DataDirectory.delete(data.index());
+    DataDirectory.delete(data.search());
     data.sync();
     files.rename(ready, data.main());
-    if (Files.exists(files.index())) {
-      files.rename(files.index(), data.index());
-    }
     log.info("installed the snapshot");
   }
 

@@ -2,8 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
-import holdfast.storage.index.IndexFile;
-import holdfast.storage.index.IndexRebuild;
+import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
@@ -108,10 +107,12 @@ public final class Snapshots implements SnapshotStore {
     } finally {
       copy.run("DETACH old");
     }
-    new IndexRebuild(copy, () -> room.require("the index of an arriving snapshot", 0))
-        .caughtUp(IndexFile.create(files.index(), memberKey), state.appliedId())
-        .close();
-    SnapshotFiles.force(files.index());
+    ConversationIndex.build(
+        copy,
+        () -> {
+          room.require("the index of an arriving snapshot", 0);
+          room.limit(copy);
+        });
     return state.position();
   }
 
@@ -124,9 +125,6 @@ public final class Snapshots implements SnapshotStore {
   @Override
   public void drop() throws IOException {
     arriving().drop();
-    if (!Files.exists(files.ready())) {
-      DataDirectory.delete(files.index());
-    }
   }
 
   @Override

@@ -185,8 +185,8 @@ public final class DataDirectory implements AutoCloseable {
     return file(MAIN);
   }
 
-  public Path index() {
-    return file("index.db");
+  public Path search() {
+    return file("search.db");
   }
 
   /// Prepares `main()` for opening: creates an empty file if it is missing, and rejects a file that

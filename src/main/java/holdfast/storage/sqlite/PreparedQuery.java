@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// A prepared statement for repeated use. Every result is closed here, because an open one would
 /// keep a read transaction open. Each use must set all parameters.
@@ -135,19 +134,6 @@ public final class PreparedQuery {
   /// The first column of the only row.
   public long number() {
     return first(row -> row.getLong(1)).orElseThrow();
-  }
-
-  /// Runs `work` in one read transaction of a connection.
-  ///
-  /// @param begin the connection's BEGIN
-  /// @param end the connection's COMMIT
-  public static <T> T inTransaction(PreparedQuery begin, PreparedQuery end, Supplier<T> work) {
-    begin.update();
-    try {
-      return work.get();
-    } finally {
-      end.update();
-    }
   }
 
   /// Converts the current row of a result.

@@ -11,8 +11,8 @@ public final class Schema {
   /// The file with the data that cannot be rebuilt. "HOLD".
   public static final Schema MAIN = new Schema(0x484F4C44, 1, SchemaSteps.MAIN);
 
-  /// The file with the index, which can be rebuilt. "HOLX".
-  public static final Schema INDEX = new Schema(0x484F4C58, 3, SchemaSteps.INDEX);
+  /// The file with the full-text index, which can be rebuilt. "HOLX".
+  public static final Schema SEARCH = new Schema(0x484F4C58, 1, SchemaSteps.SEARCH);
 
   /// The size of a database page, in bytes.
   public static final int PAGE_BYTES = 4096;

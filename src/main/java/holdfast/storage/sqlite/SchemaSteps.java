@@ -10,10 +10,10 @@ final class SchemaSteps {
   static final List<List<String>> MAIN =
       List.of(
           main1(), main2(), main3(), main4(), main5(), main6(), main7(), main8(), main9(), main10(),
-          main11(), main12());
+          main11(), main12(), main13());
 
-  /// The steps of the index, from version 3. Older ones are rebuilt.
-  static final List<List<String>> INDEX = List.of(index3(), index4(), index5());
+  /// The full-text index. A file of another version is rebuilt.
+  static final List<List<String>> SEARCH = List.of(search());
 
   private SchemaSteps() {}
 
@@ -316,35 +316,39 @@ final class SchemaSteps {
         .formatted(next.formatted("(1 << 39)"), next.formatted("(((first.id >> 39) + 1) << 39)"));
   }
 
-  private static List<String> index3() {
+  /// The index of conversations, which is local to this server. See `ConversationIndex`.
+  private static List<String> main13() {
     return List.of(
-        // id: everything up to it is merged; searched_id: also in message_words. member_key: the
-        // directory that this index belongs to.
-        """
-        CREATE TABLE merge_point(one INTEGER PRIMARY KEY CHECK (one = 1), id INTEGER NOT NULL,
-          member_key TEXT NOT NULL, searched_id INTEGER NOT NULL) STRICT
-        """,
-        // ids: of the messages from first_seq on, see PackedIds
+        // id: all messages and read marks up to it are in the next two tables.
+        "CREATE TABLE merge_point(one INTEGER PRIMARY KEY CHECK (one = 1), id INTEGER NOT NULL) STRICT",
+        "INSERT INTO merge_point VALUES (1, 0)",
+        // ids: of consecutive messages up to last_seq, eight bytes each, big-endian. The rows of a
+        // conversation have no gaps between them and never change.
         """
         CREATE TABLE message_index(low INTEGER NOT NULL, high INTEGER NOT NULL,
-          first_seq INTEGER NOT NULL, ids BLOB NOT NULL,
-          PRIMARY KEY (low, high, first_seq)) STRICT, WITHOUT ROWID
+          last_seq INTEGER NOT NULL, ids BLOB NOT NULL,
+          PRIMARY KEY (low, high, last_seq)) STRICT, WITHOUT ROWID
         """,
         """
-        CREATE TABLE head(low INTEGER NOT NULL, high INTEGER NOT NULL,
-          last_seq INTEGER NOT NULL, last_id INTEGER NOT NULL,
-          PRIMARY KEY (low, high)) STRICT, WITHOUT ROWID
+        CREATE TABLE read_position(low INTEGER NOT NULL, high INTEGER NOT NULL,
+          account INTEGER NOT NULL, seq INTEGER NOT NULL,
+          PRIMARY KEY (low, high, account)) STRICT, WITHOUT ROWID
         """,
-        // Direct conversations with at least one message
+        // Direct conversations, written with their first message.
         """
         CREATE TABLE account_conversation(account INTEGER NOT NULL,
           low INTEGER NOT NULL, high INTEGER NOT NULL,
           PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID
-        """,
+        """);
+  }
+
+  private static List<String> search() {
+    return List.of(
+        // id: everything up to it is in message_words. member_key: the directory that this file
+        // belongs to.
         """
-        CREATE TABLE read_position(account INTEGER NOT NULL,
-          low INTEGER NOT NULL, high INTEGER NOT NULL, seq INTEGER NOT NULL,
-          PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID
+        CREATE TABLE searched(one INTEGER PRIMARY KEY CHECK (one = 1), id INTEGER NOT NULL,
+          member_key TEXT NOT NULL) STRICT
         """,
         // rowid: the message's id. Records which messages have which words, but not where; matches
         // are checked in the text. See SearchTerms.
@@ -352,23 +356,5 @@ final class SchemaSteps {
         CREATE VIRTUAL TABLE message_words USING fts5(words, content='', contentless_delete=1,
           detail=none, tokenize="ascii tokenchars '_-'")
         """);
-  }
-
-  /// Blocks of requests, which a start reads instead of two million rows.
-  private static List<String> index4() {
-    return List.of(
-        // requests: all with ids above after_id up to last_id, see RequestBlock
-        """
-        CREATE TABLE request_block(last_id INTEGER PRIMARY KEY, after_id INTEGER NOT NULL,
-          checksum INTEGER NOT NULL, requests BLOB NOT NULL) STRICT
-        """);
-  }
-
-  /// Empties the full-text index, because words are folded differently. It is filled again in the
-  /// background.
-  private static List<String> index5() {
-    return List.of(
-        "INSERT INTO message_words(message_words) VALUES ('delete-all')",
-        "UPDATE merge_point SET searched_id = 0");
   }
 }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.ProgressHandler;
@@ -187,6 +188,28 @@ public final class Sqlite implements AutoCloseable {
         }
         onLocked.run();
       }
+    }
+  }
+
+  /// Runs `work` in a transaction that writes. Rolls it back if that throws.
+  public void inTransaction(Runnable work) {
+    begin();
+    try {
+      work.run();
+      run("COMMIT");
+    } catch (RuntimeException e) {
+      rollBack();
+      throw e;
+    }
+  }
+
+  /// Runs `work` in one read transaction.
+  public <T> T inSnapshot(Supplier<T> work) {
+    query("BEGIN").update();
+    try {
+      return work.get();
+    } finally {
+      query("COMMIT").update();
     }
   }
 

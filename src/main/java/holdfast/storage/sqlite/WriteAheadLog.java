@@ -23,8 +23,8 @@ public final class WriteAheadLog implements AutoCloseable {
   /// The state of the database after a commit.
   ///
   /// @param sequence the database includes everything up to this record of the redo log
-  /// @param rows the number of rows for the index since the start
-  public record Commit(long sequence, long rows) {}
+  /// @param appliedIndex its applied index
+  public record Commit(long sequence, long appliedIndex) {}
 
   /// @param durable receives what a sync made durable, on the thread that synced
   WriteAheadLog(Path path, Consumer<Commit> durable) throws IOException {
@@ -69,9 +69,9 @@ public final class WriteAheadLog implements AutoCloseable {
       this.opened = opened;
     }
 
-    /// The number of rows for the index that are committed but not on disk.
-    public long rowsBehind() {
-      return committed.rows() - synced.rows();
+    /// The number of applied entries that are committed but not on disk.
+    public long entriesBehind() {
+      return committed.appliedIndex() - synced.appliedIndex();
     }
 
     /// Waits until everything committed is on disk. Returns false if that was already so.

@@ -1,7 +1,6 @@
 package holdfast.storage.index;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -17,16 +16,11 @@ final class BackgroundThrottleTest {
   private final AtomicLong now = new AtomicLong(-SECOND);
   private final List<Long> rests = new ArrayList<>();
   private final BackgroundThrottle throttle =
-      new BackgroundThrottle(rows::get, now::get, this::rest, BackgroundThrottle.FLOODED);
-  private boolean somebodyWaits;
+      new BackgroundThrottle(rows::get, now::get, this::rest);
 
-  private boolean rest(long nanos) {
-    if (somebodyWaits) {
-      return false;
-    }
+  private void rest(long nanos) {
     rests.add(nanos);
     now.addAndGet(nanos);
-    return true;
   }
 
   /// The pause after a step at the end of a second in which this many rows arrived.
@@ -80,30 +74,5 @@ final class BackgroundThrottleTest {
     // Work before the last pause does not count again.
     now.addAndGet(3);
     assertEquals(3 * BackgroundThrottle.WRITING, throttle.restNanos());
-  }
-
-  @Test
-  void reportsUrgencyUntilTheNextStep() {
-    throttle.begin();
-    somebodyWaits = true;
-    throttle.breathe();
-    assertFalse(throttle.isUrgent(), "nothing was done yet");
-    now.addAndGet(BackgroundThrottle.PIECE_NANOS);
-    throttle.breathe();
-    assertTrue(throttle.isUrgent());
-    throttle.begin();
-    assertFalse(throttle.isUrgent());
-    assertEquals(List.of(), rests);
-  }
-
-  @Test
-  void mergingPausesLess() {
-    BackgroundThrottle merging =
-        new BackgroundThrottle(rows::get, now::get, this::rest, BackgroundThrottle.MERGING_MAX);
-    rows.addAndGet(BackgroundThrottle.FLOODED_ROWS);
-    now.addAndGet(SECOND);
-    merging.begin();
-    now.addAndGet(STEP);
-    assertEquals(BackgroundThrottle.MERGING_MAX * STEP, merging.restNanos());
   }
 }

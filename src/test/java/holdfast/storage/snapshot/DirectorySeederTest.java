@@ -313,6 +313,6 @@ final class DirectorySeederTest {
         assertFalse(rooms.isEmpty());
       }
     }
-    assertThrows(StoreException.class, () -> ChatDump.open(temp.resolve("source/index.db")));
+    assertThrows(StoreException.class, () -> ChatDump.open(temp.resolve("source/search.db")));
   }
 }

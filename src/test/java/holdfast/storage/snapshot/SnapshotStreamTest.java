@@ -17,6 +17,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
+import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
@@ -270,6 +271,7 @@ final class SnapshotStreamTest {
     // log_start, term_run and membership are copied, too; the others are local.
     known.addAll(List.of("identity", "hard_state", "log_start", "membership", "log", "term_run"));
     known.addAll(List.of("redo", "rescued", "unreplayable"));
+    known.addAll(ConversationIndex.TABLES);
     try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
       TreeSet<String> tables =
           new TreeSet<>(
@@ -296,7 +298,7 @@ final class SnapshotStreamTest {
         for (String table : SnapshotTables.OF_MESSAGES) {
           for (String change : List.of("UPDATE ", "DELETE FROM ", "REPLACE INTO ")) {
             boolean changes = text.matches("(?s).*" + change + table + "\\b.*");
-            assertFalse(changes && !file.endsWith("MessageRows.java"), file + ": " + table);
+            assertFalse(changes && !file.endsWith("SqliteChatState.java"), file + ": " + table);
           }
         }
       }

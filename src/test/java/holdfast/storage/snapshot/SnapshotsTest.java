@@ -116,10 +116,10 @@ final class SnapshotsTest {
             List.of(
                 "ballast",
                 "holdfast.db",
-                "index.db",
                 "lock",
                 "redo-1",
                 "redo-2",
+                "search.db",
                 "snapshot.installed"),
             mainFiles());
       }
@@ -127,31 +127,26 @@ final class SnapshotsTest {
   }
 
   @Test
-  void requestBlocksOfTheOldStateAreDropped() throws Exception {
+  void theIndexesOfTheOldStateAreDropped() throws Exception {
     ChatModel own = new ChatModel();
     RandomChat ownChat = new RandomChat(new SplittableRandom(12), own);
-    StoreSettings smallBlocks = new StoreSettings(32, 10, 0).blocksOf(4);
+    StoreSettings settings = new StoreSettings(32, 10, 0).withoutBackground();
+    Path search = temp.resolve("receiver/search.db");
     try (StoreBench source = source(400);
-        StoreBench receiver = new StoreBench(temp.resolve("receiver"), smallBlocks);
-        Sqlite index = Sqlite.openToRead(temp.resolve("receiver/index.db"), 100)) {
+        StoreBench receiver = new StoreBench(temp.resolve("receiver"), settings);
+        Sqlite words = Sqlite.open(search, 100)) {
       for (int i = 0; i < 100; i++) {
         Command command = ownChat.next();
         assertEquals(own.apply(command), receiver.write(command));
       }
-      while (blocks(index) == 0) {
-        Thread.onSpinWait();
-      }
+      words.run("UPDATE searched SET id = 100");
       receive(receiver.store, source.store);
     }
-    try (SqliteStore installed = receiver();
-        Sqlite index = Sqlite.openToRead(temp.resolve("receiver/index.db"), 100)) {
-      assertEquals(0, blocks(index));
+    try (SqliteStore installed = StoreBench.open(temp.resolve("receiver"), settings);
+        Sqlite words = Sqlite.openToRead(search, 100)) {
+      assertEquals(0, words.number("SELECT id FROM searched"));
       assertHoldsTheModel(installed);
     }
-  }
-
-  private static long blocks(Sqlite index) {
-    return index.number("SELECT count(*) FROM request_block");
   }
 
   /// The files in the receiver's directory, without SQLite's companion files.
@@ -296,7 +291,7 @@ final class SnapshotsTest {
   /// Every state of the directory that a crash during the install can leave.
   @Test
   void anInterruptedInstallIsCompletedByTheNextStart() throws Exception {
-    for (int step = 0; step < 6; step++) {
+    for (int step = 0; step < 5; step++) {
       Path directory = temp.resolve("cut" + step);
       String memberKey;
       try (StoreBench source = new StoreBench(temp.resolve("source" + step));
@@ -329,14 +324,11 @@ final class SnapshotsTest {
       Files.writeString(directory.resolve("snapshot.installed"), "3");
     }
     if (step >= 3) {
-      Files.delete(directory.resolve("index.db"));
+      Files.delete(directory.resolve("search.db"));
     }
     if (step >= 4) {
       Files.delete(main);
       Files.move(ready, main);
-    }
-    if (step >= 5) {
-      Files.move(directory.resolve("snapshot-index.db"), directory.resolve("index.db"));
     }
   }
 

@@ -106,8 +106,7 @@ final class SpareRoomTest {
   void aStartDeletesLeftoverCopiesFirst() throws Exception {
     source().close();
     Files.writeString(temp.resolve("holdfast.db"), "not a database");
-    for (String name :
-        List.of("snapshot-out.db", "backup-out.db", "snapshot-index.db", "snapshot-tail-7")) {
+    for (String name : List.of("snapshot-out.db", "backup-out.db", "snapshot-tail-7")) {
       Files.writeString(temp.resolve(name), "left over");
     }
     CommandCodec codec = new CommandCodec();

@@ -479,7 +479,7 @@ final class TimelineMoveTest {
       Files.writeString(directory.resolve("snapshot.installed"), "7");
     }
     if (step >= 3) {
-      Files.delete(directory.resolve("index.db"));
+      Files.delete(directory.resolve("search.db"));
     }
     if (step >= 4) {
       Files.delete(main);

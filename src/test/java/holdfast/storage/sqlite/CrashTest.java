@@ -41,7 +41,7 @@ final class CrashTest {
   private static final int KILLS = Cases.of(4);
   private static final int TRANSACTIONS = 60;
   private static final List<String> FILES =
-      List.of("holdfast.db", "holdfast.db-wal", "index.db", "index.db-wal", "redo-1", "redo-2");
+      List.of("holdfast.db", "holdfast.db-wal", "search.db", "search.db-wal", "redo-1", "redo-2");
 
   @TempDir Path temp;
 
@@ -269,7 +269,9 @@ final class CrashTest {
     Path data = temp.resolve("data");
     RandomGenerator random = new SplittableRandom(5);
     List<Long> walBytesAfter = new ArrayList<>();
-    try (SqliteStore store = StoreBench.open(data, new StoreSettings(16, 10, 0))) {
+    // No checkpoint may copy a part of the log that is cut off: it would have synced that first.
+    try (SqliteStore store =
+        StoreBench.open(data, new StoreSettings(16, 10, 0).withoutBackground())) {
       walBytesAfter.add(Files.size(data.resolve("holdfast.db-wal")));
       for (long n = 1; n <= TRANSACTIONS; n++) {
         store.beginStep(true);
@@ -304,7 +306,6 @@ final class CrashTest {
       whole++;
     }
     try (SqliteStore store = StoreBench.open(copy, StoreSettings.defaults())) {
-      // A checkpoint may have copied more into the file than the truncated log has.
       assertTrue(store.appliedIndex() >= whole, store.appliedIndex() + " of " + whole);
       if (store.appliedIndex() > 0) {
         assertWrittenUpTo(store, store.appliedIndex());

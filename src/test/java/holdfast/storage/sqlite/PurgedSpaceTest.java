@@ -13,9 +13,10 @@ import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.SnapshotCourier;
 import holdfast.storage.StoreBench;
+import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ConversationReads.Ended;
+import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.snapshot.SnapshotStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ final class PurgedSpaceTest {
 
   @BeforeEach
   void open() {
-    bench = new StoreBench(temp.resolve("data"));
+    bench = new StoreBench(temp.resolve("data"), new StoreSettings(400, 10, 0));
     RequestKey key = new RequestKey(0, Optional.of("alice"), "r", Digest.of(new byte[0]));
     bench.write(new Command.Register(time, key, "hash"));
   }
@@ -98,7 +99,7 @@ final class PurgedSpaceTest {
 
   private void awaitIndexed() {
     bench.reopen();
-    while (number(temp.resolve("data/index.db"), "SELECT searched_id FROM merge_point")
+    while (number(temp.resolve("data/search.db"), "SELECT id FROM searched")
         < bench.store.appliedId()) {
       Thread.onSpinWait();
     }
@@ -109,20 +110,23 @@ final class PurgedSpaceTest {
     closedRoom("#one");
     awaitIndexed();
     long full = inMain("PRAGMA page_count");
+    assertTrue(inMain("SELECT count(*) FROM message_index") > 10);
     purge();
     assertEquals(0, inMain("SELECT count(*) FROM message"));
     assertTrue(inMain("PRAGMA freelist_count") > full / 3, "free pages of " + full);
     awaitIndexed();
-    Path index = temp.resolve("data/index.db");
+    Path index = temp.resolve("data/search.db");
     assertEquals(
         0, number(index, "SELECT count(*) FROM message_words WHERE message_words MATCH 'squid'"));
-    assertTrue(number(index, "SELECT count(*) FROM message_index") <= 1);
+    assertTrue(inMain("SELECT count(*) FROM message_index") <= 1);
     closedRoom("#two");
     assertEquals(List.of(), bench.store.check().run(bench.store.appliedIndex()).faults());
     // An index that is made anew knows only what is left.
     purge();
     bench.store.close();
-    Files.delete(index);
+    try (Sqlite main = Sqlite.open(temp.resolve("data/holdfast.db"), 100)) {
+      ConversationIndex.build(main, () -> {});
+    }
     bench.reopen();
     assertEquals(List.of(), bench.reads().oldest(ConversationId.room(2), SLICE));
   }

@@ -1,7 +1,6 @@
 package holdfast.storage.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
@@ -11,8 +10,6 @@ import holdfast.storage.RandomChat;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +18,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A restarted server gives the same answer about each request as one that was never restarted,
-/// whatever blocks its index has.
+/// A restarted server gives the same answer about each request as one that was never restarted.
 final class RequestsAfterRestartTest {
   private static final int SEEDS = Cases.of(12);
   private static final int STARTS = 6;
@@ -30,21 +26,18 @@ final class RequestsAfterRestartTest {
   @TempDir Path temp;
 
   private final List<RequestKey> keys = new ArrayList<>();
-  private long blocksSeen;
 
   @Test
-  void answersAboutRequestsDoNotDependOnBlocks() throws IOException {
+  void answersAboutRequestsSurviveRestarts() {
     for (long seed = 0; seed < SEEDS; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
       ChatModel model = new ChatModel();
       RandomChat chat = new RandomChat(random, model);
       keys.clear();
-      StoreSettings settings = new StoreSettings(40, 10, 0).blocksOf(1 + random.nextInt(12));
+      StoreSettings settings = new StoreSettings(40, 10, 0);
       try (StoreBench bench = new StoreBench(temp.resolve("seed" + seed), settings)) {
         for (int start = 1; start <= STARTS; start++) {
           write(bench, model, chat, 40 + random.nextInt(200), random);
-          bench.store.close();
-          harm(bench.directory.resolve("index.db"), random, model.lastId());
           bench.reopen();
           for (RequestKey key : keys) {
             assertEquals(
@@ -55,7 +48,6 @@ final class RequestsAfterRestartTest {
         }
       }
     }
-    assertTrue(blocksSeen > 20L * SEEDS, blocksSeen + " blocks");
   }
 
   private void write(
@@ -80,29 +72,6 @@ final class RequestsAfterRestartTest {
         expected.add(model.apply(command));
       }
       assertEquals(expected, bench.write(batch));
-    }
-  }
-
-  /// Deletes or damages blocks, or makes them refer to commands that are not applied.
-  private void harm(Path index, RandomGenerator random, long lastId) throws IOException {
-    try (Sqlite sqlite = Sqlite.open(index, 100)) {
-      blocksSeen += sqlite.number("SELECT count(*) FROM request_block");
-      String some = " WHERE last_id %% 3 = %d".formatted(random.nextInt(3));
-      switch (random.nextInt(6)) {
-        case 0 -> {}
-        case 1 -> sqlite.run("DELETE FROM request_block" + some);
-        case 2 -> sqlite.run("UPDATE request_block SET requests = zeroblob(length(requests))");
-        case 3 -> sqlite.run("UPDATE request_block SET checksum = checksum + 1" + some);
-        case 4 -> sqlite.run("UPDATE request_block SET last_id = last_id + " + lastId + some);
-        case 5 -> {
-          sqlite.run("DROP TABLE request_block");
-          sqlite.run("PRAGMA user_version=3");
-        }
-        default -> throw new IllegalStateException();
-      }
-    }
-    if (random.nextInt(8) == 0) {
-      Files.delete(index);
     }
   }
 }

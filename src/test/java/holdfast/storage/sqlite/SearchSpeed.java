@@ -62,7 +62,7 @@ public final class SearchSpeed {
     System.out.printf(
         "%,d MB messages, %,d MB index%n",
         Files.size(directory.resolve("holdfast.db")) >> 20,
-        Files.size(directory.resolve("index.db")) >> 20);
+        Files.size(directory.resolve("search.db")) >> 20);
   }
 
   private void fill(long upTo) {
@@ -132,12 +132,12 @@ public final class SearchSpeed {
 
   private void awaitIndexed(Path directory) throws InterruptedException {
     long begun = System.nanoTime();
-    try (Sqlite sqlite = Sqlite.openToRead(directory.resolve("index.db"), 100)) {
-      long first = sqlite.number("SELECT searched_id FROM merge_point");
+    try (Sqlite sqlite = Sqlite.openToRead(directory.resolve("search.db"), 100)) {
+      long first = sqlite.number("SELECT id FROM searched");
       long now = first;
       while (now < store.appliedId()) {
         Thread.sleep(100);
-        now = sqlite.number("SELECT searched_id FROM merge_point");
+        now = sqlite.number("SELECT id FROM searched");
       }
       System.out.printf(
           "%,d behind, made searchable at %,.0f/s%n",

@@ -94,8 +94,8 @@ final class SearchTest {
   /// Waits until everything applied is indexed. The indexer looks at once when it starts.
   private void awaitIndexed() {
     bench.reopen();
-    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/index.db"), 100)) {
-      while (index.number("SELECT searched_id FROM merge_point") < bench.store.appliedId()) {
+    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
+      while (index.number("SELECT id FROM searched") < bench.store.appliedId()) {
         Thread.onSpinWait();
       }
     }
@@ -136,7 +136,7 @@ final class SearchTest {
     awaitIndexed();
     assertEquals(List.of(), found(BOB, "squid"));
     assertEquals(List.of(one), found(BOB, "octopus"));
-    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/index.db"), 100)) {
+    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
       assertEquals(
           0, index.number("SELECT count(*) FROM message_words WHERE message_words MATCH 'squid'"));
     }
@@ -159,7 +159,7 @@ final class SearchTest {
     }
     int changes = edited.size();
     awaitIndexed();
-    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/index.db"), 100)) {
+    try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
       String count = "SELECT count(*) FROM message_words WHERE message_words MATCH '%s'";
       assertEquals(
           sent.size() - 2 * changes, index.number(count.formatted("squid")), "squids in the index");
@@ -177,7 +177,7 @@ final class SearchTest {
     }
     awaitIndexed();
     bench.store.close();
-    Files.delete(temp.resolve("data/index.db"));
+    Files.delete(temp.resolve("data/search.db"));
     bench.reopen();
     assertEquals(ids, found(BOB, "number"));
     awaitIndexed();
@@ -185,11 +185,11 @@ final class SearchTest {
   }
 
   @Test
-  void anIndexWithWordsOfAnOlderVersionIsFilledAgain() {
+  void anIndexWithWordsOfAnotherVersionIsFilledAgain() {
     long street = send(TALK, "in der Straße");
     awaitIndexed();
     bench.store.close();
-    try (Sqlite index = Sqlite.open(temp.resolve("data/index.db"), 100)) {
+    try (Sqlite index = Sqlite.open(temp.resolve("data/search.db"), 100)) {
       index.run(
           "INSERT OR REPLACE INTO message_words(rowid, words) VALUES (%d, 'in der straße _a1 _a2')"
               .formatted(street));
@@ -206,8 +206,8 @@ final class SearchTest {
     long first = send(TALK, "an octopus");
     awaitIndexed();
     bench.store.close();
-    try (Sqlite index = Sqlite.open(temp.resolve("data/index.db"), 100)) {
-      index.run("UPDATE merge_point SET searched_id = 1000");
+    try (Sqlite index = Sqlite.open(temp.resolve("data/search.db"), 100)) {
+      index.run("UPDATE searched SET id = 1000");
       index.run(
           "INSERT INTO message_words(rowid, words) VALUES (%d, 'squid _a1 _a2')"
               .formatted(first + 1));

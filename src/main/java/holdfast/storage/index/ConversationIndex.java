@@ -1,0 +1,248 @@
+package holdfast.storage.index;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.storage.index.Memtable.Row;
+import holdfast.storage.index.Memtable.Run;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds messages by conversation and seq, and knows read positions. An SQL index would change a
+/// random page for each message. Instead, new rows are collected in a memtable. When it is full,
+/// the next one starts filling, and each row added to that merges a few rows of the full one into
+/// the database, in the writer's own transaction. So the work per message and the memory are
+/// bounded, and nobody waits for a merge.
+///
+/// The database has everything up to its merge point, and perhaps a part of the next memtable. A
+/// start adds the messages and read marks after the merge point again.
+///
+/// All methods but `read` belong to the thread that writes.
+public final class ConversationIndex {
+  private static final Logger log = LoggerFactory.getLogger(ConversationIndex.class);
+
+  /// The tables of the index. They are local to a server.
+  public static final List<String> TABLES =
+      List.of("message_index", "read_position", "account_conversation", "merge_point");
+
+  /// The full memtable is merged by the time the next one has this fraction of its weight: 1/2.
+  private static final int MERGE_PACE = 2;
+
+  /// The weight of both memtables while a copy gets its index.
+  private static final int BUILD_WEIGHT_MAX = 262_144;
+
+  /// The number of messages and read marks in one transaction of a start.
+  private static final int LOAD_ROWS = 8_192;
+
+  /// A start reports its progress after this many transactions.
+  private static final int LOAD_REPORT_STEPS = 128;
+
+  /// A start copies the write-ahead log into the file when it is longer than this.
+  private static final long LOAD_WAL_PAGES_MAX = (16L << 20) / Schema.PAGE_BYTES;
+
+  private final Sqlite main;
+  private final int tableWeightMax;
+
+  /// Replaced between transactions, once `older` is merged and committed.
+  private volatile Memtables memtables = new Memtables(new Memtable(), 0, new Memtable());
+
+  /// The rows of `older` that the open transaction has merged.
+  private final List<Row> merged = new ArrayList<>();
+
+  /// @param olderRows the number of rows that `older` had to merge when it became full
+  private record Memtables(Memtable older, int olderRows, Memtable filling) {}
+
+  /// A message or a read mark.
+  private record Stored(
+      long id, ConversationId conversation, long seq, long account, boolean isMessage) {}
+
+  private ConversationIndex(Sqlite main, int weightMax) {
+    this.main = main;
+    tableWeightMax = weightMax / 2;
+  }
+
+  /// Completes the index from its merge point. That is all messages in a restored database.
+  ///
+  /// @param main the connection that writes, with no open transaction
+  /// @param weightMax the limit of both memtables together (see `Memtable.weight`)
+  public static ConversationIndex open(Sqlite main, int weightMax) {
+    ConversationIndex index = new ConversationIndex(main, weightMax);
+    index.load(() -> {});
+    return index;
+  }
+
+  /// Builds the index of a copy from nothing, so that a start has little left to do.
+  ///
+  /// @param beforeStep called regularly; an exception ends the work
+  public static void build(Sqlite copy, Runnable beforeStep) {
+    copy.inTransaction(() -> {
+      TABLES.forEach(table -> copy.run("DELETE FROM " + table));
+      copy.run("INSERT INTO merge_point VALUES (1, 0)");
+    });
+    new ConversationIndex(copy, BUILD_WEIGHT_MAX).load(beforeStep);
+  }
+
+  private void load(Runnable beforeStep) {
+    long appliedId = main.number("SELECT applied_id FROM state");
+    List<Stored> rows = storedAfter(main.number("SELECT id FROM merge_point"));
+    for (int step = 1; !rows.isEmpty(); step++) {
+      List<Stored> added = rows;
+      long lastId = rows.getLast().id;
+      if (lastId > appliedId) {
+        throw new DiskFailedException(
+            main.file(), "row %d is stored, but only %d is applied".formatted(lastId, appliedId));
+      }
+      beforeStep.run();
+      main.inTransaction(() -> added.forEach(this::addAgain));
+      committed();
+      if (main.checkpoint(Sqlite.CheckpointMode.NOOP).pages() > LOAD_WAL_PAGES_MAX) {
+        main.checkpoint(Sqlite.CheckpointMode.PASSIVE);
+      }
+      if (step % LOAD_REPORT_STEPS == 0) {
+        log.info("{}: indexing messages, at id {} of {}", main.file(), lastId, appliedId);
+      }
+      rows = storedAfter(lastId);
+    }
+  }
+
+  /// Both tables are in log order, so SQLite merges them without sorting.
+  private List<Stored> storedAfter(long id) {
+    return main.query(
+            """
+            SELECT id, low, high, seq, sender, 1 FROM message WHERE id > ?1
+            UNION ALL SELECT id, low, high, seq, account, 0 FROM mark WHERE id > ?1
+            ORDER BY id LIMIT ?2
+            """)
+        .with(id, Math.min(LOAD_ROWS, tableWeightMax))
+        .list(row ->
+            new Stored(
+                row.getLong(1),
+                new ConversationId(row.getLong(2), row.getLong(3)),
+                row.getLong(4),
+                row.getLong(5),
+                row.getBoolean(6)));
+  }
+
+  /// Adds a row that may be merged already, or follow messages that were purged since.
+  private void addAgain(Stored row) {
+    long lastSeq = rows().lastSeq(row.conversation);
+    if (!row.isMessage || row.seq <= lastSeq) {
+      addMark(row.id, row.account, row.conversation, row.seq);
+      return;
+    }
+    if (row.seq > lastSeq + 1) {
+      dropBefore(row.conversation, row.seq);
+      listDirect(row.conversation);
+    }
+    addMessage(row.id, row.account, row.conversation, row.seq);
+  }
+
+  /// Adds a message, which also moves its sender's read position.
+  public void addMessage(long id, long sender, ConversationId conversation, long seq) {
+    if (seq == 1) {
+      listDirect(conversation);
+    }
+    memtables.filling.addMessage(id, conversation, seq);
+    addMark(id, sender, conversation, seq);
+  }
+
+  private void listDirect(ConversationId conversation) {
+    if (!conversation.isRoom()) {
+      main.query("INSERT OR IGNORE INTO account_conversation VALUES (?1, ?1, ?2), (?2, ?1, ?2)")
+          .with(conversation.low(), conversation.high())
+          .update();
+    }
+  }
+
+  /// Moves a read position, and merges the rows that are due.
+  public void addMark(long id, long account, ConversationId conversation, long seq) {
+    Memtables now = memtables;
+    now.filling.addPosition(id, account, conversation, seq);
+    long due = now.olderRows * now.filling.weight() * MERGE_PACE / tableWeightMax;
+    while (now.older.unmerged.size() > Math.max(0, now.olderRows - due)) {
+      merged.add(now.older.unmerged.removeFirst());
+      merge(now.older, merged.getLast());
+      if (now.older.unmerged.isEmpty()) {
+        main.query("UPDATE merge_point SET id = ?").with(now.older.lastId()).update();
+      }
+    }
+  }
+
+  private void merge(Memtable from, Row row) {
+    ConversationId conversation = row.conversation();
+    if (row.account() != 0) {
+      long seq = from.readSeq(row.account(), conversation, Long.MAX_VALUE);
+      main.query(
+              "INSERT INTO read_position VALUES (?1, ?2, ?3, ?4)"
+                  + " ON CONFLICT DO UPDATE SET seq = ?4 WHERE seq < ?4")
+          .with(conversation.low(), conversation.high(), row.account(), seq)
+          .update();
+      return;
+    }
+    Optional<Run> run = from.run(conversation, Long.MAX_VALUE);
+    int count = Math.min(Memtable.ROW_IDS_MAX, run.map(Run::count).orElse(0) - row.offset());
+    if (count > 0) {
+      ByteBuffer ids = ByteBuffer.allocate(count * Long.BYTES);
+      ids.asLongBuffer().put(run.orElseThrow().ids(), row.offset(), count);
+      long lastSeq = run.orElseThrow().firstSeq() + row.offset() + count - 1;
+      main.query("INSERT INTO message_index VALUES (?, ?, ?, ?)")
+          .with(conversation.low(), conversation.high(), lastSeq)
+          .set(4, ids.array())
+          .update();
+    }
+  }
+
+  /// Forgets the messages before `seq`, which are purged. Some stay, because ids are packed or
+  /// still in memory.
+  public void dropBefore(ConversationId conversation, long seq) {
+    main.query("DELETE FROM message_index WHERE low = ? AND high = ? AND last_seq < ?")
+        .with(conversation.low(), conversation.high(), seq)
+        .update();
+  }
+
+  /// The open transaction was committed.
+  public void committed() {
+    merged.clear();
+    Memtable filling = memtables.filling;
+    filling.committed();
+    if (filling.weight() >= tableWeightMax) {
+      memtables = new Memtables(filling, filling.unmerged.size(), new Memtable());
+    }
+  }
+
+  /// The open transaction was rolled back.
+  public void rolledBack() {
+    memtables.older.unmerged.addAll(merged);
+    merged.clear();
+    memtables.filling.rolledBack();
+  }
+
+  /// The index as the writer sees it, with its open transaction.
+  public IndexRows rows() {
+    return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE);
+  }
+
+  /// Runs `work` in one snapshot of `reader`, for any thread. If the memtables were replaced while
+  /// the snapshot began, rows could be in neither, so it begins again.
+  public <T> T read(Sqlite reader, Function<IndexRows, T> work) {
+    Optional<T> done = Optional.empty();
+    while (done.isEmpty()) {
+      Memtables seen = memtables;
+      done =
+          reader.inSnapshot(() -> {
+            long appliedId = reader.query("SELECT applied_id FROM state").number();
+            return seen.equals(memtables)
+                ? Optional.of(
+                    work.apply(new IndexRows(reader, seen.older, seen.filling, appliedId)))
+                : Optional.empty();
+          });
+    }
+    return done.get();
+  }
+}
