@@ -13,35 +13,30 @@ import java.util.Optional;
 
 /// Blocks, profiles, preferences, login sessions, invitations, invite codes and bans, through the
 /// writing connection.
-abstract class AccountRelations implements ChatState {
-
-  final Sqlite main;
-  final ChatRows rows;
+abstract sealed class AccountRelations extends ChatRows implements ChatState
+    permits SqliteChatState {
 
   AccountRelations(Sqlite main) {
-    this.main = main;
-    rows = new ChatRows(main);
+    super(main);
+  }
+
+  final int count(String sql, long... values) {
+    return Math.toIntExact(main.query(sql).with(values).number());
   }
 
   final boolean blocksAnybody(long account) {
-    return main.query("SELECT EXISTS (SELECT 1 FROM block WHERE account = ?)")
-            .with(account)
-            .number()
-        > 0;
+    return count("SELECT EXISTS (SELECT 1 FROM block WHERE account = ?)", account) > 0;
   }
 
   @Override
   public boolean isBlocked(long account, long blocked) {
-    return main.query("SELECT count(*) FROM block WHERE account = ? AND blocked = ?")
-            .with(account, blocked)
-            .number()
+    return count("SELECT count(*) FROM block WHERE account = ? AND blocked = ?", account, blocked)
         > 0;
   }
 
   @Override
   public int blockCount(long account) {
-    return Math.toIntExact(
-        main.query("SELECT count(*) FROM block WHERE account = ?").with(account).number());
+    return count("SELECT count(*) FROM block WHERE account = ?", account);
   }
 
   @Override
@@ -86,8 +81,7 @@ abstract class AccountRelations implements ChatState {
 
   @Override
   public int preferenceCount(long account) {
-    return Math.toIntExact(
-        main.query("SELECT count(*) FROM preference WHERE account = ?").with(account).number());
+    return count("SELECT count(*) FROM preference WHERE account = ?", account);
   }
 
   @Override
@@ -176,16 +170,13 @@ abstract class AccountRelations implements ChatState {
 
   @Override
   public boolean isInvited(long room, long account) {
-    return main.query("SELECT count(*) FROM invitation WHERE room = ? AND account = ?")
-            .with(room, account)
-            .number()
+    return count("SELECT count(*) FROM invitation WHERE room = ? AND account = ?", room, account)
         > 0;
   }
 
   @Override
   public int invitationCount(long room) {
-    return Math.toIntExact(
-        main.query("SELECT count(*) FROM invitation WHERE room = ?").with(room).number());
+    return count("SELECT count(*) FROM invitation WHERE room = ?", room);
   }
 
   @Override
@@ -209,16 +200,12 @@ abstract class AccountRelations implements ChatState {
 
   @Override
   public boolean isBanned(long room, long account) {
-    return main.query("SELECT count(*) FROM ban WHERE room = ? AND account = ?")
-            .with(room, account)
-            .number()
-        > 0;
+    return count("SELECT count(*) FROM ban WHERE room = ? AND account = ?", room, account) > 0;
   }
 
   @Override
   public int banCount(long room) {
-    return Math.toIntExact(
-        main.query("SELECT count(*) FROM ban WHERE room = ?").with(room).number());
+    return count("SELECT count(*) FROM ban WHERE room = ?", room);
   }
 
   @Override
@@ -234,11 +221,6 @@ abstract class AccountRelations implements ChatState {
   }
 
   @Override
-  public Optional<InviteCode> inviteCode(Digest code) {
-    return rows.inviteCode(code);
-  }
-
-  @Override
   public Optional<InviteCode> inviteCodeWithId(long high) {
     return main.query(ChatRows.INVITE_CODES + " WHERE high = ?")
         .with(high)
@@ -247,8 +229,7 @@ abstract class AccountRelations implements ChatState {
 
   @Override
   public int inviteCodeCount(long room) {
-    return Math.toIntExact(
-        main.query("SELECT count(*) FROM invite_code WHERE room = ?").with(room).number());
+    return count("SELECT count(*) FROM invite_code WHERE room = ?", room);
   }
 
   @Override
@@ -277,16 +258,6 @@ abstract class AccountRelations implements ChatState {
   @Override
   public void removeInviteCodesUntil(long time) {
     main.query("DELETE FROM invite_code WHERE until <= ?").with(time).update();
-  }
-
-  @Override
-  public Optional<Webhook> webhook(Digest secret) {
-    return rows.webhook(secret);
-  }
-
-  @Override
-  public List<Webhook> webhooks(long room) {
-    return rows.webhooks(room);
   }
 
   @Override

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /// Look-ups of chat rows by key through one connection, and the conversion of rows and
 /// enumerations.
-public final class ChatRows {
+public sealed class ChatRows permits AccountRelations {
   static final String ACCOUNT_COLUMNS =
       "id, username, password_hash, generation, created, last_seen, deleted, disabled, reset,"
           + " uninvited";
@@ -53,7 +53,7 @@ public final class ChatRows {
 
   private static final String MEMBER_COLUMNS = "room, account, role, joined";
 
-  private final Sqlite main;
+  final Sqlite main;
 
   public ChatRows(Sqlite main) {
     this.main = main;

@@ -60,11 +60,11 @@ public final class SqliteChatState extends AccountRelations {
     this.index = index;
     messages = new MessageRows(main);
     files = new FileRows(main);
-    accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
-    names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
+    accounts = new RowCache<>(ACCOUNTS_MAX, super::account);
+    names = new RowCache<>(NAMES_MAX, name -> super.accountNamed(name).map(Account::id));
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
-    rooms = new RowCache<>(ROOMS_MAX, rows::room);
-    members = new RowCache<>(MEMBERS_MAX, key -> rows.member(key.room(), key.account()));
+    rooms = new RowCache<>(ROOMS_MAX, super::room);
+    members = new RowCache<>(MEMBERS_MAX, key -> super.member(key.room(), key.account()));
   }
 
   @Override
@@ -158,30 +158,18 @@ public final class SqliteChatState extends AccountRelations {
   public void freeName(long account, String newName) {
     names.forget(account(account).orElseThrow().username());
     names.forget(newName);
-    accounts.forget(account);
-    mustChange(
-        main.query("UPDATE account SET username = ? WHERE id = ?").set(1, newName).set(2, account),
-        "account",
-        account);
+    mustChange(updateAccount(account, "username = ?2").set(2, newName));
     removeBlocksAgainst(account);
   }
 
   @Override
   public void setGeneration(long account, long generation) {
-    accounts.forget(account);
-    mustChange(
-        main.query("UPDATE account SET generation = ? WHERE id = ?").with(generation, account),
-        "account",
-        account);
+    mustChange(updateAccount(account, "generation = ?2").set(2, generation));
   }
 
   @Override
   public void setLastSeen(long account, long time) {
-    accounts.forget(account);
-    mustChange(
-        main.query("UPDATE account SET last_seen = ? WHERE id = ?").with(time, account),
-        "account",
-        account);
+    mustChange(updateAccount(account, "last_seen = ?2").set(2, time));
   }
 
   @Override
@@ -196,20 +184,12 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setDisabled(long account, long time) {
-    accounts.forget(account);
-    mustChange(
-        main.query("UPDATE account SET disabled = ? WHERE id = ?").with(time, account),
-        "account",
-        account);
+    mustChange(updateAccount(account, "disabled = ?2").set(2, time));
   }
 
   @Override
   public void setInvited(long account) {
-    accounts.forget(account);
-    mustChange(
-        main.query("UPDATE account SET uninvited = 0 WHERE id = ?").with(account),
-        "account",
-        account);
+    mustChange(updateAccount(account, "uninvited = 0"));
   }
 
   @Override
@@ -229,15 +209,11 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
-    accounts.forget(account);
     mustChange(
-        main.query("UPDATE account SET password_hash = ?, deleted = ?, reset = ? WHERE id = ?")
-            .set(1, passwordHash)
-            .set(2, deleted)
-            .set(3, reset)
-            .set(4, account),
-        "account",
-        account);
+        updateAccount(account, "password_hash = ?2, deleted = ?3, reset = ?4")
+            .set(2, passwordHash)
+            .set(3, deleted)
+            .set(4, reset));
   }
 
   @Override
@@ -263,11 +239,6 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
-  public Optional<Room> roomNamed(String name) {
-    return rows.roomNamed(name);
-  }
-
-  @Override
   public void addRoom(Room room) {
     rooms.forget(room.id());
     main.query(
@@ -282,9 +253,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void closeRoom(long room, long time) {
-    rooms.forget(room);
-    mustChange(
-        main.query("UPDATE room SET closed = ? WHERE id = ?").with(time, room), "room", room);
+    mustChange(updateRoom(room, "closed = ?2").set(2, time));
     removeAllFrom(room);
   }
 
@@ -298,30 +267,18 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setTopic(long room, String topic) {
-    rooms.forget(room);
-    mustChange(
-        main.query("UPDATE room SET topic = ? WHERE id = ?").set(1, topic).set(2, room),
-        "room",
-        room);
+    mustChange(updateRoom(room, "topic = ?2").set(2, topic));
   }
 
   @Override
   public void setPrivate(long room, boolean isPrivate) {
-    rooms.forget(room);
-    mustChange(
-        main.query("UPDATE room SET private = ? WHERE id = ?").with(isPrivate ? 1 : 0, room),
-        "room",
-        room);
+    mustChange(updateRoom(room, "private = ?2").set(2, isPrivate ? 1 : 0));
   }
 
   @Override
   public void setPins(long room, List<Long> seqs) {
-    rooms.forget(room);
     String text = seqs.stream().map(Object::toString).collect(Collectors.joining(" "));
-    mustChange(
-        main.query("UPDATE room SET pins = ? WHERE id = ?").set(1, text).set(2, room),
-        "room",
-        room);
+    mustChange(updateRoom(room, "pins = ?2").set(2, text));
   }
 
   @Override
@@ -342,17 +299,12 @@ public final class SqliteChatState extends AccountRelations {
   public void removeMember(long room, long account) {
     members.forget(new MemberKey(room, account));
     mustChange(
-        main.query("DELETE FROM room_member WHERE room = ? AND account = ?").with(room, account),
-        "member",
-        account);
+        main.query("DELETE FROM room_member WHERE room = ? AND account = ?").with(room, account));
     countMembers(room, -1);
   }
 
   private void countMembers(long room, int more) {
-    mustChange(
-        main.query("UPDATE room SET members = members + ? WHERE id = ?").with(more, room),
-        "room",
-        room);
+    mustChange(main.query("UPDATE room SET members = members + ? WHERE id = ?").with(more, room));
   }
 
   @Override
@@ -360,25 +312,20 @@ public final class SqliteChatState extends AccountRelations {
     members.forget(new MemberKey(room, account));
     mustChange(
         main.query("UPDATE room_member SET role = ? WHERE room = ? AND account = ?")
-            .with(ChatRows.codeOf(role), room, account),
-        "member",
-        account);
+            .with(ChatRows.codeOf(role), room, account));
   }
 
   @Override
   public int memberCount(long room) {
-    return Math.toIntExact(
-        main.query("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)")
-            .with(room)
-            .number());
+    return count("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)", room);
   }
 
   @Override
   public int ownerCount(long room) {
-    return Math.toIntExact(
-        main.query("SELECT count(*) FROM room_member WHERE room = ? AND role = ?")
-            .with(room, ChatRows.codeOf(RoomRole.OWNER))
-            .number());
+    return count(
+        "SELECT count(*) FROM room_member WHERE room = ? AND role = ?",
+        room,
+        ChatRows.codeOf(RoomRole.OWNER));
   }
 
   @Override
@@ -390,16 +337,6 @@ public final class SqliteChatState extends AccountRelations {
                 + "), role DESC, joined LIMIT 1")
         .with(room, leaving)
         .first(ChatRows::readMember);
-  }
-
-  @Override
-  public List<Long> roomsOf(long account) {
-    return rows.roomsOf(account);
-  }
-
-  @Override
-  public Optional<Message> message(long id) {
-    return rows.message(id);
   }
 
   @Override
@@ -451,18 +388,14 @@ public final class SqliteChatState extends AccountRelations {
         main.query("UPDATE message SET text = ?, edited = ? WHERE id = ?")
             .set(1, text)
             .set(2, edited)
-            .set(3, message),
-        "message",
-        message);
+            .set(3, message));
   }
 
   @Override
   public void deleteMessage(long message) {
     mustChange(
         main.query("UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?")
-            .with(message),
-        "message",
-        message);
+            .with(message));
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
@@ -470,7 +403,7 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void purgeMessage(long message) {
     message(message).ifPresent(purged -> index.dropBefore(purged.conversation(), purged.seq()));
-    mustChange(main.query("DELETE FROM message WHERE id = ?").with(message), "message", message);
+    mustChange(main.query("DELETE FROM message WHERE id = ?").with(message));
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
@@ -505,9 +438,7 @@ public final class SqliteChatState extends AccountRelations {
   public void removeReaction(Reaction reaction) {
     mustChange(
         main.query("DELETE FROM reaction WHERE message = ? AND id = ?")
-            .with(reaction.message(), reaction.id()),
-        "reaction",
-        reaction.id());
+            .with(reaction.message(), reaction.id()));
   }
 
   @Override
@@ -625,8 +556,20 @@ public final class SqliteChatState extends AccountRelations {
     index.rolledBack();
   }
 
-  private static void mustChange(PreparedQuery query, String what, long id) {
-    Check.that(query.update() == 1, "no %s %d", what, id);
+  /// A statement that changes an account. `assignments` has the parameters from 2 on.
+  private PreparedQuery updateAccount(long account, String assignments) {
+    accounts.forget(account);
+    return main.query("UPDATE account SET " + assignments + " WHERE id = ?1").with(account);
+  }
+
+  /// A statement that changes a room. `assignments` has the parameters from 2 on.
+  private PreparedQuery updateRoom(long room, String assignments) {
+    rooms.forget(room);
+    return main.query("UPDATE room SET " + assignments + " WHERE id = ?1").with(room);
+  }
+
+  private static void mustChange(PreparedQuery query) {
+    Check.that(query.update() == 1, "the row to change is missing");
   }
 
   /// An LRU cache of rows by key for the replica thread, because rules look up the same accounts
