@@ -16,7 +16,7 @@ MODULES_ADDED=jdk.management,jdk.unsupported,jdk.jcmd,jdk.jfr
 MODULES_UNUSED='java.desktop'
 
 # The pages for people who run it.
-PAGES="GUIDE OPERATING PROTOCOL DESIGN DECISIONS"
+PAGES="GUIDE OPERATING PROTOCOL DESIGN DECISIONS CHANGELOG"
 
 say() { printf '%s\n' "$*" >&2; }
 

@@ -382,7 +382,7 @@ public sealed interface ClientRequest {
     public React {
       conversation = Rules.conversation("conversation", conversation);
       Rules.seq("seq", seq);
-      Rules.emoji(emoji, remove);
+      Rules.emoji(emoji);
     }
   }
 

@@ -9,11 +9,9 @@ import java.util.Optional;
 /// founds a cluster with a new id, so a token of another history is recognised, even if both
 /// histories have commands with the same id.
 ///
-/// @param tag names the cluster; empty in tokens of the first form, which did not name it and which
-///   servers no longer give out
-record ClusterToken(Optional<String> tag, List<Long> numbers) {
+/// @param tag names the cluster
+record ClusterToken(String tag, List<Long> numbers) {
   private static final char FORM = '2';
-  private static final char FIRST_FORM = '1';
   private static final int TAG_DIGITS = 8;
 
   ClusterToken {
@@ -38,17 +36,15 @@ record ClusterToken(Optional<String> tag, List<Long> numbers) {
   /// Reads a token with `count` numbers. Empty if no server gave out this text.
   static Optional<ClusterToken> read(char kind, String text, int count) {
     String[] fields = text.split("\\.", -1);
-    int first = fields.length - count;
-    boolean named = first == 2 && fields[0].equals("" + kind + FORM) && isTag(fields[1]);
-    if (!named && !(first == 1 && fields[0].equals("" + kind + FIRST_FORM))) {
+    if (fields.length != 2 + count || !fields[0].equals("" + kind + FORM) || !isTag(fields[1])) {
       return Optional.empty();
     }
     List<Long> numbers = new ArrayList<>();
-    for (int i = first; i < fields.length; i++) {
+    for (int i = 2; i < fields.length; i++) {
       Base36.parse(fields[i], Long.MAX_VALUE).ifPresent(numbers::add);
     }
     return numbers.size() == count
-        ? Optional.of(new ClusterToken(named ? Optional.of(fields[1]) : Optional.empty(), numbers))
+        ? Optional.of(new ClusterToken(fields[1], numbers))
         : Optional.empty();
   }
 
@@ -58,7 +54,7 @@ record ClusterToken(Optional<String> tag, List<Long> numbers) {
   }
 
   boolean isOf(String clusterId) {
-    return tag.equals(Optional.of(tagOf(clusterId)));
+    return tag.equals(tagOf(clusterId));
   }
 
   /// Numbers of 0 or more in base 36, each in exactly one form.

@@ -26,8 +26,7 @@ public final class EventCursor {
   }
 
   /// The position that `text` was made of. Empty if the cursor is of another cluster than
-  /// `clusterId`, of a version that did not name the cluster, or no cursor: the client cannot
-  /// resume and must reload.
+  /// `clusterId`, or no cursor: the client cannot resume and must reload.
   public static Optional<Position> positionIn(String clusterId, String text) {
     return read(text).filter(token -> token.isOf(clusterId)).map(_ -> position(text));
   }

@@ -13,8 +13,8 @@ public final class IndexToken {
     return ClusterToken.text(KIND, clusterId, id);
   }
 
-  /// The id that `text` was made of. Empty if the token is of another cluster than `clusterId`, of
-  /// a version that did not name the cluster, or no token.
+  /// The id that `text` was made of. Empty if the token is of another cluster than `clusterId`, or
+  /// no token.
   public static Optional<Long> idIn(String clusterId, String text) {
     return ClusterToken.read(KIND, text, 1)
         .filter(token -> token.isOf(clusterId))

@@ -265,13 +265,12 @@ final class Rules {
     }
   }
 
-  /// @param remove an emoji of an earlier version may still be taken back
-  static void emoji(String emoji, boolean remove) {
+  static void emoji(String emoji) {
     TextRules.checkLine("emoji", emoji, 1, EMOJI_CHARACTERS_MAX);
     if (emoji.codePoints().anyMatch(TextRules::isSpace)) {
       throw invalid("`emoji` has white space in it");
     }
-    if (!remove && emoji.codePoints().allMatch(TextRules::isInvisible)) {
+    if (emoji.codePoints().allMatch(TextRules::isInvisible)) {
       throw invalid("`emoji` has only invisible characters");
     }
   }

@@ -85,13 +85,9 @@ public sealed interface ServerEvent {
   record MessageEdited(String conversation, long seq, String text, long edited, String cursor)
       implements ServerEvent {}
 
-  /// `by`: who deleted them; empty from a server of an earlier version.
+  /// `by`: who deleted them.
   record MessageDeleted(
-      String conversation,
-      List<Long> seqs,
-      @As(absent = "") String by,
-      Optional<String> reason,
-      String cursor)
+      String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)
       implements ServerEvent {}
 
   record Reaction(

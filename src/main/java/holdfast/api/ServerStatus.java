@@ -13,7 +13,7 @@ import java.util.Optional;
 /// @param up it answered a heartbeat within the election timeout (or is the server asked)
 /// @param lagMs how long ago, by the primary's clock, it last had everything; 0: up to date
 /// @param clients connections on its client port
-/// @param vitals absent: never heard, or an older version
+/// @param vitals absent: never heard
 /// @param why why it is not up, as the end of a sentence that begins with the server, and what to
 ///   do
 /// @param distance absent: near, or not known

@@ -16,9 +16,6 @@ import java.util.Set;
 
 /// The rules for accounts, their profiles and preferences, and the accounts they block.
 final class AccountRules {
-  /// The version in which new accounts may enter `#general`. Servers before it ignore that.
-  private static final int GENERAL_VERSION = 5;
-
   /// Sessions that an account sees; beyond, the one not used for longest is forgotten, but valid.
   private static final int SESSIONS_MAX = 64;
 
@@ -27,15 +24,6 @@ final class AccountRules {
 
   /// Push subscriptions of an account; beyond, that of the session not used for longest ends.
   private static final int SUBSCRIPTIONS_MAX = 16;
-
-  /// The version of commands from which on a disabled account's rooms get another owner.
-  private static final int OWNERS_VERSION = 3;
-
-  /// The version of commands from which on a session ends with the one that signed it in.
-  private static final int ASKER_VERSION = 5;
-
-  /// The version of commands from which on blocks also hold for invitations and reasons.
-  static final int BLOCKS_VERSION = 5;
 
   private final ChatState state;
   private final ChatLimits limits;
@@ -112,7 +100,7 @@ final class AccountRules {
           Refusal.BAD_REQUEST, "there is no such session; SESSIONS lists those that there are");
     }
     Set<Long> ending = new LinkedHashSet<>(List.of(id));
-    if (id != own && state.commandVersion() >= ASKER_VERSION) {
+    if (id != own) {
       addSignedInBy(ending, account, own);
     }
     List<LoginSession> valid =
@@ -156,7 +144,7 @@ final class AccountRules {
     seen(
         new Command.SeenSession(
             account, use.generation(), use.session(), use.client(), change.time()),
-        state.commandVersion() >= ASKER_VERSION ? use.asker() : 0,
+        use.asker(),
         change.time());
     return change.done();
   }
@@ -204,15 +192,14 @@ final class AccountRules {
     if (refused.isPresent()) {
       return refused.get();
     }
-    boolean entersGeneral = register.general() && state.commandVersion() >= GENERAL_VERSION;
-    boolean isFirst = entersGeneral && !state.hasPasswords();
+    boolean isFirst = register.general() && !state.hasPasswords();
     if (guest.isPresent()) {
       state.setPassword(account, register.passwordHash());
     } else {
       add(change, register.username(), register.passwordHash(), true);
     }
     register.inviteCode().ifPresent(code -> invites.onRegistered(change, account, code));
-    if (entersGeneral) {
+    if (register.general()) {
       rooms.enterGeneral(change, account, isFirst);
     }
     return change.done();
@@ -268,7 +255,7 @@ final class AccountRules {
             0,
             0,
             0,
-            uninvited && state.commandVersion() >= ASKER_VERSION));
+            uninvited));
   }
 
   Outcome logoutAll(ChatChange change, long account) {
@@ -315,8 +302,7 @@ final class AccountRules {
     if (account.get().isDisabled() != disable.disabled()) {
       state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
       invalidateTokens(change, disable.account(), change.id(), false);
-      // Earlier versions did not, and all servers must do the same.
-      if (disable.disabled() && state.commandVersion() >= OWNERS_VERSION) {
+      if (disable.disabled()) {
         rooms.addOwners(change, disable.account());
       }
     }
@@ -428,9 +414,7 @@ final class AccountRules {
           "you block " + limits.blocksMax() + " accounts, which is the limit; unblock one first");
     }
     state.addBlock(account, blocked);
-    if (state.commandVersion() >= BLOCKS_VERSION) {
-      rooms.removeInvitations(account, blocked);
-    }
+    rooms.removeInvitations(account, blocked);
     return change.done();
   }
 

@@ -152,7 +152,6 @@ final class ChatRules {
     return delete.reason().isPresent()
             && !delete.forMe()
             && !delete.conversation().isRoom()
-            && state.commandVersion() >= AccountRules.BLOCKS_VERSION
             && state.isBlocked(delete.conversation().other(actor), actor)
         ? Optional.of(AccountRules.blocked(change))
         : Optional.empty();

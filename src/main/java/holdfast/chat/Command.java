@@ -10,7 +10,6 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.check.As;
-import holdfast.check.Since;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,7 +42,6 @@ public sealed interface Command {
 
   /// The last-seen times of accounts whose last connection closed. Created by servers, not by
   /// clients.
-  @Since(1)
   record Seen(long time, List<Long> accounts) implements Command {
     public Seen {
       accounts = List.copyOf(accounts);
@@ -51,7 +49,6 @@ public sealed interface Command {
   }
 
   /// Login sessions that began or whose connection closed. Created by servers, not by clients.
-  @Since(3)
   record Sessions(long time, List<SeenSession> sessions) implements Command {
     public Sessions {
       sessions = List.copyOf(sessions);
@@ -65,7 +62,6 @@ public sealed interface Command {
 
   /// Deletes messages of a conversation that no account has been able to read for a day
   /// (`MessageRules.purge`). Proposed by the primary.
-  @Since(5)
   record Purge(long time, ConversationId conversation, List<Long> messages) implements Command {
     public Purge {
       messages = List.copyOf(messages);
@@ -83,15 +79,13 @@ public sealed interface Command {
   /// `passwordHash` is the complete Argon2id string with salt and parameters, computed by the
   /// server that accepted the request. `inviteCode` is the digest of a code, as everywhere here.
   /// `guest`: the account of that name, which keeps everything and is a guest's no more; 0: none.
-  /// `general`: the account enters `#general`, which the first account creates; ignored until all
-  /// servers know it, so that people can sign up during an upgrade.
-  @Since(1)
+  /// `general`: the account enters `#general`, which the first account creates.
   record Register(
       long time,
       RequestKey request,
       String passwordHash,
-      @Since(3) Optional<Digest> inviteCode,
-      @As(UNLESS_ZERO) @Since(4) long guest,
+      Optional<Digest> inviteCode,
+      @As(UNLESS_ZERO) long guest,
       @As(UNLESS_ZERO) boolean general)
       implements Write {
     /// A registration without an invite code.
@@ -112,7 +106,6 @@ public sealed interface Command {
   }
 
   /// Makes an account without a password, for a guest. `DeleteAccount` ends it.
-  @Since(4)
   record EnterAsGuest(long time, RequestKey request) implements Write {
     /// The guest's name, by which the request is known.
     public String username() {
@@ -121,20 +114,17 @@ public sealed interface Command {
   }
 
   /// Invalidates all tokens of the account by raising its generation.
-  @Since(1)
   record LogoutAll(long time, RequestKey request) implements Write {}
 
   /// Ends one login session of the account: its token becomes void. If another session asks, those
   /// that `session` signed in end, too, but not the one that asks.
   ///
   /// @param own the session that asks; 0: unknown
-  @Since(3)
   record EndSession(long time, RequestKey request, long session, @As(UNLESS_ZERO) long own)
       implements Write {}
 
   /// Uses up a ticket: begins the login session `session`, unless it has begun already. `asker` is
   /// the session that asked for the ticket, `until` the time from which on it is void.
-  @Since(3)
   record UseTicket(
       long time,
       RequestKey request,
@@ -148,7 +138,6 @@ public sealed interface Command {
   /// Changes the password and invalidates all tokens. `verified` is the digest of the password hash
   /// that the old password was checked against; the command is refused if the account has another
   /// one by now.
-  @Since(1)
   record SetPassword(long time, RequestKey request, String passwordHash, Digest verified)
       implements Write {}
 
@@ -156,51 +145,42 @@ public sealed interface Command {
   sealed interface OperatorWrite extends Write {}
 
   /// Sets a one-time password and invalidates all tokens.
-  @Since(2)
   record ResetPassword(
       long time, RequestKey request, @As(name = "whom") long account, String passwordHash)
       implements OperatorWrite {}
 
   /// Invalidates all tokens of the account and refuses further ones, or ends that.
-  @Since(2)
   record DisableAccount(
       long time, RequestKey request, @As(name = "whom") long account, boolean disabled)
       implements OperatorWrite {}
 
   /// Ends one login session of `account`, with those that it signed in.
-  @Since(3)
   record EndAccountSession(
       long time, RequestKey request, @As(name = "whom") long account, long session)
       implements OperatorWrite {}
 
   /// Makes an account with a one-time password.
-  @Since(3)
   record CreateAccount(long time, RequestKey request, String username, String passwordHash)
       implements OperatorWrite {}
 
-  @Since(3)
   record SetRegistration(long time, RequestKey request, Registration registration)
       implements OperatorWrite {}
 
   /// Refuses all later writes of clients and operators, or ends that. A backup that is made in
   /// between lacks nothing.
-  @Since(7)
   record SetReadOnly(long time, RequestKey request, boolean readOnly) implements OperatorWrite {
     /// The preference of account 0 that exists while the cluster is read-only.
     public static final String PREFERENCE = "read-only";
   }
 
   /// Makes the account an owner of the room, and a member, if it is none.
-  @Since(3)
   record GiveRoom(long time, RequestKey request, long room, @As(name = "whom") long account)
       implements OperatorWrite {}
 
   /// Shows a text to everybody.
   ///
   /// @param seconds for how long also to those who come later; 0: as long as any
-  @Since(2)
-  record Announce(
-      long time, RequestKey request, String text, @As(UNLESS_ZERO) @Since(3) long seconds)
+  record Announce(long time, RequestKey request, String text, @As(UNLESS_ZERO) long seconds)
       implements OperatorWrite {
     /// One without an end of its own.
     public Announce(long time, RequestKey request, String text) {
@@ -210,7 +190,6 @@ public sealed interface Command {
 
   /// Deletes the account; `verified` as in `SetPassword`. A guest's is deleted when they leave, by
   /// them or by the primary, and its name is free again.
-  @Since(1)
   record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
     /// A guest leaves once, so one id will do: a second command is a repeat.
     private static final String LEFT = "~left";
@@ -229,46 +208,39 @@ public sealed interface Command {
   }
 
   /// Sets a preference, or removes it if there is no value. Account 0 has those of the cluster.
-  @Since(1)
   record SetPreference(long time, RequestKey request, String name, Optional<String> value)
       implements Write {}
 
   /// Sets the account's real name, its face, or both. What is absent stays; an empty text removes
   /// it. `folded` as in `Profile`: folding depends on the Unicode version of a server.
-  @Since(6)
   record SetProfile(
       long time, RequestKey request, Optional<String> name, String folded, Optional<String> face)
       implements Write {}
 
   /// Sets the push subscription of a login session, or removes it.
-  @Since(6)
   record SetPush(
       long time, RequestKey request, long session, Optional<LoginSession.Subscription> subscription)
       implements Write {}
 
   /// Removes a subscription that its push service no longer knows. Proposed by the primary.
-  @Since(6)
   record EndPush(long time, RequestKey request, String endpoint) implements Write {}
 
   /// Refuses further direct messages from `blocked`.
-  @Since(1)
   record Block(long time, RequestKey request, long blocked) implements Write {}
 
-  @Since(1)
   record Unblock(long time, RequestKey request, long blocked) implements Write {}
 
   /// `replyTo` is the id of the answered message in the same conversation. `notice`: see
   /// [holdfast.chat.model.Message]. A majority of the voters had the `files` on disk before the
   /// command was proposed.
-  @Since(1)
   record Send(
       long time,
       RequestKey request,
       ConversationId conversation,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) @Since(4) boolean notice,
-      @As(UNLESS_ZERO) @Since(6) List<Attachment> files)
+      @As(UNLESS_ZERO) boolean notice,
+      @As(UNLESS_ZERO) List<Attachment> files)
       implements Write {
     /// A message without files.
     public Send(
@@ -293,20 +265,18 @@ public sealed interface Command {
   }
 
   /// Changes the text of a message of the account.
-  @Since(1)
   record Edit(long time, RequestKey request, ConversationId conversation, long message, String text)
       implements Write {}
 
   /// Replaces `messages` (ids) with tombstones for everyone. With `forMe`, only hides them from the
   /// account. `reason` is told to the others.
-  @Since(1)
   record Delete(
       long time,
       RequestKey request,
       ConversationId conversation,
       List<Long> messages,
       boolean forMe,
-      @Since(4) Optional<String> reason)
+      Optional<String> reason)
       implements Write {
     public Delete {
       messages = List.copyOf(messages);
@@ -324,7 +294,6 @@ public sealed interface Command {
   }
 
   /// Adds `emoji` to a message, or removes it with `remove`.
-  @Since(1)
   record React(
       long time,
       RequestKey request,
@@ -335,11 +304,9 @@ public sealed interface Command {
       implements Write {}
 
   /// Marks messages as read up to the id `message`; 0 if the conversation is empty.
-  @Since(1)
   record MarkRead(long time, RequestKey request, ConversationId conversation, long message)
       implements Write {}
 
-  @Since(1)
   record CreateRoom(
       long time,
       RequestKey request,
@@ -348,11 +315,9 @@ public sealed interface Command {
       @As(name = "private") boolean isPrivate)
       implements Write {}
 
-  @Since(1)
   record JoinRoom(long time, RequestKey request, long room) implements Write {}
 
-  @Since(1)
-  record LeaveRoom(long time, RequestKey request, long room, @Since(4) Optional<String> reason)
+  record LeaveRoom(long time, RequestKey request, long room, Optional<String> reason)
       implements Write {
     /// A departure without a reason.
     public LeaveRoom(long time, RequestKey request, long room) {
@@ -361,18 +326,16 @@ public sealed interface Command {
   }
 
   /// Allows `account` to join the room.
-  @Since(1)
   record Invite(long time, RequestKey request, long room, @As(name = "whom") long account)
       implements Write {}
 
   /// Removes `account` from the room, or cancels its invitation.
-  @Since(1)
   record Kick(
       long time,
       RequestKey request,
       long room,
       @As(name = "whom") long account,
-      @Since(4) Optional<String> reason)
+      Optional<String> reason)
       implements Write {
     /// A removal without a reason.
     public Kick(long time, RequestKey request, long room, long account) {
@@ -382,11 +345,9 @@ public sealed interface Command {
 
   /// Removes `account` from the room as `Kick` does, and keeps it from joining and from being
   /// invited.
-  @Since(2)
   record Ban(long time, RequestKey request, long room, @As(name = "whom") long account)
       implements Write {}
 
-  @Since(2)
   record Unban(long time, RequestKey request, long room, @As(name = "whom") long account)
       implements Write {}
 
@@ -395,7 +356,6 @@ public sealed interface Command {
 
   /// Makes, changes or removes an invite code. It is valid for `uses` accounts, which enter `room`,
   /// and for `days`; 0 uses: removed. An operator's has the account 0 and needs no room (0).
-  @Since(3)
   record SetInviteCode(
       long time,
       RequestKey request,
@@ -406,49 +366,40 @@ public sealed interface Command {
       implements InviteWrite {}
 
   /// Enters the room of an invite code.
-  @Since(3)
   record UseInviteCode(long time, RequestKey request, @As(name = "invite_code") Digest code)
       implements InviteWrite {}
 
-  @Since(1)
   record SetRole(
       long time, RequestKey request, long room, @As(name = "whom") long account, RoomRole role)
       implements Write {}
 
   /// Adds a message to the account's saved ones, or removes it.
-  @Since(6)
   record Save(
       long time, RequestKey request, ConversationId conversation, long message, boolean remove)
       implements Write {}
 
   /// Pins a message of the room, or ends that.
-  @Since(3)
   record Pin(long time, RequestKey request, long room, long message, boolean remove)
       implements Write {}
 
-  @Since(1)
   record SetTopic(long time, RequestKey request, long room, String topic) implements Write {}
 
   /// About webhooks.
   sealed interface WebhookWrite extends Write {}
 
   /// Makes a webhook for the room, and an account for its `name` if there is none.
-  @Since(6)
   record CreateWebhook(long time, RequestKey request, long room, Digest secret, String name)
       implements WebhookWrite {}
 
   /// `webhook`: see `Webhook.id`.
-  @Since(6)
   record EndWebhook(long time, RequestKey request, long room, String webhook)
       implements WebhookWrite {}
 
   /// Sends a notice to the room of a webhook. The request is that of the webhook's account.
-  @Since(6)
   record PostWebhook(long time, RequestKey request, Digest secret, String text)
       implements WebhookWrite {}
 
   /// Decides whether one needs an invitation to join.
-  @Since(4)
   record SetPrivate(
       long time, RequestKey request, long room, @As(name = "private") boolean isPrivate)
       implements Write {}

@@ -19,9 +19,6 @@ final class InviteRules {
   /// The maximum number of valid codes for one room, and of those for none.
   static final int CODES_MAX = 1_000;
 
-  /// The version of commands from which on a code does not bring back who was kicked since.
-  private static final int KICKS_VERSION = 5;
-
   private final ChatState state;
   private final RoomRules rooms;
 
@@ -68,9 +65,7 @@ final class InviteRules {
             actor,
             set.uses(),
             until,
-            existing
-                .map(InviteCode::made)
-                .orElse(state.commandVersion() >= KICKS_VERSION ? change.id() : 0)));
+            existing.map(InviteCode::made).orElse(change.id())));
     return change.done();
   }
 
@@ -158,8 +153,7 @@ final class InviteRules {
   }
 
   private Optional<Outcome> kickedRefusal(ChatChange change, long account, InviteCode code) {
-    return state.commandVersion() >= KICKS_VERSION
-            && state.wasKickedSince(code.made(), code.room(), account)
+    return state.wasKickedSince(code.made(), code.room(), account)
         ? Optional.of(
             change.refused(
                 Refusal.FORBIDDEN,

@@ -37,9 +37,6 @@ final class MessageRules {
   /// All members of a room are mentioned at most once in this time, ms.
   private static final long ALL_PAUSE_MS = 60_000;
 
-  /// The version of commands since which all members can be mentioned at once.
-  private static final int ALL_VERSION = 5;
-
   private final ChatState state;
 
   MessageRules(ChatState state) {
@@ -227,9 +224,8 @@ final class MessageRules {
   /// Whether a new message mentions all members of its room. Guests cannot do that.
   Message.Kind kindOf(ChatChange change, Command.Send send, long sender) {
     boolean isToAll =
-        state.commandVersion() >= ALL_VERSION
-            && send.conversation().isRoom()
-            && Mentions.namesIn(send.text(), state.commandVersion()).stream()
+        send.conversation().isRoom()
+            && Mentions.namesIn(send.text()).stream()
                 .anyMatch(name -> ALL.contains(name) && state.accountNamed(name).isEmpty())
             && state.account(sender).filter(Account::isGuest).isEmpty()
             && state
@@ -250,7 +246,7 @@ final class MessageRules {
     if (message.kind() == Message.Kind.TO_ALL) {
       mentioned.add(ChatState.ALL_MEMBERS);
     } else {
-      for (String name : Mentions.namesIn(message.text(), state.commandVersion())) {
+      for (String name : Mentions.namesIn(message.text())) {
         state
             .accountNamed(name)
             .map(Account::id)
@@ -284,9 +280,6 @@ final class MessageRules {
   /// Finds mentions in a text: `@name`, but not behind a letter or digit that a name may have, so
   /// that an e-mail address is no mention. Many scripts have no spaces between words.
   static final class Mentions {
-    /// The version of commands since which letters of other scripts may stand before a mention.
-    private static final int ALL_SCRIPTS_VERSION = 4;
-
     /// The maximum number of names in one text; more are ignored.
     static final int NAMES_MAX = 8;
 
@@ -301,9 +294,7 @@ final class MessageRules {
 
     /// The possible usernames in `text`, folded. A name may end with a dot or a dash, and so may a
     /// sentence: such a name is returned with and without those characters.
-    ///
-    /// @param version of the cluster's commands: all servers must find the same
-    static Set<String> namesIn(String text, int version) {
+    static Set<String> namesIn(String text) {
       Set<String> names = new LinkedHashSet<>();
       int found = 0;
       for (int at = text.indexOf('@');
@@ -313,11 +304,7 @@ final class MessageRules {
         while (end < text.length() && isNameCharacter(text.charAt(end))) {
           end++;
         }
-        boolean begins =
-            at == 0
-                || !(version >= ALL_SCRIPTS_VERSION
-                    ? isLetterOrDigit(text.charAt(at - 1))
-                    : Character.isLetterOrDigit(text.codePointBefore(at)));
+        boolean begins = at == 0 || !isLetterOrDigit(text.charAt(at - 1));
         if (begins && end > at + 1 && isLetterOrDigit(text.charAt(at + 1))) {
           found++;
           addNames(text.substring(at + 1, end).toLowerCase(Locale.ROOT), names);

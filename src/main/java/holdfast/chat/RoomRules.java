@@ -20,9 +20,6 @@ final class RoomRules {
   /// Pinned messages of a room. They fit into one frame with their texts.
   static final int PINS_MAX = 20;
 
-  /// The version of commands from which on the events say that a member's account is deleted.
-  private static final int GONE_VERSION = 4;
-
   private static final String GENERAL = "#general";
 
   /// Rooms that a guest may be in.
@@ -194,9 +191,7 @@ final class RoomRules {
       return noSuchRoom(change);
     }
     Optional<RoomMember> leaver = state.member(room, account);
-    if (leaver.isEmpty()
-        && state.commandVersion() >= AccountRules.BLOCKS_VERSION
-        && state.isInvited(room, account)) {
+    if (leaver.isEmpty() && state.isInvited(room, account)) {
       state.removeInvitation(room, account);
       return change.done();
     }
@@ -209,10 +204,8 @@ final class RoomRules {
 
   /// Removes a deleted account from its rooms, in the order of their ids.
   void leaveAll(ChatChange change, long account) {
-    // Earlier versions did not say it, and all servers must do the same.
-    String detail = state.commandVersion() >= GONE_VERSION ? ChatEvent.RoomChanged.GONE : "";
     for (long room : state.roomsOf(account)) {
-      removeLeaver(change, state.member(room, account).orElseThrow(), detail);
+      removeLeaver(change, state.member(room, account).orElseThrow(), ChatEvent.RoomChanged.GONE);
     }
   }
 
@@ -250,14 +243,12 @@ final class RoomRules {
     if (barred.isPresent()) {
       return barred.get();
     }
-    if (state.commandVersion() >= AccountRules.BLOCKS_VERSION) {
-      if (state.isBlocked(account, actor)) {
-        return AccountRules.blocked(change);
-      }
-      if (isGuest(actor)) {
-        return change.refused(
-            Refusal.FORBIDDEN, "guests cannot invite others; choose a password first");
-      }
+    if (state.isBlocked(account, actor)) {
+      return AccountRules.blocked(change);
+    }
+    if (isGuest(actor)) {
+      return change.refused(
+          Refusal.FORBIDDEN, "guests cannot invite others; choose a password first");
     }
     if (!hasRole(actor, room, RoomRole.MODERATOR)) {
       return moderatorsOnly(change);

@@ -180,11 +180,6 @@ public final class HoldfastCommand implements Runnable {
 
   private static int onUsageError(ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
-    Optional<String> renamed = renamed(List.of(arguments));
-    if (renamed.isPresent()) {
-      command.getErr().println("holdfast: " + renamed.get());
-      return ExitStatus.USAGE_ERROR;
-    }
     String problem = failure.getMessage();
     List<String> meant = List.of();
     if (failure instanceof UnmatchedArgumentException unmatched) {
@@ -198,35 +193,6 @@ public final class HoldfastCommand implements Runnable {
             + (meant.isEmpty() ? "" : "; did you mean " + String.join(" or ", meant) + "?"));
     err.println("Help: " + command.getCommandSpec().qualifiedName() + " --help");
     return ExitStatus.USAGE_ERROR;
-  }
-
-  /// Commands of earlier versions, each followed by its present name.
-  private static final List<String> RENAMED =
-      List.of(
-          "admin owner", "user owner",
-          "admin invite", "user invite",
-          "admin announce", "user announce",
-          "admin survive", "survivor continue",
-          "admin unreplayable", "survivor unreplayable",
-          "enroll", "join",
-          "recover", "restore",
-          "restore --try", "check",
-          "irc", "user irc",
-          "up --join", "add");
-
-  private static Optional<String> renamed(List<String> arguments) {
-    String sentence = "`%s` is now `%s`";
-    for (int i = 0; i < RENAMED.size(); i += 2) {
-      List<String> words = List.of(RENAMED.get(i).split(" ", -1));
-      if (!arguments.isEmpty()
-          && arguments.getFirst().equals(words.getFirst())
-          && arguments.containsAll(words)) {
-        return Optional.of(sentence.formatted(RENAMED.get(i), RENAMED.get(i + 1)));
-      }
-    }
-    return arguments.size() > 1 && arguments.getFirst().equals("admin")
-        ? Optional.of(sentence.formatted("admin " + arguments.get(1), arguments.get(1)))
-        : Optional.empty();
   }
 
   /// Called without a subcommand.

@@ -139,14 +139,13 @@ final class OpenCommand extends ConfiguredCommand {
   }
 
   private static boolean isNamed(ServerConfig config) {
-    return config.web().names().findAny().isPresent();
+    return config.web().url().isPresent();
   }
 
   /// The address for everybody: that of the configuration, or else of the machine of server `own`.
   static String address(ServerConfig config, Member own) {
     if (isNamed(config)) {
-      // In files of earlier versions `web.url` is one server's, and `web.origins` has that for all.
-      return config.web().origins().stream().findFirst().or(config.web()::url).orElseThrow();
+      return config.web().url().orElseThrow();
     }
     String host = MemberReader.isLoopback(own.host()) ? OwnHost.onNetwork() : own.host();
     int port = config.web().address().orElseThrow().portFor(own.clientPort());

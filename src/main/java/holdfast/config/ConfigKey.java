@@ -19,7 +19,7 @@ enum ConfigKey {
   BACKUP_KEEP("backup.keep", Kind.COUNT, "7", 1, 1_000),
   HTTP_ADDRESS("http.address", Kind.ADDRESS_OR_OFF, "127.0.0.1", 0, 65_535),
   WEB_ADDRESS("web.address", Kind.ADDRESS_OR_OFF, "127.0.0.1", 0, 65_535),
-  WEB_URL("web.url", Kind.URLS, "", 1, 1),
+  WEB_URL("web.url", Kind.URL, "", 1, 1),
   WEB_SERVERS("web.servers", Kind.URL_OF_EACH, "", 1, 1),
   IRC_PORT("irc.port", Kind.PORT_OR_OFF, "off", 1, ConfigParsers.PORT_MAX),
   ELECTION_TIMEOUT("election.timeout", Kind.RANGE, "600ms-1200ms", 30, 600_000),
@@ -30,44 +30,15 @@ enum ConfigKey {
   SURVIVOR_TAKEOVER("survivor.takeover", Kind.DURATION_OR_OFF, "off", 100, 3_600_000),
   LOG_FORMAT("log.format", Kind.LOG_FORMAT, "text", 0, 1),
 
-  // Of earlier versions, and read in this one for the last time, but for the name.
+  // Not for operators: the defaults suit every cluster, but tests need other values.
 
-  /// A cluster keeps the name that it has: its certificates are made with it.
-  CLUSTER_NAME("cluster.name", Kind.NAME, "holdfast", 1, 64, ""),
+  /// Certificates are made with it, so a cluster keeps the name that it has.
+  CLUSTER_NAME("cluster.name", Kind.NAME, "holdfast", 1, 64),
   CLUSTER_SECRET(
-      "cluster.secret",
-      Kind.TEXT,
-      "",
-      ClusterSecret.LENGTH_MIN,
-      ClusterSecret.LENGTH_MAX,
-      "write the secret into the file cluster.secret beside servers.properties"),
-  WEB_ORIGINS(
-      "web.origins",
-      Kind.URLS,
-      "",
-      1,
-      64,
-      "write the address that people are given as web.url, and how a page reaches server N as web.servers"),
-  REQUEST_TIMEOUT(
-      "request.timeout", Kind.DURATION, "5s", 100, 60_000, "a write is answered within 5 s"),
-  IDLE_TIMEOUT(
-      "idle.timeout",
-      Kind.DURATION,
-      "10m",
-      1_000,
-      86_400_000,
-      "a silent client is disconnected after 10 minutes"),
-  CONNECTIONS_MAX(
-      "connections.max",
-      Kind.COUNT,
-      "16384",
-      1,
-      1 << 20,
-      "a server takes 16,384 connections, or what the limit on open files allows"),
-  RATE_WRITES(
-      "rate.writes", Kind.COUNT, "0", 0, 1_000_000, "requests of different accounts take turns"),
-  RATE_REQUESTS(
-      "rate.requests", Kind.COUNT, "0", 0, 1_000_000, "requests of different accounts take turns");
+      "cluster.secret", Kind.TEXT, "", ClusterSecret.LENGTH_MIN, ClusterSecret.LENGTH_MAX),
+  REQUEST_TIMEOUT("request.timeout", Kind.DURATION, "5s", 100, 60_000),
+  IDLE_TIMEOUT("idle.timeout", Kind.DURATION, "10m", 1_000, 86_400_000),
+  CONNECTIONS_MAX("connections.max", Kind.COUNT, "16384", 1, 1 << 20);
 
   /// The format of a value.
   enum Kind {
@@ -78,8 +49,8 @@ enum ConfigKey {
     SWITCH,
     /// A host, with or without a port; or `off`.
     ADDRESS_OR_OFF,
-    /// Addresses of pages without a path, separated by commas.
-    URLS,
+    /// The address of a page, without a path.
+    URL,
     /// The address of a page without a path, with `{N}` for the server's number.
     URL_OF_EACH,
     /// A port, or `off`.
@@ -102,37 +73,19 @@ enum ConfigKey {
   private final String byDefault;
   private final long min;
   private final long max;
-  private final Optional<String> instead;
 
   /// `min` and `max` are in characters, milliseconds, bytes or a count, depending on the kind.
   ConfigKey(String key, Kind kind, String byDefault, long min, long max) {
-    this(key, kind, byDefault, min, max, Optional.empty());
-  }
-
-  /// A setting of earlier versions.
-  ///
-  /// @param instead what holds without it, or what to do; empty: nothing is to be done
-  ConfigKey(String key, Kind kind, String byDefault, long min, long max, String instead) {
-    this(key, kind, byDefault, min, max, Optional.of(instead));
-  }
-
-  ConfigKey(String key, Kind kind, String byDefault, long min, long max, Optional<String> instead) {
     this.key = key;
     this.kind = kind;
     this.byDefault = byDefault;
     this.min = min;
     this.max = max;
-    this.instead = instead;
   }
 
-  /// The settings of this version.
-  static Stream<ConfigKey> current() {
-    return Arrays.stream(values()).filter(setting -> setting.instead.isEmpty());
-  }
-
-  /// For a setting of earlier versions: what holds without it, or what to do.
-  Optional<String> instead() {
-    return instead.filter(text -> !text.isEmpty());
+  /// The settings for operators.
+  static Stream<ConfigKey> documented() {
+    return Arrays.stream(values()).takeWhile(setting -> setting != CLUSTER_NAME);
   }
 
   String key() {
@@ -164,9 +117,7 @@ enum ConfigKey {
       case FILE -> "a path, relative to the folder of this file";
       case SWITCH -> "yes or no";
       case ADDRESS_OR_OFF -> "off, HOST or HOST:PORT";
-      case URLS ->
-          "like https://chat.example.org or https://chat.example.org:8443, without a path"
-              + (max > 1 ? "; up to " + max + ", separated by commas" : "");
+      case URL -> "like https://chat.example.org or https://chat.example.org:8443, without a path";
       case URL_OF_EACH -> "like https://s{N}.chat.example.org, with {N} for the server's number";
       case PORT_OR_OFF -> "off, or a port from " + min + " to " + max;
       case DURATION_OR_OFF -> "off, or " + durationAllowed();
@@ -210,7 +161,7 @@ enum ConfigKey {
   static Optional<String> nearest(String key) {
     String best = "";
     int bestDistance = Integer.MAX_VALUE;
-    for (ConfigKey setting : current().toList()) {
+    for (ConfigKey setting : documented().toList()) {
       int distance = distance(key, setting.key);
       if (distance < bestDistance) {
         best = setting.key;

@@ -4,9 +4,7 @@ import holdfast.check.TextFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +14,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Collects the values from the file, the environment and `--set`; later ones override earlier
 /// ones. Rejects unknown keys. `ServerConfig` checks the values.
@@ -26,21 +23,6 @@ final class ConfigReader {
 
   private static final Pattern SERVER_VARIABLE = Pattern.compile("HOLDFAST_SERVER_(\\d+)");
   private static final String PREFIX = "HOLDFAST_";
-
-  /// Settings of earlier versions, which are ignored, and what holds instead.
-  private static final Map<String, String> REMOVED =
-      Map.of(
-          "clock.skew.max", "`status` warns of clocks that differ by 10 s",
-          "frame.max.bytes", "a client's frame has at most 262,144 bytes",
-          "heartbeat.interval", "a primary sends a heartbeat every 100 ms",
-          "index.tail.max", "262,144 messages may wait for the index",
-          "peer.frame.max.bytes", "a frame between servers has at most 4 MiB",
-          "peer.plaintext", "what servers send to other machines is always encrypted",
-          "requests.kept", "an account's requests are remembered however much others ask for",
-          "requests.kept.total", "2,000,000 requests are remembered, the same on every server");
-
-  /// How many requests every server remembers: outcomes of writes depend on it.
-  private static final String REQUESTS_KEPT = "2000000";
 
   /// Variables that Kubernetes and Docker create for a service whose name begins with `holdfast`,
   /// such as `HOLDFAST_TLS_SERVICE_HOST`.
@@ -70,36 +52,6 @@ final class ConfigReader {
       given.put(value.key(), value);
     }
     return given;
-  }
-
-  /// Refuses a rolling upgrade of servers that had another value than all have now: the databases
-  /// of old and new ones would differ.
-  static void checkRemoved(Collection<ConfigValue> given) throws ConfigException {
-    for (ConfigValue value : given) {
-      if (value.key().equals("requests.kept.total") && !value.value().equals(REQUESTS_KEPT)) {
-        throw value.refused(
-            "all servers remember 2,000,000 requests in this version, so older ones must not run"
-                + " beside it: delete this setting everywhere, stop all servers, then start them");
-      }
-    }
-  }
-
-  /// A sentence for each given setting of an earlier version.
-  static List<String> warnings(Collection<ConfigValue> given) {
-    List<String> warnings = new ArrayList<>();
-    for (ConfigValue value : given) {
-      Optional.ofNullable(REMOVED.get(value.key()))
-          .ifPresent(why ->
-              warnings.add(
-                  "%s: %s is ignored, delete it: %s".formatted(value.where(), value.key(), why)));
-      ConfigKey.named(value.key())
-          .flatMap(ConfigKey::instead)
-          .ifPresent(why ->
-              warnings.add(
-                  "%s: %s is read for the last time, delete it: %s"
-                      .formatted(value.where(), value.key(), why)));
-    }
-    return warnings;
   }
 
   private static Map<String, ConfigValue> fromFile(Path file) throws ConfigException {
@@ -159,8 +111,8 @@ final class ConfigReader {
       return Optional.of(known(new ConfigValue("server." + server.group(1), value, where)));
     }
     Optional<String> setting =
-        Stream.concat(
-                Arrays.stream(ConfigKey.values()).map(ConfigKey::key), REMOVED.keySet().stream())
+        Arrays.stream(ConfigKey.values())
+            .map(ConfigKey::key)
             .filter(key -> ConfigKey.variable(key).equals(name))
             .findFirst();
     if (setting.isPresent()) {
@@ -187,9 +139,7 @@ final class ConfigReader {
 
   private static ConfigValue known(ConfigValue entry) throws ConfigException {
     String key = entry.key();
-    if (ConfigKey.named(key).isPresent()
-        || REMOVED.containsKey(key)
-        || SERVER_KEY.matcher(key).matches()) {
+    if (ConfigKey.named(key).isPresent() || SERVER_KEY.matcher(key).matches()) {
       return entry;
     }
     if (key.equals("registration") || key.equals("guests")) {
@@ -207,7 +157,7 @@ final class ConfigReader {
             .map(nearest -> "no such key; did you mean " + nearest + "?")
             .orElse(
                 "no such key; known are server.N"
-                    + ConfigKey.current()
+                    + ConfigKey.documented()
                         .map(setting -> ", " + setting.key())
                         .collect(Collectors.joining())));
   }

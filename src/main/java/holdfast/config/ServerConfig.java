@@ -20,7 +20,6 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +48,6 @@ import org.slf4j.LoggerFactory;
 ///   them goes on alone; empty: never
 /// @param connectionsMax the maximum number of connections on the client port
 /// @param idleTimeout the time after which a silent client connection is closed
-/// @param rateWrites writes per second of one account, counted by each server; 0: no limit
-/// @param rateRequests requests per second of one connection; 0: no limit
 /// @param jsonLog whether log lines are JSON objects
 public record ServerConfig(
     Path file,
@@ -74,8 +71,6 @@ public record ServerConfig(
     Optional<Duration> survivorTakeover,
     int connectionsMax,
     Duration idleTimeout,
-    int rateWrites,
-    int rateRequests,
     boolean jsonLog) {
   /// The time between two heartbeats of a primary.
   public static final Duration HEARTBEAT = Duration.ofMillis(100);
@@ -98,10 +93,7 @@ public record ServerConfig(
   /// `sets` (each `key=value`) override both.
   public static ServerConfig load(Path file, Map<String, String> environment, List<String> sets)
       throws ConfigException {
-    Map<String, ConfigValue> given = ConfigReader.read(file, environment, sets);
-    ConfigReader.checkRemoved(given.values());
-    ConfigReader.warnings(given.values()).forEach(log::warn);
-    return new Loader(file, given, true).config();
+    return new Loader(file, ConfigReader.read(file, environment, sets), true).config();
   }
 
   /// Reads `file` for a chat client. Its user may not be allowed to read the secret's file;
@@ -211,11 +203,7 @@ public record ServerConfig(
                     .formatted(ConfigParsers.durationText(2 * HEARTBEAT.toMillis())));
       }
       WebConfig web =
-          new WebConfig(
-              address(ConfigKey.WEB_ADDRESS, HttpAddress.WEB_ABOVE),
-              urls(ConfigKey.WEB_URL).stream().findFirst(),
-              urlOfEach(),
-              urls(ConfigKey.WEB_ORIGINS));
+          new WebConfig(address(ConfigKey.WEB_ADDRESS, HttpAddress.WEB_ABOVE), url(), urlOfEach());
       return new ServerConfig(
           file,
           name(),
@@ -238,8 +226,6 @@ public record ServerConfig(
           takeover(election[1]),
           count(ConfigKey.CONNECTIONS_MAX),
           duration(ConfigKey.IDLE_TIMEOUT),
-          count(ConfigKey.RATE_WRITES),
-          count(ConfigKey.RATE_REQUESTS),
           isOneOf(ConfigKey.LOG_FORMAT, "json", "text"));
     }
 
@@ -293,23 +279,16 @@ public record ServerConfig(
       return Optional.of(entry.value());
     }
 
-    private List<String> urls(ConfigKey setting) throws ConfigException {
-      ConfigValue entry = given(setting);
-      if (entry.value().isEmpty() && !all.containsKey(setting.key())) {
-        return List.of();
+    private Optional<String> url() throws ConfigException {
+      ConfigValue entry = given(ConfigKey.WEB_URL);
+      if (!all.containsKey(entry.key())) {
+        return Optional.empty();
       }
-      List<String> urls = new ArrayList<>();
-      for (String part : entry.value().split(",", -1)) {
-        String url = part.strip().toLowerCase(Locale.ROOT);
-        if (!URL.matcher(url).matches()) {
-          throw notAllowed(entry, setting);
-        }
-        urls.add(url);
+      String url = entry.value().toLowerCase(Locale.ROOT);
+      if (!URL.matcher(url).matches()) {
+        throw notAllowed(entry, ConfigKey.WEB_URL);
       }
-      if (urls.size() > setting.max()) {
-        throw notAllowed(entry, setting);
-      }
-      return urls;
+      return Optional.of(url);
     }
 
     private OptionalInt ircPort() throws ConfigException {
@@ -481,22 +460,12 @@ public record ServerConfig(
         throw entry.refused(
             "only a shell replaces ~, $ and quotes; write the whole path, or ./"
                 + value
-                + " if the name really begins so"
-                + madeOf(entry));
+                + " if the name really begins so");
       }
       if (COMMENT.matcher(value).find()) {
-        throw entry.refused("a comment needs a line of its own" + madeOf(entry));
+        throw entry.refused("a comment needs a line of its own");
       }
       return resolve(entry, value);
-    }
-
-    private String madeOf(ConfigValue entry) throws ConfigException {
-      Path made = resolve(entry, entry.value());
-      return Files.exists(made)
-          ? ". An earlier version took it as it stands: what it has written is in '"
-              + made
-              + "'. Move that to the right place first"
-          : "";
     }
 
     private Path resolve(ConfigValue entry, String value) throws ConfigException {
@@ -583,23 +552,10 @@ public record ServerConfig(
   /// @param address where this server serves the page; empty: nowhere
   /// @param url the one address that people are given: a name for all servers, or a proxy
   /// @param servers how a page reaches a certain server, with `{N}` for its number
-  /// @param origins further addresses that the page may come from
   public record WebConfig(
-      Optional<HttpAddress> address,
-      Optional<String> url,
-      Optional<String> servers,
-      List<String> origins) {
+      Optional<HttpAddress> address, Optional<String> url, Optional<String> servers) {
     /// Stands for a server's number in `servers`.
     static final String NUMBER = "{N}";
-
-    public WebConfig {
-      origins = List.copyOf(origins);
-    }
-
-    /// The addresses of the page that are not a certain server's.
-    public Stream<String> names() {
-      return Stream.concat(url.stream(), origins.stream());
-    }
 
     /// Whether only browsers on the machine of `server` reach its port, while other machines have
     /// servers, too: its address would mean another server there.

@@ -70,11 +70,8 @@ public final class PidFile {
 
   private OptionalLong recorded() throws IOException {
     try {
-      // Earlier versions wrote a second line.
-      Optional<String> pid = Files.readString(path).lines().findFirst();
-      return pid.isPresent()
-          ? OptionalLong.of(Long.parseLong(pid.get().strip()))
-          : OptionalLong.empty();
+      String pid = Files.readString(path).strip();
+      return pid.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(pid));
     } catch (NoSuchFileException e) {
       return OptionalLong.empty();
     } catch (NumberFormatException e) {

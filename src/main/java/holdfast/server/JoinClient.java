@@ -13,9 +13,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.transport.PeerJoin;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
-import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame;
-import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.PeerIdentity.DirectoryContent;
 import java.io.IOException;
@@ -119,7 +117,7 @@ public final class JoinClient {
               store.clusterId(),
               store.memberKey(),
               "",
-              Optional.of(new Versions(1, CommandCodec.VERSION)),
+              PeerIdentity.ALL_COMMANDS,
               new DirectoryContent(store.lastIndex(), store.reads().accounts(), Optional.empty())),
           new PeerLinks.PeerAddress(0, seedHost, seedPort),
           new PeerJoin.Own(own.host(), own.clientPort(), own.peerPort()));

@@ -7,7 +7,6 @@ import holdfast.server.cluster.Peers;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,12 +35,11 @@ final class LinkedPeers implements Peers {
 
   @Override
   public boolean send(ServerId to, PeerFrame frame) {
-    return links.send(to.value(), encode(to, frame));
+    return links.send(to.value(), encode(frame));
   }
 
-  private byte[] encode(ServerId to, PeerFrame frame) {
-    if (frame instanceof PeerFrame.SnapshotRows rows
-        && links.frameVersion(to.value()) >= PeerIdentity.RAW_ROWS_VERSION) {
+  private byte[] encode(PeerFrame frame) {
+    if (frame instanceof PeerFrame.SnapshotRows rows) {
       return PeerCodec.encodeRaw(self, rows);
     }
     if (!(frame instanceof PeerFrame.Core(PeerMessage.Replicate replicate))) {

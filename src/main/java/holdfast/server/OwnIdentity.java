@@ -52,7 +52,7 @@ public final class OwnIdentity implements Supplier<PeerIdentity> {
         Optional.of(summary.clusterId()),
         summary.memberKey(),
         bootId,
-        Optional.empty(),
+        PeerIdentity.ALL_COMMANDS,
         new DirectoryContent(summary.logEntries(), summary.accounts(), Optional.empty()));
   }
 
@@ -62,7 +62,7 @@ public final class OwnIdentity implements Supplier<PeerIdentity> {
             views.current().clusterId(),
             memberKey,
             bootId,
-            Optional.of(views.commandVersions()),
+            views.commandVersions(),
             new DirectoryContent(views.lastIndex(), accounts.last(), putAside))
         .at(Optional.of(address));
   }

@@ -44,7 +44,6 @@ import holdfast.server.session.NameCache;
 import holdfast.server.session.Presence;
 import holdfast.server.session.PresenceNotifier;
 import holdfast.server.session.PushSender;
-import holdfast.server.session.RateLimits;
 import holdfast.server.session.SessionRegistry;
 import holdfast.server.session.WebPush;
 import holdfast.server.web.FileDownloads;
@@ -62,7 +61,6 @@ import holdfast.transport.tls.KeySalt;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -278,7 +276,7 @@ public final class Server implements AutoCloseable {
         new FileService.Links() {
           @Override
           public boolean isLinked(ServerId peer) {
-            return links.frameVersion(peer.value()) >= PeerIdentity.FILES_VERSION;
+            return links.frameVersion(peer.value()) > 0;
           }
 
           @Override
@@ -319,7 +317,7 @@ public final class Server implements AutoCloseable {
   private List<String> browserHosts() {
     return Stream.of(
             views.current().membership().members().stream().map(Member::host),
-            Stream.concat(config.web().names(), views.current().web().values().stream())
+            Stream.concat(config.web().url().stream(), views.current().web().values().stream())
                 .flatMap(url -> HostCheck.name(url.substring(url.lastIndexOf('/') + 1)).stream()),
             Stream.of("localhost", "127.0.0.1", "::1"))
         .flatMap(hosts -> hosts)
@@ -345,10 +343,7 @@ public final class Server implements AutoCloseable {
       Reads reads, NameCache nameCache, Presence presence, ServerKeys keys, WebPush webPush) {
     return new RequestDispatcher(
         new RequestDispatcher.Settings(
-            config.clusterName(),
-            self.toString(),
-            String.join(" ", RequestTypes.names()),
-            new RateLimits.Settings(config.rateRequests(), config.rateWrites())),
+            config.clusterName(), self.toString(), String.join(" ", RequestTypes.names())),
         connections,
         gate,
         reads,

@@ -67,7 +67,7 @@ final class WebPort implements AutoCloseable {
             Optional.of(downloads),
             ClientCodec.LINE_BYTES_MAX,
             hosts,
-            new WebOrigins(() -> addresses(views), config.web().names().toList(), this::url),
+            new WebOrigins(() -> addresses(views), config.web().url().stream().toList(), this::url),
             () -> {
               ClusterView view = views.shown();
               return ServerHealth.of(own, Optional.of(view.status(List.of())), false);

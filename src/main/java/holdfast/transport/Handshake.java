@@ -55,7 +55,7 @@ final class Handshake {
   private static final String OTHER_PROTOCOL = "OTHER_PROTOCOL";
   private static final String NOT_PROVEN = "NOT_PROVEN";
   private static final String OTHER_PROTOCOL_REASON =
-      "its version of Holdfast speaks another protocol between servers: run the same version on all";
+      "its version of Holdfast speaks another protocol between servers: run the same version on all. Builds before 1.0 cannot be upgraded one by one; see CHANGELOG";
   private static final String OTHER_SECRET_REASON =
       "its secret is another: give both the same cluster.secret or, on one machine, the same data.dir";
   private static final String NOT_PROVEN_REASON =

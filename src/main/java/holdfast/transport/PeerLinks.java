@@ -326,7 +326,7 @@ public final class PeerLinks implements AutoCloseable {
     return dialer != null && dialer.send(frame);
   }
 
-  /// The newest version of frames that `peer` reads; 0 if it is not linked, or older.
+  /// The newest version of frames that `peer` reads; 0 if it is not linked.
   public int frameVersion(int peer) {
     PeerDialer dialer = dialers.get(peer);
     return dialer == null ? 0 : dialer.answering().map(PeerIdentity::frameVersion).orElse(0);

@@ -62,12 +62,9 @@ record PeerSocket(
     try {
       return encrypted(channel, timed, encryption.dial(channel, timed));
     } catch (ClosedChannelException | EOFException | SocketException e) {
-      throw new IOException(
-          "it closed the connection during the TLS handshake; an older version?", e);
+      throw new IOException("it closed the connection during the TLS handshake", e);
     } catch (IOException e) {
-      throw PeerEncryption.isNotTls(e)
-          ? new IOException("it does not encrypt; an older version?", e)
-          : e;
+      throw PeerEncryption.isNotTls(e) ? new IOException("it does not encrypt", e) : e;
     }
   }
 

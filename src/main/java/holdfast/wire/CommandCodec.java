@@ -25,8 +25,11 @@ import tools.jackson.core.JsonParser;
 /// bytes travel.
 public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The newest command version that this server writes and reads. A command has the version that
-  /// introduced its type, so that older servers can read everything else.
-  public static final int VERSION = 7;
+  /// introduced it (`Since`), so that older servers can read everything else.
+  public static final int VERSION = 1;
+
+  /// The largest version that fits into the one digit of a command's beginning.
+  private static final int VERSION_MAX = 9;
 
   private static final byte[] VERSION_NAME = ascii("{\"v\":");
 
@@ -50,7 +53,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// them.
   public static byte[] body(Command command) {
     JsonWriter json =
-        head(COMMAND_BYTES + textLength(command), versionOf(command))
+        head(COMMAND_BYTES + textLength(command), versionNeeded(command))
             .field("type", RecordCodec.typeName(command.getClass()));
     RecordCodec.write(json, command, "time");
     return json.close().toBytes();
@@ -58,10 +61,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// The version that a server must know to read the command: the newest of its type and of the
   /// fields that it has.
-  private static int versionOf(Command command) {
+  static int versionNeeded(Object command) {
     RecordShape shape = RecordShape.of(command.getClass());
-    Check.that(shape.since() > 0, "%s lacks @Since", shape.typeName());
-    int version = shape.since();
+    int version = Math.max(1, shape.since());
     for (RecordShape.Component component : shape.components()) {
       Optional<?> value = RecordCodec.present(component, command);
       if (value.isPresent()) {
@@ -76,8 +78,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return command instanceof Command.Send send ? send.text().length() : 0;
   }
 
-  /// The version of a command, which a server must know to read it; 0: these bytes are no command
-  /// of a version up to `VERSION`.
+  /// The version of a command, which a server must know to read it; 0: these bytes are no command.
   public static int versionOf(byte[] command) {
     if (command.length < HEAD_BYTES
         || !startsWith(command, 0, VERSION_NAME)
@@ -85,7 +86,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       return 0;
     }
     int version = command[HEAD_BYTES - 2] - '0';
-    return version >= 1 && version <= VERSION ? version : 0;
+    return version >= 1 && version <= VERSION_MAX ? version : 0;
   }
 
   /// The command `body` with its time, ms since the epoch.

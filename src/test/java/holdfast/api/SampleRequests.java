@@ -213,7 +213,7 @@ public final class SampleRequests {
         new UserAdmin.GiveRoom(header, "#r", "bob"),
         new UserAdmin.Announce(header, "soon", 0),
         new UserAdmin.Announce(header, "soon", 7_200),
-        new UserAdmin.ExportAccount(header, "bob", Optional.of("i1.0")),
+        new UserAdmin.ExportAccount(header, "bob", Optional.of("i2.3fa9c012.0")),
         new ServerAdmin.TransferPrimary(header, new ServerId(4_095)),
         new ServerAdmin.BackupDatabase(header, Optional.empty()),
         new ServerAdmin.BackupDatabase(header, Optional.of("a 1")),

@@ -37,32 +37,26 @@ class TokensTest {
     }
   }
 
-  @Test
-  void tokensOfTheFirstFormAreOfNoCluster() {
-    assertEquals(Optional.empty(), EventCursor.positionIn(ONE, "c1.2s.0"));
-    assertEquals(Optional.empty(), IndexToken.idIn(ONE, "i1.2s"));
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
         "",
         "c1",
-        "c1.",
-        "c1..",
-        "c1.1",
-        "c1.1.",
-        "c1..1",
-        "c1.1.1.1",
-        "c1.01.1",
-        "c1.1.01",
-        "c1.-1.1",
-        "c1.+1.1",
-        "c1.A.1",
-        "c1.1. 1",
-        "c1.1y2p0ij32e8e8.0",
-        "c1.1.zik0zk",
-        "c1.99999999999999.1",
+        "c2.3fa9c012.",
+        "c2.3fa9c012..",
+        "c2.3fa9c012.1",
+        "c2.3fa9c012.1.",
+        "c2.3fa9c012..1",
+        "c2.3fa9c012.1.1.1",
+        "c2.3fa9c012.01.1",
+        "c2.3fa9c012.1.01",
+        "c2.3fa9c012.-1.1",
+        "c2.3fa9c012.+1.1",
+        "c2.3fa9c012.A.1",
+        "c2.3fa9c012.1. 1",
+        "c2.3fa9c012.1y2p0ij32e8e8.0",
+        "c2.3fa9c012.1.zik0zk",
+        "c2.3fa9c012.99999999999999.1",
         "c2.1.1",
         "c2.3fa9c012.1",
         "c2.3fa9c01.1.1",
@@ -70,8 +64,9 @@ class TokensTest {
         "c2.3fa9c012.1.01",
         "c2.3fa9c012.1.zik0zk",
         "c1.3fa9c012.1.1",
+        "c1.1.1",
         "c3.3fa9c012.1.1",
-        "i1.1",
+        "i2.3fa9c012.1",
         "\ud800"
       })
   void whatNoServerGaveOutIsNoCursor(String text) {
@@ -85,14 +80,14 @@ class TokensTest {
       strings = {
         "",
         "i1",
-        "i1.",
-        "i1.01",
-        "i1.-1",
-        "i1.1.1",
-        "i1.1y2p0ij32e8e8",
+        "i2.3fa9c012.",
+        "i2.3fa9c012.01",
+        "i2.3fa9c012.-1",
+        "i2.3fa9c012.1.1",
+        "i2.3fa9c012.1y2p0ij32e8e8",
         "i2.1",
         "i2.3fa9c012",
-        "c1.1.1"
+        "c2.3fa9c012.1.1"
       })
   void whatNoServerGaveOutIsNoIndex(String text) {
     InvalidRequestException e =

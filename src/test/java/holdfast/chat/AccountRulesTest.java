@@ -16,7 +16,6 @@ import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
-import holdfast.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -116,27 +115,14 @@ final class AccountRulesTest {
   @Test
   void theFirstPersonCreatesGeneralAndLaterOnesAreInIt() {
     ChatBench cluster = new ChatBench();
-    cluster.state.setCommandVersion(5);
     signUp(cluster, "alice");
     cluster.register("program");
     signUp(cluster, "bob");
     assertEquals(List.of(RoomRole.OWNER, RoomRole.MEMBER), inGeneral(cluster));
     ChatBench old = new ChatBench();
-    old.state.setCommandVersion(5);
     old.register("alice");
     signUp(old, "bob");
     assertEquals(List.of(), inGeneral(old));
-  }
-
-  @Test
-  void duringAnUpgradePeopleSignUpAsTheOldVersionHasIt() {
-    ChatBench cluster = new ChatBench();
-    cluster.state.setCommandVersion(4);
-    List.of("alice", "program", "bob").forEach(name -> signUp(cluster, name));
-    assertEquals(List.of(), inGeneral(cluster));
-    Command.Register register =
-        new Command.Register(0, ChatBench.registration("a", "r"), "h", Optional.empty(), 0, true);
-    assertEquals(1, CommandCodec.versionOf(CommandCodec.body(register)));
   }
 
   @Test
@@ -204,7 +190,6 @@ final class AccountRulesTest {
 
   @Test
   void aBlockedAccountGetsNoTextThroughInAnotherWay() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     long sent = chat.send(alice, direct, "hi").outcome().id();
     long den = chat.create(alice, "#read-this").outcome().id();
     chat.invite(alice, den, bob);
@@ -399,7 +384,6 @@ final class AccountRulesTest {
 
   @Test
   void endingAnotherDeviceEndsWhatItSignedInButNotTheOneThatAsks() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     long laptop = 6;
     long phone = 7;
     seen(alice, 0, laptop);

@@ -51,7 +51,6 @@ final class GuestRulesTest {
 
   @Test
   void aGuestDoesNotAlertEverybody() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     long anna = guest("anna");
     long room = chat.create(anna, "#room").outcome().id();
     long message = chat.send(anna, ConversationId.room(room), "@all").outcome().id();
@@ -101,7 +100,6 @@ final class GuestRulesTest {
   @Test
   void aGuestWhoLeavesIsGoneFromRoomsAndTheNameIsFree() {
     long room = chat.create(bob, "#team").outcome().id();
-    chat.apply(new Command.Members(chat.now(), false, 5));
     long anna = guest("anna");
     chat.join(anna, room);
     ApplyResult left = chat.delete(anna);
@@ -116,7 +114,6 @@ final class GuestRulesTest {
 
   @Test
   void guestsInviteNobody() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     long anna = guest("anna");
     long room = chat.create(anna, "#read-this").outcome().id();
     assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.invite(anna, room, bob)));

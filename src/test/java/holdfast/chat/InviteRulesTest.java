@@ -100,7 +100,6 @@ final class InviteRulesTest {
   /// A command can mark one conversation as read.
   @Test
   void whoSignsUpWithARoomsCodeIsInThatRoomAndInGeneral() {
-    chat.state.setCommandVersion(5);
     long general = chat.create(owner, "#general").outcome().id();
     chat.send(owner, ConversationId.room(general), "welcome");
     chat.send(owner, ConversationId.room(room), "psst");
@@ -133,7 +132,6 @@ final class InviteRulesTest {
 
   @Test
   void onlyOperatorsAndThoseWhomTheyLetInLetOthersIn() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     long maker = chat.account("maker");
     long own = chat.createPrivate(maker, "#own").outcome().id();
     set(maker, CODE, own, 9, 7);
@@ -151,7 +149,6 @@ final class InviteRulesTest {
 
   @Test
   void whoWasKickedNeedsACodeThatWasMadeSince() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     set(owner, CODE, room, 9, 7);
     long kicked = chat.account("kicked");
     use(kicked, CODE);

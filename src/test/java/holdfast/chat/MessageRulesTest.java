@@ -232,7 +232,6 @@ final class MessageRulesTest {
 
   @Test
   void allMembersAreMentionedOnceAMinute() {
-    chat.apply(new Command.Members(chat.now(), false, 5));
     assertEquals(Message.Kind.TO_ALL, kindOf(sent(alice, room, "@All: lunch?")));
     assertEquals(Message.Kind.PLAIN, kindOf(sent(alice, room, "@here now!")));
     chat.pass(60_000);
@@ -249,11 +248,10 @@ final class MessageRulesTest {
 
   @Test
   void namesAreFoundWithAndWithoutTrailingPunctuation() {
-    assertEquals(List.of("a.b.", "a.b"), List.copyOf(Mentions.namesIn("hi @A.b.", 4)));
-    assertEquals(List.of("x"), List.copyOf(Mentions.namesIn("(@x)", 4)));
-    assertEquals(List.of(), List.copyOf(Mentions.namesIn("x@y @ @-a", 4)));
-    assertEquals(List.of("bob"), List.copyOf(Mentions.namesIn("你好@bob 你好", 4)));
-    assertEquals(List.of(), List.copyOf(Mentions.namesIn("你好@bob 你好", 3)));
-    assertEquals(Mentions.NAMES_MAX, Mentions.namesIn("@a @b @c @d @e @f @g @h @i @j", 4).size());
+    assertEquals(List.of("a.b.", "a.b"), List.copyOf(Mentions.namesIn("hi @A.b.")));
+    assertEquals(List.of("x"), List.copyOf(Mentions.namesIn("(@x)")));
+    assertEquals(List.of(), List.copyOf(Mentions.namesIn("x@y @ @-a")));
+    assertEquals(List.of("bob"), List.copyOf(Mentions.namesIn("你好@bob 你好")));
+    assertEquals(Mentions.NAMES_MAX, Mentions.namesIn("@a @b @c @d @e @f @g @h @i @j").size());
   }
 }

@@ -76,7 +76,6 @@ final class RoomRulesTest {
   @Test
   void whoIsInvitedCanDecline() {
     makeDen();
-    chat.apply(new Command.Members(chat.now(), false, 5));
     chat.invite(owner, DEN, stranger);
     assertQuietlyDone(chat.leave(stranger, DEN));
     assertFalse(chat.state.isInvited(DEN, stranger));

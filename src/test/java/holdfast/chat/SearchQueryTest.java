@@ -108,7 +108,6 @@ final class SearchQueryTest {
     assertEquals(text.contains("AND"), SearchQuery.parse(text).isPresent());
   }
 
-  /// The full-text index of an older version has words without any marks.
   @ParameterizedTest
   @CsvSource({"crème, creme", "кой, кои", "कुल, कल", "が, か", "한, \u1112\u1161\u11ab"})
   void theIndexHasLettersWithoutMarks(String word, String indexed) {

@@ -103,11 +103,12 @@ class FailoverTest extends ClientFixture {
   void withdrawnWriteIsNotRepeated() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script(SWALLOW_WRITES);
-    RequestHeader header = RequestHeader.of("console-1", Optional.of("i1.5"));
+    RequestHeader header = RequestHeader.of("console-1", Optional.of("i2.3fa9c012.5"));
     CompletableFuture<OkPayload.Sent> one =
         client.ask(
             new ClientRequest.Send(header, "#team", "one", Optional.empty()), OkPayload.Sent.class);
-    assertEquals("i1.5", first.next(ClientRequest.Send.class).header().since().orElseThrow());
+    assertEquals(
+        "i2.3fa9c012.5", first.next(ClientRequest.Send.class).header().since().orElseThrow());
     // Otherwise a new connection to the first server could win the search.
     first.refuse();
     one.cancel(false);

@@ -61,7 +61,7 @@ class SessionTest extends ClientFixture {
     });
     second.script((peer, request) -> {
       if (request instanceof ClientRequest.SetPassword set) {
-        peer.ok(set, new OkPayload.PasswordSet("h1.alice", "i1.1", OptionalInt.empty()));
+        peer.ok(set, new OkPayload.PasswordSet("h1.alice", "i2.3fa9c012.1", OptionalInt.empty()));
         return true;
       }
       return false;
@@ -112,7 +112,7 @@ class SessionTest extends ClientFixture {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {
       if (request instanceof ClientRequest.DeleteAccount delete) {
-        peer.ok(delete, new OkPayload.Written("i1.1", OptionalInt.empty()));
+        peer.ok(delete, new OkPayload.Written("i2.3fa9c012.1", OptionalInt.empty()));
         return true;
       }
       return false;

@@ -237,7 +237,7 @@ final class Flood {
   }
 
   private static String waitingLogin(String token) {
-    return "{\"type\":\"LOGIN\",\"min_index\":\"i1.zzzzzzzz\",\"payload\":{\"token\":\"%s\"}}"
+    return "{\"type\":\"LOGIN\",\"min_index\":\"i2.3fa9c012.zzzzzzzz\",\"payload\":{\"token\":\"%s\"}}"
         .formatted(token);
   }
 

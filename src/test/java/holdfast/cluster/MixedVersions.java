@@ -8,7 +8,6 @@ import holdfast.protocol.FreePorts;
 import holdfast.protocol.IrcSocket;
 import holdfast.protocol.RawClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/// Servers of which some run an older version. Replaces them, and uses what only the present
-/// version has.
+/// Servers of which some run an older version. Replaces them, and uses all of them in each state. A
+/// change that adds a request adds it to `useWhatIsNew`.
 final class MixedVersions {
   private static final String ROOM = "#mixed";
   private static final String USER = "upgrader";
@@ -43,7 +42,7 @@ final class MixedVersions {
       throws IOException, InterruptedException {
     MixedVersions started = new MixedVersions(servers, oldJar);
     for (int number : servers.all()) {
-      started.configureAsBefore(number);
+      servers.configure(number, ServerProcesses.CALM);
       started.start(number);
     }
     servers.awaitPrimary();
@@ -55,21 +54,14 @@ final class MixedVersions {
     return started;
   }
 
-  /// Writes a file without the settings that an older version may not know.
-  void configureAsBefore(int number) throws IOException {
-    servers.configure(number, ServerProcesses.CALM);
-    Path file = servers.file(number);
-    Files.writeString(file, Files.readString(file).replace("web.address=off\n", ""));
-  }
-
   /// Starts a server with the version that it has.
   void start(int number) throws IOException {
     servers.use(replaced.contains(number) ? TestJvm.JAR : oldJar);
     servers.start(number);
   }
 
-  /// Stops a server in order, if it runs, and starts it with the present version, and with the
-  /// ports that this has.
+  /// Stops a server in order, if it runs, and starts it with the present version, and with ports
+  /// for browsers and IRC.
   void replace(int number) throws IOException, InterruptedException {
     if (servers.isAlive(number)) {
       stop(number);
@@ -93,7 +85,6 @@ final class MixedVersions {
   boolean takeBack(int number) throws IOException, InterruptedException {
     stop(number);
     replaced.remove(number);
-    configureAsBefore(number);
     start(number);
     ServerProcesses.await(
         "server " + number + " serves with the older version, or ends",
@@ -118,13 +109,9 @@ final class MixedVersions {
     for (int number : servers.all()) {
       boolean isNew = replaced.contains(number);
       ask(number, isNew, "ELECTIONS", "{}");
-      ask(number, isNew, "PINS", "{'room':'" + ROOM + "','before':'s1.1'}");
       // What writes a new kind of command must wait until every server can read it.
       boolean isReadByAll = replaced.size() == servers.all().size();
-      ask(number, isReadByAll, "SET_PRIVATE", "{'room':'" + ROOM + "','private':true}");
-      ask(number, isReadByAll, "SET_PRIVATE", "{'room':'" + ROOM + "','private':false}");
-      ask(number, isReadByAll, "SEND", "{'to':'" + ROOM + "','text':'a notice','notice':true}");
-      endSession(number, isNew);
+      ask(number, isReadByAll, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
       if (isNew) {
         talkByIrc(number);
       }
@@ -180,38 +167,6 @@ final class MixedVersions {
             return true;
           }
         });
-  }
-
-  /// LOGOUT with `end` is a command in the log: the token must be void on all servers, also on
-  /// those with the older version.
-  private void endSession(int number, boolean isNew) throws IOException, InterruptedException {
-    String[] token = {""};
-    boolean[] isWritten = {false};
-    repeat(
-        "LOGOUT with `end` at server " + number,
-        () -> {
-          try (RawClient client = RawClient.connect(servers.clientPort(number))) {
-            token[0] = client.ok("LOGIN", CREDENTIALS).path("token").asString();
-            JsonNode reply =
-                client.ask(
-                    "LOGOUT", "{'end':true}", "'request_id':'end-" + token[0].hashCode() + "'");
-            isWritten[0] = reply.path("payload").has("index");
-            return !reply.path("payload").path("retry").asBoolean();
-          }
-        });
-    assertTrue(isWritten[0] || !isNew, "LOGOUT with `end` wrote nothing at server " + number);
-    if (isWritten[0]) {
-      for (int other : servers.all()) {
-        repeat(
-            "the token is void on server " + other,
-            () -> {
-              try (RawClient client = RawClient.connect(servers.clientPort(other))) {
-                JsonNode reply = client.ask("LOGIN", "{'token':'" + token[0] + "'}");
-                return reply.path("payload").path("code").asString("").equals("BAD_CREDENTIALS");
-              }
-            });
-      }
-    }
   }
 
   /// A message from an IRC client must arrive on every server.

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -121,9 +120,7 @@ final class HoldfastCommandTest {
   void downDoesNotEndAnotherProcess() throws IOException {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     ProcessHandle self = ProcessHandle.current();
-    Files.writeString(
-        directory.resolve("pid"),
-        self.pid() + "\n" + self.info().startInstant().orElseThrow() + "\n");
+    Files.writeString(directory.resolve("pid"), self.pid() + "\n");
     assertEquals(0, run("down", config));
     assertEquals(
         "server 1 had already ended\nno server started by up is running\n", out.toString());
@@ -136,9 +133,7 @@ final class HoldfastCommandTest {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     Process process =
         new ProcessBuilder("sh", "-c", "read line", "holdfast.jar", "server", "1").start();
-    Files.writeString(
-        directory.resolve("pid"),
-        process.pid() + "\n" + process.info().startInstant().orElseThrow() + "\n");
+    Files.writeString(directory.resolve("pid"), process.pid() + "\n");
     assertEquals(0, run("down", config), () -> out + "" + err);
     assertEquals("server 1 stopped\n", out.toString());
     assertFalse(process.isAlive());
@@ -194,22 +189,6 @@ final class HoldfastCommandTest {
   void membershipChangeFailsWithoutServers() {
     assertEquals(1, run("remove", config, "2"));
     assertTrue(err.toString().startsWith("holdfast: no server answers"), err::toString);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "admin add 4 10.0.0.4:8091:8081, add",
-    "admin user reset bob, user",
-    "admin invite, user invite",
-    "admin survive 3 --yes, survivor continue",
-    "enroll, join",
-    "irc --user bob, user irc",
-    "up 2 --join, add"
-  })
-  void earlierNameIsAnsweredWithThePresentOne(String line, String name) {
-    assertEquals(2, run((line + " " + config).split(" ", -1)));
-    assertTrue(err.toString().endsWith(" is now `" + name + "`\n"), err::toString);
-    assertEquals(1, err.toString().lines().count());
   }
 
   @Test

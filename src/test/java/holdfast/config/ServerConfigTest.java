@@ -198,16 +198,10 @@ final class ServerConfigTest {
   }
 
   @Test
-  void aCommentAfterAPathIsRefusedAndDataWrittenThereIsReported() throws Exception {
+  void aCommentAfterAPathIsRefused() throws Exception {
     String line = "data.dir=data  # fast disk";
     String sentence = "servers.properties:2: " + line + ": a comment needs a line of its own";
     assertEquals(sentence, refusal(ONE + line + "\n"));
-    Files.createDirectory(folder.resolve("data  # fast disk"));
-    assertEquals(
-        sentence
-            + ". An earlier version took it as it stands: what it has written is in"
-            + " 'data  # fast disk'. Move that to the right place first",
-        refusal(ONE + line + "\n"));
     assertEquals(folder.resolve("c#"), load(ONE + "data.dir=c#\n").dataDir());
   }
 
@@ -311,34 +305,6 @@ final class ServerConfigTest {
         "environment variable HOLDFAST_ELECTION_TIMEOT: no such key; did you mean"
             + " HOLDFAST_ELECTION_TIMEOUT?",
         refusal(ONE, Map.of("HOLDFAST_ELECTION_TIMEOT", "1s")));
-  }
-
-  @Test
-  void aSettingOfAnEarlierVersionIsIgnoredWithASentence() throws Exception {
-    assertEquals(load(ONE).encryption(), load(ONE + "peer.plaintext=yes\n").encryption());
-    Path file =
-        Files.writeString(
-            folder.resolve("old.properties"),
-            ONE + "peer.plaintext=yes\nidle.timeout=5m\ncluster.name=den\n");
-    List<String> warnings =
-        ConfigReader.warnings(
-            ConfigReader.read(file, Map.of("HOLDFAST_REQUESTS_KEPT", "1"), List.of()).values());
-    assertEquals(
-        List.of(
-            file
-                + ":2: peer.plaintext is ignored, delete it: what servers send to other machines is always encrypted",
-            file
-                + ":3: idle.timeout is read for the last time, delete it: a silent client is disconnected after 10 minutes",
-            "environment variable HOLDFAST_REQUESTS_KEPT: requests.kept is ignored, delete it: an account's requests are remembered however much others ask for"),
-        warnings);
-  }
-
-  @Test
-  void anotherNumberOfRememberedRequestsThanAllServersHaveNowIsRefused() throws Exception {
-    assertEquals(load(ONE).servers(), load(ONE + "requests.kept.total=2000000\n").servers());
-    String refusal = refusal(ONE + "requests.kept.total=1024\n");
-    assertTrue(refusal.contains("requests.kept.total=1024: all servers remember"), refusal);
-    assertTrue(refusal.endsWith("stop all servers, then start them"), refusal);
   }
 
   @Test

@@ -25,7 +25,7 @@ final class SettingsPageTest {
   @Test
   void settingsAreThoseOfThePage() throws IOException {
     List<List<String>> rows = new ArrayList<>();
-    for (ConfigKey setting : ConfigKey.current().toList()) {
+    for (ConfigKey setting : ConfigKey.documented().toList()) {
       String byDefault = setting.byDefault().isEmpty() ? "–" : "`" + setting.byDefault() + "`";
       rows.add(List.of("`" + setting.key() + "`", byDefault));
     }

@@ -275,7 +275,8 @@ class ConsoleTest {
       }
       if (request instanceof ClientRequest.SetPassword set) {
         world.account(set.username().orElseThrow(), set.password());
-        peer.ok(request, new OkPayload.PasswordSet("h1.alice", "i1.1", OptionalInt.empty()));
+        peer.ok(
+            request, new OkPayload.PasswordSet("h1.alice", "i2.3fa9c012.1", OptionalInt.empty()));
         return true;
       }
       return false;
@@ -291,7 +292,8 @@ class ConsoleTest {
   void passwordCommandAsksForOldPasswordAndTwiceForNewOne() {
     server.script((peer, request) -> {
       if (request instanceof ClientRequest.SetPassword) {
-        peer.ok(request, new OkPayload.PasswordSet("h1.alice", "i1.1", OptionalInt.empty()));
+        peer.ok(
+            request, new OkPayload.PasswordSet("h1.alice", "i2.3fa9c012.1", OptionalInt.empty()));
         return true;
       }
       return false;

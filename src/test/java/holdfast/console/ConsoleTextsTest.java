@@ -65,7 +65,7 @@ class ConsoleTextsTest {
   void ownRoomEventsAreNotReported() {
     ServerEvent.Room joined =
         new ServerEvent.Room(
-            "#team", "joined", "bob", "bob", Optional.empty(), Optional.empty(), "c1.1.0");
+            "#team", "joined", "bob", "bob", Optional.empty(), Optional.empty(), "c2.3fa9c012.1.0");
     assertEquals(Optional.of("bob joined #team"), ConsoleTexts.room(joined, "alice"));
     assertEquals(Optional.empty(), ConsoleTexts.room(joined, "bob"));
   }

@@ -145,7 +145,7 @@ class SavedSessionsTest {
   }
 
   private static SavedSessions.Unsent unsent(String requestId) {
-    return new SavedSessions.Unsent("@anna", "one", 0, 12, requestId, "i1.7");
+    return new SavedSessions.Unsent("@anna", "one", 0, 12, requestId, "i2.3fa9c012.7");
   }
 
   @Test

@@ -9,7 +9,6 @@ import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,17 +66,6 @@ final class PidFileTest {
   void anotherProgramIsIgnored() throws IOException {
     file.write(process("other.jar", "server", "3", "--config", properties.toString()));
     assertEquals(Optional.empty(), file.running());
-  }
-
-  /// Earlier versions also recorded the start time, which no longer matches after a change of the
-  /// clock.
-  @Test
-  void recordedStartTimeIsIgnored() throws IOException {
-    ProcessHandle server =
-        process("holdfast.jar", "server", "3", "--config", properties.toString());
-    Instant before = server.info().startInstant().orElseThrow().minusSeconds(3600);
-    Files.writeString(file.path(), server.pid() + "\n" + before + "\n");
-    assertEquals(Optional.of(server), file.running());
   }
 
   @Test

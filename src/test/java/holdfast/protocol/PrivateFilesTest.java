@@ -53,7 +53,7 @@ final class PrivateFilesTest {
   }
 
   @Test
-  void aDirectoryOfAnEarlierVersionIsClosedToOthers() throws Exception {
+  void anExistingDirectoryIsClosedToOthers() throws Exception {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     TestServers.start(folder, 1).close();

@@ -11,15 +11,12 @@ import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.PeerIdentity.DirectoryContent;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,16 +26,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server of an older version that comes back to a cluster that has been upgraded.
+/// A server of a made-up next version that dials a server of this one.
 @Timeout(60)
 final class RollingUpgradeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
   @TempDir Path folder;
 
-  /// Takes only the refusal of a link.
-  private static final class Refused implements PeerLinks.Handler {
-    private final CompletableFuture<String> refusal = new CompletableFuture<>();
+  /// @param by the server that was dialled
+  private record Verdict(String text, Optional<PeerIdentity> by) {}
+
+  /// Takes only the first verdict on a link.
+  private static final class Dialler implements PeerLinks.Handler {
+    private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
 
     @Override
     public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity identity) {
@@ -50,7 +50,7 @@ final class RollingUpgradeTest {
 
     @Override
     public void onLinkUp(int peer, PeerIdentity identity) {
-      refusal.complete("linked");
+      verdict.complete(new Verdict("linked", Optional.of(identity)));
     }
 
     @Override
@@ -61,7 +61,7 @@ final class RollingUpgradeTest {
 
     @Override
     public void onRefused(int peer, PeerLinks.Refusal why, Optional<PeerIdentity> by) {
-      refusal.complete(why.code() + ": " + why.sentence());
+      verdict.complete(new Verdict(why.code() + ": " + why.sentence(), by));
     }
 
     @Override
@@ -70,61 +70,61 @@ final class RollingUpgradeTest {
     }
   }
 
-  /// The identity of server 3, as an older version would show it.
-  private PeerIdentity oldIdentity(TestServers servers) throws Exception {
-    Path database = servers.config().directory(new ServerId(3)).resolve("holdfast.db");
-    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery("SELECT cluster_id, member_key FROM state, identity")) {
-      return new PeerIdentity(
-          Optional.of(row.getString(1)),
-          row.getString(2),
-          "boot",
-          Optional.of(new Versions(1, 1)),
-          DirectoryContent.NOTHING);
+  private static Verdict dial(TestServers servers, PeerIdentity shown, int from, int to)
+      throws Exception {
+    ClusterSecret secret = LocalSecret.forCommand(servers.config());
+    PeerLinks.Settings settings =
+        new PeerLinks.Settings(
+            from,
+            new PeerKeys(
+                KeySalt::ofServer,
+                salt -> List.of(secret.key(ClusterSecret.Use.PEERS, salt.text())),
+                _ -> List.of()),
+            servers.config().clusterName(),
+            new PeerEncryption(Optional.empty()),
+            1 << 20,
+            1 << 20,
+            LONG,
+            LONG,
+            LONG,
+            Duration.ofMillis(20),
+            Duration.ofSeconds(1));
+    Dialler dialler = new Dialler();
+    try (PeerLinks links = new PeerLinks(settings, () -> shown, dialler, new PeerInbox())) {
+      links.start("127.0.0.1", 0);
+      int port = servers.config().server(new ServerId(to)).peerPort();
+      links.peers(List.of(new PeerLinks.PeerAddress(to, "127.0.0.1", port)));
+      return dialler.verdict.get(LONG.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
+  /// The next version of `server`, whose log may have commands of the version `inUse`.
+  private static PeerIdentity upgraded(PeerIdentity server, int inUse) {
+    return new PeerIdentity(
+        server.clusterId(),
+        server.memberKey(),
+        "boot",
+        new Versions(inUse, CommandCodec.VERSION + 1),
+        PeerIdentity.FRAME_VERSION + 1,
+        Optional.empty(),
+        DirectoryContent.NOTHING);
+  }
+
   @Test
-  void aServerThatCannotReadTheLogIsRefusedWithASentence() throws Exception {
+  void theNextVersionIsLinkedUntilItsCommandsAreInUse() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
-      TestServers.Person alice = servers.person("alice");
-      TestServers.Person bob = servers.person("bob");
-      try (RawClient client = servers.as(alice, 1)) {
-        client.ok("CREATE_ROOM", "{'room':'#den'}");
-        client.ok("BAN", "{'room':'#den','username':'%s'}".formatted(bob.name()));
-      }
+      // Waits until server 3 has joined the cluster.
+      servers.as(servers.person("alice"), 3).close();
+      // A server shows its identity to a stranger that it refuses.
+      PeerIdentity stranger = new PeerIdentity(Optional.empty(), "key", "boot");
+      PeerIdentity three = dial(servers, stranger, 9, 3).by().orElseThrow();
       servers.server(3).close();
-      PeerIdentity old = oldIdentity(servers);
-      Refused handler = new Refused();
-      ClusterSecret secret = LocalSecret.forCommand(servers.config());
-      PeerLinks.Settings settings =
-          new PeerLinks.Settings(
-              3,
-              new PeerKeys(
-                  KeySalt::ofServer,
-                  salt -> List.of(secret.key(ClusterSecret.Use.PEERS, salt.text())),
-                  _ -> List.of()),
-              servers.config().clusterName(),
-              new PeerEncryption(Optional.empty()),
-              1 << 20,
-              1 << 20,
-              LONG,
-              LONG,
-              LONG,
-              Duration.ofMillis(20),
-              Duration.ofSeconds(1));
-      try (PeerLinks links = new PeerLinks(settings, () -> old, handler, new PeerInbox())) {
-        links.start("127.0.0.1", 0);
-        int port = servers.config().server(new ServerId(1)).peerPort();
-        links.peers(List.of(new PeerLinks.PeerAddress(1, "127.0.0.1", port)));
-        String refusal = handler.refusal.get(LONG.toSeconds(), TimeUnit.SECONDS);
-        assertTrue(refusal.startsWith("VERSION: server 3 runs an older version"), refusal);
-      }
-      servers.restart(3);
-      servers.awaitPrimary();
-      assertEquals(3, servers.size());
+
+      String refusal = dial(servers, upgraded(three, CommandCodec.VERSION + 1), 3, 1).text();
+      assertTrue(refusal.startsWith("VERSION: server 1 runs an older version"), refusal);
+      Verdict linked = dial(servers, upgraded(three, CommandCodec.VERSION), 3, 1);
+      assertEquals("linked", linked.text());
+      assertEquals(PeerIdentity.FRAME_VERSION, linked.by().orElseThrow().frameVersion());
     }
   }
 }

@@ -204,8 +204,7 @@ public final class TestServers implements AutoCloseable {
     return primary;
   }
 
-  /// The primary that the client's server names. Empty if it knows none, or if a test's low rate
-  /// refuses the question.
+  /// The primary that the client's server names. Empty if it knows none.
   private static String primaryOf(RawClient client) throws IOException {
     return client.ask("HELLO", "{}").path("payload").path("primary").asString("");
   }

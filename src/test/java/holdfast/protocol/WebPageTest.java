@@ -34,7 +34,7 @@ final class WebPageTest {
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 2, "web.address=127.0.0.1", "web.origins=" + ELSEWHERE);
+    servers = TestServers.start(folder, 2, "web.address=127.0.0.1");
     web = servers.server(1).web().orElseThrow();
   }
 
@@ -97,7 +97,6 @@ final class WebPageTest {
     String policy = header(page, "Content-Security-Policy");
     assertTrue(policy.startsWith("default-src 'none'; script-src 'self'; "), policy);
     assertTrue(policy.contains(" ws" + web.substring("http".length()) + " "), policy);
-    assertTrue(policy.contains(" wss://chat.example.org"), policy);
     String again = get("/", "If-None-Match: " + header(page, "ETag"));
     assertStatus(304, again);
     assertTrue(again.endsWith("\r\n\r\n"), again);
@@ -243,11 +242,28 @@ final class WebPageTest {
   }
 
   @Test
-  void thePagesOfAllServersAndOfTheNamedAddressesMay() throws IOException {
+  void thePagesOfAllServersMay() throws IOException {
     String localhost = web.replace("127.0.0.1", "localhost");
-    for (String origin :
-        new String[] {web, localhost, servers.server(2).web().orElseThrow(), ELSEWHERE}) {
+    for (String origin : new String[] {web, localhost, servers.server(2).web().orElseThrow()}) {
       RawWebSocket.open(connect(), URI.create(web), origin).close();
+    }
+  }
+
+  @Test
+  void thePageOfTheNamedAddressMay(@TempDir Path own) throws Exception {
+    int port = FreePorts.take(1).getFirst();
+    try (TestServers _ =
+        TestServers.start(own, 1, "web.address=127.0.0.1:" + port, "web.url=" + ELSEWHERE)) {
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        send(socket, "GET / HTTP/1.1\nHost: 127.0.0.1\n\n");
+        String policy = header(answer(socket), "Content-Security-Policy");
+        assertTrue(policy.contains(" wss://chat.example.org"), policy);
+      }
+      RawWebSocket.open(
+              new Socket(InetAddress.getLoopbackAddress(), port),
+              URI.create("http://127.0.0.1:" + port),
+              ELSEWHERE)
+          .close();
     }
   }
 }

@@ -252,10 +252,7 @@ final class Client {
     write.refused = true;
     write.surelyNotDone &= code != ErrorCode.TIMEOUT;
     // The rest of the connection's writes are refused, too, so leaving it keeps the order.
-    // Some servers are not upgraded yet.
-    boolean isTooNew = code == ErrorCode.UNKNOWN_TYPE;
-    boolean givesUp =
-        isTooNew || (write.surelyNotDone && account.isPresent() && random.nextInt(4) == 0);
+    boolean givesUp = write.surelyNotDone && account.isPresent() && random.nextInt(4) == 0;
     if (givesUp) {
       inFlight.remove(write);
       if (write.surelyNotDone) {

@@ -352,11 +352,15 @@ abstract class Laws {
   final void applied(ServerProcess process, AppliedEntry told) {
     LogEntry entry = process.entry(told.index());
     ApplyResult applied = told.applied();
+    boolean allowsUnreadable =
+        told.command() instanceof Command.Members members
+            && members.commandVersion() > process.commandVersion()
+            && new CommandCodec()
+                .membershipOf(entry)
+                .flatMap(list -> list.member(process.id()))
+                .isPresent();
     Violation.unless(
-        CommandCodec.versionOf(entry.command()) <= process.commandVersion(),
-        "server %s cannot read %s",
-        process.id(),
-        entry);
+        !allowsUnreadable, "server %s cannot read the version that %s allows", process.id(), entry);
     if (told.command() instanceof Command.Found found) {
       cluster = cluster.or(() -> Optional.of(found.clusterId()));
       Violation.unless(

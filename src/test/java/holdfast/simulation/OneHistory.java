@@ -9,7 +9,6 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -269,15 +268,8 @@ final class OneHistory extends Laws {
     }
     if (!applied.repeat() && !forgotten) {
       int last = lastNumbers.getOrDefault(request.client(), 0);
-      // During an upgrade it may be refused for good while later ones are not. A client that did
-      // not
-      // hear of that asks again.
-      boolean mayBeLate = world.plan().upgrades() && CommandCodec.versionOf(entry.command()) > 1;
       Violation.unless(
-          request.number() > last || mayBeLate,
-          "%s is applied after number %d",
-          request.name(),
-          last);
+          request.number() > last, "%s is applied after number %d", request.name(), last);
       lastNumbers.put(request.client(), Math.max(last, request.number()));
     }
   }

@@ -12,6 +12,9 @@ import java.util.Optional;
 /// A machine: a disk and a clock that stay, and the process that runs on it, or none. It may lose
 /// the disk; then it has another, empty one with another key.
 final class Server {
+  /// A made-up version of commands, to which servers are upgraded.
+  static final int NEXT_VERSION = CommandCodec.VERSION + 1;
+
   private final World world;
   private final ServerId id;
   private Membership configured;
@@ -45,7 +48,7 @@ final class Server {
     this.configured = configured;
     this.clockAheadMs = clockAheadMs;
     this.disk = world.newDisk(newKey(), this);
-    this.commandVersion = world.plan().upgrades() ? 1 : CommandCodec.VERSION;
+    this.commandVersion = world.plan().upgrades() ? CommandCodec.VERSION : NEXT_VERSION;
   }
 
   int commandVersion() {
@@ -57,9 +60,9 @@ final class Server {
     return new Versions(disk.chat().commandVersion(), commandVersion);
   }
 
-  /// From the next start on it runs the present program.
+  /// From the next start on it runs the next version.
   void upgrade() {
-    commandVersion = CommandCodec.VERSION;
+    commandVersion = NEXT_VERSION;
   }
 
   private String newKey() {

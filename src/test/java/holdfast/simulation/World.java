@@ -353,10 +353,10 @@ final class World {
     servers.stream().filter(other -> other != server).forEach(other -> link(other, server));
   }
 
-  /// Every server runs the present program, after a restart where it did not.
+  /// Every server runs the next version, after a restart where it did not.
   void upgradeAll() {
     for (Server server : servers) {
-      if (server.commandVersion() < CommandCodec.VERSION && server.process().isPresent()) {
+      if (server.commandVersion() < Server.NEXT_VERSION && server.process().isPresent()) {
         crash(server);
       }
       server.upgrade();
@@ -463,7 +463,7 @@ final class World {
         disk.clusterId(),
         disk.memberKey(),
         "",
-        Optional.of(server.commandVersions()),
+        server.commandVersions(),
         new DirectoryContent(
             disk.lastIndex(), disk.chat().hasPasswords() ? 1 : 0, Optional.empty()));
   }

@@ -104,10 +104,9 @@ public final class RandomChat {
     };
   }
 
-  /// Now and then not all members have the newest version yet.
+  /// Now and then all members have a made-up next version.
   private Command members() {
-    boolean isNewest = random.nextInt(4) > 0;
-    int version = isNewest ? CommandCodec.VERSION : 1 + random.nextInt(CommandCodec.VERSION);
+    int version = CommandCodec.VERSION + (random.nextInt(4) > 0 ? 0 : random.nextInt(2));
     return new Command.Members(time, time >= HELD_FROM_MS && random.nextInt(3) == 0, version);
   }
 

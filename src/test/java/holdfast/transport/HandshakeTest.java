@@ -199,7 +199,7 @@ class HandshakeTest {
   @Test
   void aServerOfAnotherVersionIsRefusedWithASentence() throws Exception {
     String reason =
-        "its version of Holdfast speaks another protocol between servers: run the same version on all";
+        "its version of Holdfast speaks another protocol between servers: run the same version on all. Builds before 1.0 cannot be upgraded one by one; see CHANGELOG";
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       sockets
@@ -209,7 +209,7 @@ class HandshakeTest {
               HandshakeCodec.encode(
                   1,
                   new HandshakeFrame.Hello(
-                      "ab".repeat(32), "home", new HandshakeFrame.Versions(1, 1))));
+                      "ab".repeat(32), "home", new HandshakeFrame.Versions(2, 2))));
       assertEquals(reason, failure(accepted));
       LineReader in = new LineReader(sockets.near().getInputStream(), 4_096);
       assertEquals(new HandshakeFrame.Refused("OTHER_PROTOCOL", "", Optional.empty()), receive(in));
@@ -248,7 +248,7 @@ class HandshakeTest {
       sockets.far().shutdownOutput();
       assertEquals(
           Optional.of(
-              "its version of Holdfast speaks another protocol between servers: run the same version on all"),
+              "its version of Holdfast speaks another protocol between servers: run the same version on all. Builds before 1.0 cannot be upgraded one by one; see CHANGELOG"),
           difference(sockets));
     }
   }

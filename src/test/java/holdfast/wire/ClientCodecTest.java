@@ -31,6 +31,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// What goes out comes in as it was, and looks as the protocol's tables say.
 class ClientCodecTest {
+  private static final String INDEX = "i2.3fa9c012.x";
+  private static final String CURSOR = "c2.3fa9c012.4.0";
+  private static final String START = "c2.3fa9c012.0.0";
+
   private static byte[] body(byte[] line) {
     assertEquals('\n', line[line.length - 1]);
     return Arrays.copyOf(line, line.length - 1);
@@ -153,21 +157,21 @@ class ClientCodecTest {
             none(),
             Optional.of("the log is large")),
         new OkPayload.Status(List.of(), none(), 7, 3, 0, false, Optional.of("no majority"), none()),
-        new OkPayload.Written("i1.x", OptionalInt.empty()),
-        new OkPayload.Written("i1.x", OptionalInt.of(5)),
+        new OkPayload.Written(INDEX, OptionalInt.empty()),
+        new OkPayload.Written(INDEX, OptionalInt.of(5)),
         new OkPayload.Accepted(),
-        new OkPayload.Registered("alice", "i1.x", OptionalInt.of(3)),
-        new OkPayload.Sent("@bob", 4, 1_790_000_000_000L, "i1.x", OptionalInt.empty()),
-        new OkPayload.Sent("#r", 4, 1_790_000_000_000L, "i1.x", OptionalInt.of(5)),
+        new OkPayload.Registered("alice", INDEX, OptionalInt.of(3)),
+        new OkPayload.Sent("@bob", 4, 1_790_000_000_000L, INDEX, OptionalInt.empty()),
+        new OkPayload.Sent("#r", 4, 1_790_000_000_000L, INDEX, OptionalInt.of(5)),
         new OkPayload.LoggedIn(
-            "alice", "h1.t", "c1.0.0", new OkPayload.Unread(12, 3), 1_790_000_000_000L, true),
+            "alice", "h1.t", START, new OkPayload.Unread(12, 3), 1_790_000_000_000L, true),
         new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, false)), true),
         new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, true)), true),
         new OkPayload.Accounts(
             List.of(new OkPayload.AccountState("bob", 4, 5, true, true, false, false)), false),
         new OkPayload.Existence(true),
-        new OkPayload.PasswordSet("h1.t", "i1.x", OptionalInt.of(3)),
-        new OkPayload.PasswordSet("h1.t", "i1.x", OptionalInt.empty()),
+        new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
+        new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.empty()),
         new OkPayload.Preferences(Map.of("mute.@bob", "yes")),
         new OkPayload.Preferences(Map.of()),
         conversations(),
@@ -199,7 +203,7 @@ class ClientCodecTest {
                 new OkPayload.SessionInfo(123_456_789, "console/0.1", 4, 5, true),
                 new OkPayload.SessionInfo(987_654_321, "", 4, 5, false))),
         new OkPayload.Bans(List.of(new OkPayload.BanInfo("bob", "alice", 5)), false),
-        new OkPayload.Synced(Optional.of("c1.0.0"), true, false),
+        new OkPayload.Synced(Optional.of(START), true, false),
         new OkPayload.Synced(none(), false, true));
   }
 
@@ -233,7 +237,7 @@ class ClientCodecTest {
                     List.of("eve"),
                     List.of(new OkPayload.ExportedRoom("#r", "owner")))),
             List.of(),
-            Optional.of("i1.0")),
+            Optional.of("i2.3fa9c012.0")),
         new OkPayload.BackupPart(new SnapshotPart("", "a 1", 3, false, 65_537, new byte[] {7})),
         new OkPayload.BackupPiece("Bw=="),
         new OkPayload.Uploaded(9, 131_072, 1, 2),
@@ -290,7 +294,7 @@ class ClientCodecTest {
             true,
             Optional.of("guests")),
         new OkPayload.LoggedIn(
-            "anna", "h1.t", "c1.0.0", new OkPayload.Unread(0, 0), 5, false, Optional.empty(), true),
+            "anna", "h1.t", START, new OkPayload.Unread(0, 0), 5, false, Optional.empty(), true),
         new OkPayload.Users(
             List.of(new OkPayload.User("anna", true, 5, false, true, none())), false),
         new OkPayload.Accounts(
@@ -323,10 +327,10 @@ class ClientCodecTest {
             List.of(
                 new OkPayload.FileInfo(
                     "a".repeat(32), "ä.png", "image/png", 9, Optional.of("b".repeat(32)), 4, 3)),
-            "c1.h.0"),
+            "c2.3fa9c012.h.0"),
         new ServerEvent.Message(
             "#r", 4, "anna", "hi", 5, none(0), none(), none(0), false, true, false, false,
-            List.of(), "c1.4.0"),
+            List.of(), CURSOR),
         new ServerEvent.Room(
             "#r",
             "left",
@@ -340,14 +344,14 @@ class ClientCodecTest {
             true,
             Optional.of("bye"),
             Optional.of(5L),
-            "c1.4.0"));
+            CURSOR));
   }
 
   static Stream<ServerEvent> events() {
     return Stream.of(
-        new ServerEvent.Message("@bob", 4, "bob", "hi 🐙", 5, none(0), none(), "c1.4.0"),
+        new ServerEvent.Message("@bob", 4, "bob", "hi 🐙", 5, none(0), none(), CURSOR),
         new ServerEvent.Message(
-            "#r", 4, "bob", "hi", 5, Optional.of(3L), Optional.of("r-1"), "c1.4.0"),
+            "#r", 4, "bob", "hi", 5, Optional.of(3L), Optional.of("r-1"), CURSOR),
         new ServerEvent.Message(
             "#r",
             4,
@@ -362,18 +366,19 @@ class ClientCodecTest {
             true,
             true,
             List.of(),
-            "c1.4.0"),
-        new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, "c1.4.0"),
-        new ServerEvent.MessageEdited("#r", 4, "hi!", 9, "c1.5.0"),
-        new ServerEvent.MessageDeleted("@bob", List.of(4L, 7L), "bob", none(), "c1.5.0"),
-        new ServerEvent.MessageDeleted("#r", List.of(4L), "bob", Optional.of("spam"), "c1.5.0"),
-        new ServerEvent.Reaction("@bob", 4, "bob", "🐙", true, "c1.5.0"),
+            CURSOR),
+        new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, CURSOR),
+        new ServerEvent.MessageEdited("#r", 4, "hi!", 9, "c2.3fa9c012.5.0"),
+        new ServerEvent.MessageDeleted("@bob", List.of(4L, 7L), "bob", none(), "c2.3fa9c012.5.0"),
+        new ServerEvent.MessageDeleted(
+            "#r", List.of(4L), "bob", Optional.of("spam"), "c2.3fa9c012.5.0"),
+        new ServerEvent.Reaction("@bob", 4, "bob", "🐙", true, "c2.3fa9c012.5.0"),
         new ServerEvent.Typing("#r", "bob"),
-        new ServerEvent.Read("@bob", "bob", 4, "c1.4.0"),
-        new ServerEvent.Room("#r", "joined", "bob", "bob", none(), none(), "c1.4.0"),
-        new ServerEvent.Room("#r", "role", "bob", "alice", Optional.of("owner"), none(), "c1.4.0"),
-        new ServerEvent.Room("#r", "topic", "bob", "bob", none(), Optional.of(""), "c1.4.0"),
-        new ServerEvent.Announcement("soon", 5, "c1.4.0"),
+        new ServerEvent.Read("@bob", "bob", 4, CURSOR),
+        new ServerEvent.Room("#r", "joined", "bob", "bob", none(), none(), CURSOR),
+        new ServerEvent.Room("#r", "role", "bob", "alice", Optional.of("owner"), none(), CURSOR),
+        new ServerEvent.Room("#r", "topic", "bob", "bob", none(), Optional.of(""), CURSOR),
+        new ServerEvent.Announcement("soon", 5, CURSOR),
         new ServerEvent.Presence("bob", true),
         new ServerEvent.Profile("anna", Optional.of("Anna"), Optional.of("7")),
         new ServerEvent.Cluster(

@@ -17,6 +17,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.StoredFile;
 import holdfast.check.Check;
+import holdfast.check.Since;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CommandCodecTest {
+public class CommandCodecTest {
   private static final long TIME = 1_790_000_000_123L;
   private static final Digest DIGEST = new Digest(-1, 0x0123456789abcdefL);
 
@@ -52,8 +53,8 @@ class CommandCodecTest {
   }
 
   static List<Command.Write> writes() {
-    List<Command.Write> all = new ArrayList<>(writesUpToVersion3());
-    all.addAll(writesOfVersion4());
+    List<Command.Write> all = new ArrayList<>(commonWrites());
+    all.addAll(writesWithOptions());
     all.add(new Command.SetProfile(TIME, BY_ALICE, Optional.of("Zoë"), "zoe", Optional.of("")));
     all.add(
         new Command.Send(
@@ -77,7 +78,7 @@ class CommandCodecTest {
     return all;
   }
 
-  private static List<Command.Write> writesOfVersion4() {
+  private static List<Command.Write> writesWithOptions() {
     return List.of(
         new Command.Send(TIME, PLAIN, ConversationId.room(9), "full", Optional.empty(), true),
         new Command.Delete(
@@ -104,7 +105,7 @@ class CommandCodecTest {
         new Command.SetReadOnly(TIME, BY_OPERATOR, true));
   }
 
-  private static List<Command.Write> writesUpToVersion3() {
+  private static List<Command.Write> commonWrites() {
     return List.of(
         new Command.Register(
             TIME,
@@ -290,7 +291,7 @@ class CommandCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{\"v\":8,\"time\":5,\"type\":\"NOOP\"}",
+        "{\"v\":2,\"time\":5,\"type\":\"NOOP\"}",
         "{\"v\":1,\"time\":5,\"type\":\"TELEPORT\"}",
         "{\"v\":1,\"time\":5,\"type\":\"JOIN_ROOM\",\"account\":1,\"request_id\":\"r\","
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\"}",
@@ -320,17 +321,28 @@ class CommandCodecTest {
         CommandCodec.decode("{\"v\":1,\"type\":\"NOOP\",\"origin\":{\"x\":[1]}}".getBytes(UTF_8)));
   }
 
+  /// Commands of made-up later versions.
+  @Since(2)
+  public record Teleport(@Since(3) Optional<String> via, Speed speed) {
+    public enum Speed {
+      LIGHT,
+      @Since(4)
+      WARP
+    }
+  }
+
   @Test
   void aCommandHasTheVersionThatIntroducedIt() {
-    byte[] kick = CommandCodec.body(new Command.Kick(0, BY_ALICE, 9, 17));
-    byte[] ban = CommandCodec.body(new Command.Ban(0, BY_ALICE, 9, 17));
-    byte[] end = CommandCodec.body(new Command.EndSession(0, BY_ALICE, 7, 0));
-    assertEquals(1, CommandCodec.versionOf(kick));
-    assertEquals(3, CommandCodec.versionOf(end));
-    assertEquals(2, CommandCodec.versionOf(ban));
-    assertEquals(2, CommandCodec.versionOf(CommandCodec.stamp(ban, TIME)));
-    assertEquals(OptionalLong.of(TIME), CommandCodec.timeOf(CommandCodec.stamp(ban, TIME)));
-    assertEquals(0, CommandCodec.versionOf("{\"v\":8,".getBytes(UTF_8)));
+    assertEquals(1, CommandCodec.versionOf(CommandCodec.body(plainSend())));
+    assertEquals(
+        2, CommandCodec.versionNeeded(new Teleport(Optional.empty(), Teleport.Speed.LIGHT)));
+    assertEquals(
+        3, CommandCodec.versionNeeded(new Teleport(Optional.of("x"), Teleport.Speed.LIGHT)));
+    assertEquals(
+        4, CommandCodec.versionNeeded(new Teleport(Optional.empty(), Teleport.Speed.WARP)));
+    byte[] next = CommandCodec.stamp("{\"v\":2,\"type\":\"TELEPORT\"}".getBytes(UTF_8), TIME);
+    assertEquals(2, CommandCodec.versionOf(next));
+    assertEquals(OptionalLong.of(TIME), CommandCodec.timeOf(next));
     assertEquals(0, CommandCodec.versionOf(new byte[0]));
   }
 

@@ -64,7 +64,7 @@ class GoldenLinesTest {
 
   /// A database or a log of an earlier version has these bytes, and its digests are made of them.
   @Test
-  void everyCommandIsWrittenAsEarlierVersionsWroteIt() throws Exception {
+  void everyCommandIsWrittenAsReleasedVersionsWriteIt() throws Exception {
     StringBuilder written = new StringBuilder();
     CommandCodecTest.writes()
         .forEach(write -> written.append(new String(CommandCodec.body(write), UTF_8)).append('\n'));

@@ -1,6 +1,5 @@
 package holdfast.chat.model;
 
-import holdfast.check.Since;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -8,7 +7,6 @@ import java.util.Optional;
 /// servers agree and none has to be restarted.
 public enum Registration {
   /// Everybody, and who wants to look around first enters as a guest, without a password.
-  @Since(4)
   GUESTS,
   /// Everybody.
   OPEN,

@@ -51,9 +51,6 @@ public final class FileService {
 
   private static final int SIGNATURE_BYTES = 12;
 
-  /// The version of commands in which SEND has files.
-  private static final int COMMAND_VERSION = 6;
-
   /// How long UPLOAD waits for a majority before it reports how far it is.
   private static final Duration UPLOAD_WAIT = Duration.ofSeconds(1);
 
@@ -102,7 +99,7 @@ public final class FileService {
 
   /// The links to the other servers.
   public interface Links {
-    /// Whether there is a link to `peer`, and its version knows files.
+    /// Whether there is a link to `peer`.
     boolean isLinked(ServerId peer);
 
     /// Sends a frame at once, if `isLinked`. Never blocks.
@@ -157,10 +154,6 @@ public final class FileService {
 
   /// Stores the piece of an UPLOAD.
   public Receipt upload(long account, ClientRequest.Upload request) throws RequestRefused {
-    if (views.commandVersions().min() < COMMAND_VERSION) {
-      throw new RequestRefused(
-          ErrorCode.UNKNOWN_TYPE, "not possible yet: not every server has a version with files");
-    }
     Uploads.Progress progress;
     try {
       progress =

@@ -5,7 +5,6 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.Peers;
 import holdfast.server.session.WriteSession;
 import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +42,6 @@ public final class PlacementProbes {
 
   /// What is known of a server.
   private static final class Server {
-    /// Whether its version knows probes.
-    private boolean replies;
-
     /// The last round trips from here, in microseconds.
     private final ArrayDeque<Long> trips = new ArrayDeque<>();
 
@@ -78,10 +74,6 @@ public final class PlacementProbes {
     }
   }
 
-  public void onLinkUp(ServerId peer, PeerIdentity identity) {
-    server(peer).replies = identity.frameVersion() >= PeerIdentity.PROBES_VERSION;
-  }
-
   /// Asks the others if it is time.
   public void onTime(List<Member> members, long nowNanos) {
     if (nowNanos - sentNanos < EVERY_NANOS) {
@@ -102,11 +94,7 @@ public final class PlacementProbes {
     number++;
     sentNanos = nanoTime.getAsLong();
     PeerFrame probe = new PeerFrame.Probe(0, number, ownWriters, measured);
-    servers.forEach((id, one) -> {
-      if (one.replies && !id.equals(self)) {
-        peers.send(id, probe);
-      }
-    });
+    ids.stream().filter(id -> !id.equals(self)).forEach(id -> peers.send(id, probe));
   }
 
   public void onProbe(ServerId from, PeerFrame.Probe probe) {

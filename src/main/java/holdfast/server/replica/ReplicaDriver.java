@@ -713,7 +713,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
       }
       case PeerFrame.HeartbeatAck ack -> onHeartbeatAck(from, ack);
       case PeerFrame.VoteResponse(var vote, var time) -> {
-        time.ifPresent(ms -> clock.onHeard(from, ms));
+        clock.onHeard(from, time);
         electionLog.onVote(from, vote);
         events.add(new Event.Received(from, vote));
       }
@@ -763,9 +763,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private void onPrimaryReport(PeerFrame.ClusterReport report) {
     statusTable.onPrimaryReport(report);
     report.push().ifPresent(views::onPushProgress);
-    if (report.time() > 0) {
-      views.onTime(report.time());
-    }
+    views.onTime(report.time());
   }
 
   /// Whether a term belongs to this server's timeline. Indexes and terms of other timelines must be
@@ -806,7 +804,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// A link to `peer` is open and authenticated.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onShown(peer, identity);
-    probes.onLinkUp(peer, identity);
     scrubber.ifPresent(one -> one.onLinkUp(peer, identity.bootId()));
     statusTable.linkUp(peer);
     founding.onLinkUp(peer, identity);

@@ -446,8 +446,7 @@ public final class ReplicaLoop {
                         ? Optional.of(views.clusterReport())
                         : Optional.empty());
             case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, report.get());
-            case PeerMessage.VoteResponse vote ->
-                new PeerFrame.VoteResponse(vote, Optional.of(clock.wallMs()));
+            case PeerMessage.VoteResponse vote -> new PeerFrame.VoteResponse(vote, clock.wallMs());
             case PeerMessage other -> new PeerFrame.Core(other);
           };
       peers.send(envelope.to(), frame);

@@ -9,9 +9,7 @@ import java.text.Normalizer;
 import java.text.Normalizer.Form;
 import java.util.ArrayDeque;
 import java.util.Base64;
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
@@ -80,17 +78,8 @@ public final class PasswordHasher implements AutoCloseable {
   /// Whether `password` matches the hash `stored`. Blocks the calling (virtual) thread.
   boolean verify(String password, String stored, String origin)
       throws RequestRefused, InterruptedException {
-    // Older versions hashed the input as typed, with accents in either Unicode form.
-    Set<String> forms = new LinkedHashSet<>();
-    forms.add(normal(password));
-    forms.add(password);
-    forms.add(Normalizer.normalize(password, Form.NFD));
-    for (String form : forms) {
-      if (thread.check(origin, () -> matches(form, stored))) {
-        return true;
-      }
-    }
-    return false;
+    String normal = normal(password);
+    return thread.check(origin, () -> matches(normal, stored));
   }
 
   /// Normalizes passwords that look the same but were composed differently by the keyboard (RFC

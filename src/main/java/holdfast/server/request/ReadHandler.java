@@ -94,7 +94,6 @@ final class ReadHandler {
     ClientConnection connection = responder.connection();
     responder.answer(() -> {
       Login login = RequestGate.requireLogin(connection);
-      limits.onRequest(connection.allowance());
       gate.refuseWhenStopping();
       CompletableFuture<Void> writesBefore = connection.lastWrite();
       connection.beginRead();
@@ -110,7 +109,6 @@ final class ReadHandler {
   /// Answers EXISTS, which needs no login. Blocks the calling virtual thread.
   void exists(Responder responder, ClientRequest.Exists request) {
     responder.answer(() -> {
-      limits.onRequest(responder.connection().allowance());
       limits.onExists(responder.connection().allowance());
       gate.refuseWhenStopping();
       awaitState(request.header());

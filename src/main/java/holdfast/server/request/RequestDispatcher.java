@@ -76,8 +76,7 @@ public final class RequestDispatcher implements ChatService {
   /// Settings of the request handlers.
   ///
   /// @param requestTypes listed by HELP
-  public record Settings(
-      String clusterName, String serverId, String requestTypes, RateLimits.Settings rates) {}
+  public record Settings(String clusterName, String serverId, String requestTypes) {}
 
   /// @param ownWarnings this server's warnings for STATUS, in addition to those about the cluster
   public RequestDispatcher(
@@ -102,7 +101,7 @@ public final class RequestDispatcher implements ChatService {
     this.admin = admin;
     this.files = files;
     this.settings = settings;
-    this.limits = new RateLimits(settings.rates());
+    this.limits = new RateLimits();
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
     this.views = views;
@@ -149,7 +148,6 @@ public final class RequestDispatcher implements ChatService {
 
   private void invitation(Responder responder, ClientRequest.Invitation request) {
     responder.answer(() -> {
-      limits.onRequest(responder.connection().allowance());
       gate.refuseWhenStopping();
       responder.ok(
           loginHandler
@@ -160,7 +158,6 @@ public final class RequestDispatcher implements ChatService {
 
   private void post(Responder responder, ClientRequest.PostWebhook request) {
     responder.answer(() -> {
-      limits.onRequest(responder.connection().allowance());
       gate.refuseWhenStopping();
       responder.ok(webhookPosts.post(responder.connection(), request));
     });
@@ -227,10 +224,7 @@ public final class RequestDispatcher implements ChatService {
 
   /// Answers a request from memory, without blocking.
   private void answer(Responder responder, Supplier<OkPayload> answer) {
-    responder.answer(() -> {
-      limits.onRequest(responder.connection().allowance());
-      responder.ok(answer.get());
-    });
+    responder.answer(() -> responder.ok(answer.get()));
   }
 
   private OkPayload hello() {
@@ -265,7 +259,6 @@ public final class RequestDispatcher implements ChatService {
 
   private void login(Responder responder, ClientRequest.Login request) {
     responder.answer(() -> {
-      limits.onRequest(responder.connection().allowance());
       gate.refuseWhenStopping();
       if (request.guest()) {
         checkNewName(responder.connection(), request.username().orElseThrow());
@@ -291,7 +284,6 @@ public final class RequestDispatcher implements ChatService {
     ClientConnection connection = responder.connection();
     responder.answer(() -> {
       Login login = RequestGate.requireLogin(connection);
-      limits.onRequest(connection.allowance());
       gate.refuseWhenStopping();
       FileService.Receipt receipt = files.upload(login.account(), request);
       connection.beginRead();
@@ -307,7 +299,6 @@ public final class RequestDispatcher implements ChatService {
   private void links(Responder responder, ClientRequest.Links request) {
     responder.answer(() -> {
       Login login = RequestGate.requireLogin(responder.connection());
-      limits.onRequest(responder.connection().allowance());
       responder.ok(
           new OkPayload.Links(
               request.files().stream()
@@ -321,7 +312,6 @@ public final class RequestDispatcher implements ChatService {
     ClientConnection connection = responder.connection();
     responder.answer(() -> {
       Login login = RequestGate.requireLogin(connection);
-      limits.onRequest(connection.allowance());
       gate.refuseWhenStopping();
       ConversationId conversation =
           consistency.confirmed(() -> names.place(request.conversation(), login));
@@ -348,8 +338,6 @@ public final class RequestDispatcher implements ChatService {
               ? connection.login().orElse(Login.NONE)
               : RequestGate.requireLogin(connection);
       try {
-        limits.onRequest(connection.allowance());
-        limits.onWrite(login.account());
         checkLimits(connection, write, login);
         switch (write) {
           case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);

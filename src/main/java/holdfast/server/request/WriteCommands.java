@@ -9,7 +9,6 @@ import holdfast.chat.Command;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
-import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Webhook;
 import holdfast.server.files.FileService;
@@ -19,7 +18,6 @@ import holdfast.server.session.RequestRefused;
 import holdfast.storage.Reads;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /// Builds the command of a write, without its time. Resolves names to ids, because commands refer
@@ -107,7 +105,7 @@ final class WriteCommands {
             key,
             conversation,
             names.messageAt(conversation, react.seq()).id(),
-            emoji(react, conversation, login.account()),
+            normalForm(react.emoji()),
             react.remove());
       }
       case ClientRequest.Save save -> {
@@ -226,26 +224,8 @@ final class WriteCommands {
         UNSTAMPED, key, conversation.roomId(), names.messageAt(conversation, seq).id(), remove);
   }
 
-  /// The form to log, so that ❤ and ❤️, which differ in an invisible character, are one reaction.
-  /// If the message already has this reaction in another form, from an older version, that form is
-  /// kept, so that accounts can remove their reaction.
-  private String emoji(ClientRequest.React react, ConversationId conversation, long account) {
-    String usual = normalForm(react.emoji());
-    List<Reaction> same =
-        reads
-            .history(
-                account, conversation, OptionalLong.of(react.seq() + 1), OptionalLong.empty(), 1)
-            .items()
-            .stream()
-            .filter(shown -> shown.message().seq() == react.seq())
-            .flatMap(shown -> shown.reactions().stream())
-            .filter(reaction -> normalForm(reaction.emoji()).equals(usual))
-            .toList();
-    Optional<Reaction> own = same.stream().filter(one -> one.account() == account).findFirst();
-    return own.or(() -> same.stream().findFirst()).map(Reaction::emoji).orElse(usual);
-  }
-
-  /// The form that emoji keyboards send ("fully-qualified" in Unicode's emoji-test.txt).
+  /// The form that emoji keyboards send ("fully-qualified" in Unicode's emoji-test.txt). So ❤ and
+  /// ❤️, which differ in an invisible character, are one reaction.
   static String normalForm(String emoji) {
     int[] signs = emoji.codePoints().filter(sign -> sign != PICTURE).toArray();
     StringBuilder usual = new StringBuilder();

@@ -134,10 +134,8 @@ public final class EventEncoder {
     return Optional.of(new SharedEvent(event));
   }
 
-  /// The detail of a change of this kind. Role changes logged by old versions have none.
+  /// The detail of a change of this kind.
   private static Optional<String> detail(ChatEvent.RoomChanged changed, RoomChange kind) {
-    boolean says =
-        changed.change() == kind && (kind == RoomChange.TOPIC || !changed.detail().isEmpty());
-    return says ? Optional.of(changed.detail()) : Optional.empty();
+    return changed.change() == kind ? Optional.of(changed.detail()) : Optional.empty();
   }
 }

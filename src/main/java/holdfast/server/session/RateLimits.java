@@ -1,21 +1,14 @@
 package holdfast.server.session;
 
 import holdfast.api.ErrorCode;
-import holdfast.check.LogThrottle;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Limits the requests of each connection and the writes of each account on this server.
+/// Limits the requests that could be abused: look-ups of names, invitations, guests and webhooks.
 /// Thread-safe.
 public final class RateLimits {
-  /// Burst after a pause, as seconds of the normal rate.
-  private static final int BURST_SECONDS = 2;
-
-  /// Accounts whose writes are counted. A full table is cleared.
+  /// Accounts or webhooks that are counted. A full table is cleared.
   private static final int ACCOUNTS_MAX = 65_536;
 
   /// Answers that tell whether a name exists are always limited, so that names cannot be
@@ -48,15 +41,6 @@ public final class RateLimits {
   /// Addresses that are counted. A full table is cleared; the bound of all guests remains.
   private static final int ADDRESSES_MAX = 4_096;
 
-  /// At most one line for each limit in this time.
-  private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
-
-  private static final Logger log = LoggerFactory.getLogger(RateLimits.class);
-
-  private final Settings settings;
-  private final LogThrottle requestsLog = new LogThrottle(LOG_PAUSE);
-  private final LogThrottle writesLog = new LogThrottle(LOG_PAUSE);
-  private final ConcurrentHashMap<Long, TokenBucket> accounts = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, TokenBucket> existsOfAddress = new ConcurrentHashMap<>();
 
   private final ConcurrentHashMap<Long, TokenBucket> invitations = new ConcurrentHashMap<>();
@@ -66,20 +50,12 @@ public final class RateLimits {
   private final TokenBucket allGuests =
       new TokenBucket(GUESTS_OF_ALL_PER_SECOND, GUESTS_OF_ALL_BURST, System.nanoTime());
 
-  /// Rates per second; 0: no limit.
-  ///
-  /// @param requests per connection, from `rate.requests`
-  /// @param writes per account, from `rate.writes`
-  public record Settings(int requests, int writes) {}
-
   /// The rate limits of one connection.
   public final class Allowance {
-    private final Optional<TokenBucket> requests;
     private final String origin;
     private Optional<TokenBucket> exists = Optional.empty();
 
-    private Allowance(Optional<TokenBucket> requests, String origin) {
-      this.requests = requests;
+    private Allowance(String origin) {
       this.origin = origin;
     }
 
@@ -98,19 +74,11 @@ public final class RateLimits {
     }
   }
 
-  public RateLimits(Settings settings) {
-    this.settings = settings;
-  }
-
   /// Creates the limits of a new connection.
   ///
   /// @param origin the client's address, as `ClientChannel.origin`
   public Allowance allowance(String origin) {
-    return new Allowance(
-        settings.requests() == 0
-            ? Optional.empty()
-            : Optional.of(bucket(settings.requests(), System.nanoTime())),
-        origin);
+    return new Allowance(origin);
   }
 
   private TokenBucket existsOf(String origin, long now) {
@@ -119,53 +87,6 @@ public final class RateLimits {
     }
     return existsOfAddress.computeIfAbsent(
         origin, _ -> new TokenBucket(EXISTS_OF_ADDRESS_PER_SECOND, EXISTS_OF_ADDRESS_BURST, now));
-  }
-
-  private static TokenBucket bucket(int perSecond, long now) {
-    return new TokenBucket(perSecond, (long) BURST_SECONDS * perSecond, now);
-  }
-
-  /// Counts a request, or refuses it with RATE_LIMITED.
-  public void onRequest(Allowance allowance) throws RequestRefused {
-    if (allowance.requests.isPresent()) {
-      long now = System.nanoTime();
-      long retryAfterMs = allowance.requests.get().take(now);
-      if (retryAfterMs > 0) {
-        requestsLog
-            .next(now)
-            .ifPresent(more ->
-                log.warn(
-                    "rate.requests={} is reached by a connection: its requests are refused{}",
-                    settings.requests(),
-                    more));
-      }
-      refuseUnless(retryAfterMs, "too many requests on this connection");
-    }
-  }
-
-  /// Counts a write of `account`, or refuses it with RATE_LIMITED. 0: without a login, never
-  /// refused.
-  public void onWrite(long account) throws RequestRefused {
-    if (settings.writes() == 0 || account == 0) {
-      return;
-    }
-    long now = System.nanoTime();
-    if (accounts.size() >= ACCOUNTS_MAX) {
-      accounts.clear();
-    }
-    long retryAfterMs =
-        accounts.computeIfAbsent(account, _ -> bucket(settings.writes(), now)).take(now);
-    if (retryAfterMs > 0) {
-      writesLog
-          .next(now)
-          .ifPresent(more ->
-              log.warn(
-                  "rate.writes={} is reached by account {}: its writes are refused{}",
-                  settings.writes(),
-                  account,
-                  more));
-    }
-    refuseUnless(retryAfterMs, "too many writes of this account");
   }
 
   /// Counts an EXISTS request, or refuses it with RATE_LIMITED.

@@ -40,9 +40,6 @@ public final class SessionRegistry implements LocalClients {
   /// Login sessions in one command.
   private static final int SESSIONS_PER_COMMAND = 1_024;
 
-  /// The version of commands that knows login sessions.
-  private static final int SESSIONS_VERSION = 3;
-
   /// Accounts whose last-seen time waits to be logged; the times of further ones are lost.
   private static final int SEEN_MAX = 65_536;
 
@@ -439,11 +436,8 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Without a primary, and until every member can read them, the sessions wait.
+  /// Without a primary, the sessions wait.
   private void logSessions(Predicate<byte[]> propose) {
-    if (state.commandVersion() < SESSIONS_VERSION) {
-      return;
-    }
     List<Command.SeenSession> all = List.copyOf(sessions.values());
     for (int from = 0; from < all.size(); from += SESSIONS_PER_COMMAND) {
       List<Command.SeenSession> part =

@@ -129,6 +129,8 @@ public final class DirectorySeeder {
           .set(1, Command.SetReadOnly.PREFERENCE)
           .update();
     }
+    // The new members agree on it again. Builds before 1.0 counted differently.
+    correct(sqlite, "state.command_version", "?1", 1, 1);
     correctTimes(sqlite, stateFile.time() - cluster.begun(), cluster.begun());
     sqlite.run("COMMIT");
   }

@@ -12,8 +12,9 @@ import tools.jackson.core.JsonParser;
 
 /// The handshake's frames as bytes. Lines go in without their newline and come out with it.
 public final class HandshakeCodec {
-  /// The versions of this protocol that this server speaks. Version 1 proved the bare secret.
-  public static final HandshakeFrame.Versions PROTOCOL = new HandshakeFrame.Versions(2, 2);
+  /// The versions of this protocol that this server speaks. Builds before Holdfast 1.0 spoke 1 and
+  /// 2, and numbered commands and frames differently: they must never be linked.
+  public static final HandshakeFrame.Versions PROTOCOL = new HandshakeFrame.Versions(3, 3);
 
   private static final int FRAME_BYTES = 320;
 

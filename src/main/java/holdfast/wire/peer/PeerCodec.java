@@ -38,7 +38,7 @@ public final class PeerCodec {
       case PeerFrame.Core(PeerMessage message) -> core(self, message);
       case PeerFrame.Heartbeat f -> bound(self, f.message().term(), f);
       case PeerFrame.HeartbeatAck f -> bound(self, f.message().term(), f);
-      case PeerFrame.VoteResponse(PeerMessage.VoteResponse m, Optional<Long> time) ->
+      case PeerFrame.VoteResponse(PeerMessage.VoteResponse m, long time) ->
           voteResponse(self, m, time);
       case PeerFrame.Forward f ->
           end(
@@ -88,15 +88,13 @@ public final class PeerCodec {
     return end(json);
   }
 
-  private static byte[] voteResponse(
-      ServerId self, PeerMessage.VoteResponse m, Optional<Long> time) {
+  private static byte[] voteResponse(ServerId self, PeerMessage.VoteResponse m, long time) {
     JsonWriter json =
         head(self, "VOTE_RESPONSE", m.term(), 0)
             .field("pre_vote", m.preVote())
             .field("granted", m.granted());
     m.denial().ifPresent(denial -> json.field("reason", denial.name()));
-    time.ifPresent(ms -> json.field("time", ms));
-    return end(json);
+    return end(json.field("time", time));
   }
 
   /// Reads a frame.
@@ -196,7 +194,7 @@ public final class PeerCodec {
 
   /// SNAPSHOT_ROWS with its rows as bytes, for which base64 would take a third more: a zero byte,
   /// the frame as JSON with empty `rows`, another zero byte, and the rows. Bytes that end a line
-  /// are escaped there. Only for servers that know it (`PeerIdentity.RAW_ROWS_VERSION`).
+  /// are escaped there.
   private static final class RawRows {
     private static final byte[] NO_ROWS = {};
 

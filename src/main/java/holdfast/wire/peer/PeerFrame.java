@@ -32,13 +32,13 @@ public sealed interface PeerFrame {
   ///
   /// @param servers the table that STATUS shows
   /// @param failuresTolerated how many more voters may fail
-  /// @param time the cluster's, ms since the epoch; 0: an older version
+  /// @param time the cluster's, ms since the epoch
   /// @param placement why the primary is where it is; see `OkPayload.Status`
-  /// @param push absent: an older version, or the primary does not know yet
+  /// @param push absent: the primary does not know yet
   record ClusterReport(
       List<ServerStatus> servers,
       @As(UNLESS_ZERO) int failuresTolerated,
-      @As(UNLESS_ZERO) long time,
+      long time,
       Optional<String> placement,
       Optional<PushProgress> push) {
     /// The report of a primary whose place hardly matters.
@@ -58,8 +58,8 @@ public sealed interface PeerFrame {
 
   /// A vote.
   ///
-  /// @param time the voter's wall clock, ms since the epoch; empty: an older version
-  record VoteResponse(PeerMessage.VoteResponse message, Optional<Long> time) implements PeerFrame {}
+  /// @param time the voter's wall clock, ms since the epoch
+  record VoteResponse(PeerMessage.VoteResponse message, long time) implements PeerFrame {}
 
   /// The sender's disk is full, so that it stores nothing, or has room again. It acknowledges no
   /// heartbeats meanwhile, which could say so.
@@ -70,8 +70,7 @@ public sealed interface PeerFrame {
   /// @param time its wall clock, ms since the epoch
   /// @param digestIndex a multiple of 1,000, or 0
   /// @param digest running digest up to there, hex
-  /// @param vitals absent: an older version
-  /// @param syncMs how long its disk takes for a sync, ms; 0: less than 1, or an older version
+  /// @param syncMs how long its disk takes for a sync, ms; 0: less than 1
   /// @param rescue absent: there is nothing of an earlier timeline
   record Report(
       long lagMs,
@@ -179,8 +178,7 @@ public sealed interface PeerFrame {
   record Typing(long term, long account, @As(FLAT) ConversationId conversation)
       implements PeerFrame {}
 
-  /// Asks for a reply at once, to measure the round trip, and tells what was measured before. Only
-  /// for servers that know it (`PeerIdentity.PROBES_VERSION`).
+  /// Asks for a reply at once, to measure the round trip, and tells what was measured before.
   ///
   /// @param writers clients of the sender that have written since its last probe
   record Probe(long term, long number, int writers, List<MeasuredTrip> trips)
@@ -229,7 +227,7 @@ public sealed interface PeerFrame {
   }
 
   /// A frame about the files of messages. Files never change, so these frames need no term and hold
-  /// in every timeline. Only for servers that know them (`PeerIdentity.FILES_VERSION`).
+  /// in every timeline.
   sealed interface FileFrame extends PeerFrame {}
 
   /// The sender has a new file. The receiver fetches it, and answers FILE_HELD.

@@ -15,34 +15,27 @@ import java.util.Optional;
 /// @param clusterId the cluster it belongs to; absent until it has applied the founding entry
 /// @param memberKey the random identity of its data directory, 128 bits, hex
 /// @param bootId random per process
-/// @param commands the versions of commands that it can read, from the one that its cluster uses;
-///   absent: 1 only
-/// @param frameVersion the newest version of the frames between servers that it can read; 0: an
-///   older one
+/// @param commandVersions those that it can read, from the one that its cluster uses
+/// @param frameVersion the newest version of the frames between servers that it can read
 /// @param address where it listens; absent: not told
 /// @param content how much its data directory has
 public record PeerIdentity(
     @As(NULLABLE) Optional<String> clusterId,
     String memberKey,
     String bootId,
-    @As(name = "command_version") Optional<Versions> commands,
-    @As(UNLESS_ZERO) int frameVersion,
+    @As(name = "command_version") Versions commandVersions,
+    int frameVersion,
     Optional<Address> address,
     @As(FLAT) PeerIdentity.DirectoryContent content) {
   /// Where a server listens for clients and for its peers.
   public record Address(String host, int clientPort, int peerPort) {}
 
-  /// The version of the frames that has PROBE and PROBE_REPLY.
-  public static final int PROBES_VERSION = 1;
+  /// The newest version of the frames. A frame of a later version may be sent only to servers that
+  /// show that version (`PeerLinks.frameVersion`); a new field needs none.
+  public static final int FRAME_VERSION = 1;
 
-  /// The version in which SNAPSHOT_ROWS may have its rows as bytes.
-  public static final int RAW_ROWS_VERSION = 2;
-
-  /// The version that has the frames about files.
-  public static final int FILES_VERSION = 3;
-
-  /// The newest version of the frames.
-  public static final int FRAME_VERSION = FILES_VERSION;
+  /// The versions of commands of a server that has no cluster yet.
+  public static final Versions ALL_COMMANDS = new Versions(1, CommandCodec.VERSION);
 
   /// Digits of a cluster's id in sentences.
   private static final int SHORT_ID = 8;
@@ -52,24 +45,20 @@ public record PeerIdentity(
       Optional<String> clusterId,
       String memberKey,
       String bootId,
-      Optional<Versions> commands,
+      Versions commandVersions,
       DirectoryContent content) {
-    this(clusterId, memberKey, bootId, commands, FRAME_VERSION, Optional.empty(), content);
+    this(clusterId, memberKey, bootId, commandVersions, FRAME_VERSION, Optional.empty(), content);
   }
 
   /// A server that has no cluster yet, or none that uses new commands.
   public PeerIdentity(Optional<String> clusterId, String memberKey, String bootId) {
-    this(
-        clusterId,
-        memberKey,
-        bootId,
-        Optional.of(new Versions(1, CommandCodec.VERSION)),
-        DirectoryContent.NOTHING);
+    this(clusterId, memberKey, bootId, ALL_COMMANDS, DirectoryContent.NOTHING);
   }
 
   /// The same, which listens at `own`; empty: not told.
   public PeerIdentity at(Optional<Address> own) {
-    return new PeerIdentity(clusterId, memberKey, bootId, commands, frameVersion, own, content);
+    return new PeerIdentity(
+        clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
   }
 
   /// Whether the server belongs to a cluster, or has an entry of one that is being founded.
@@ -88,11 +77,6 @@ public record PeerIdentity(
   /// accounts`.
   public String clusterText() {
     return clusterName() + " with " + content.amounts();
-  }
-
-  /// The versions of commands that the server can read, from the one that its cluster uses.
-  public Versions commandVersions() {
-    return commands.orElse(new Versions(1, 1));
   }
 
   /// How much a server's data directory has, so that two servers of different clusters can say

@@ -112,8 +112,7 @@ final class PeerReader {
                   payload.needFlag("pre_vote"),
                   payload.needFlag("take_over"),
                   position("last_log")));
-      case "VOTE_RESPONSE" ->
-          new PeerFrame.VoteResponse(voteResponse(), payload.integer("time", 0, Json.INTEGER_MAX));
+      case "VOTE_RESPONSE" -> new PeerFrame.VoteResponse(voteResponse(), count("time"));
       case "COMMIT" -> new PeerFrame.Core(new PeerMessage.Commit(term, count("commit_index")));
       case "TAKE_OVER" -> new PeerFrame.Core(new PeerMessage.TakeOver(term));
       case "TAKE_ME_IN" -> new PeerFrame.Core(new PeerMessage.TakeMeIn(term));

@@ -26,7 +26,7 @@ final class FoundingDecisionTest {
           Optional.of("ab12cd34ef56"),
           "key",
           "boot",
-          Optional.empty(),
+          PeerIdentity.ALL_COMMANDS,
           new DirectoryContent(51_204, 12, Optional.empty()));
   private static final Membership CONFIGURED =
       new Membership(
@@ -89,7 +89,7 @@ final class FoundingDecisionTest {
             Optional.empty(),
             "key",
             "boot",
-            Optional.empty(),
+            PeerIdentity.ALL_COMMANDS,
             new DirectoryContent(0, 0, Optional.of("older data in data/server-3.old-1"))));
     assertTrue(sentence().contains("older data in data/server-3.old-1"), this::sentence);
     putAside = Optional.of("older data in data/server-2.old-1");

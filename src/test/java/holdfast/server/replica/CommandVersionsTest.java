@@ -1,5 +1,6 @@
 package holdfast.server.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.ErrorCode;
@@ -16,12 +17,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// A cluster during a rolling upgrade, as server 1 sees it.
+/// A cluster during a rolling upgrade to a made-up version 2, as server 1 sees it.
 final class CommandVersionsTest {
   private static final RequestKey KEY =
       new RequestKey(1, Optional.empty(), "r", Digest.of(new byte[0]));
   private static final byte[] KICK = CommandCodec.body(new Command.Kick(0, KEY, 2, 3));
-  private static final byte[] BAN = CommandCodec.body(new Command.Ban(0, KEY, 2, 3));
+  private static final byte[] TELEPORT = "{\"v\":2,\"type\":\"TELEPORT\"}".getBytes(UTF_8);
 
   private int inUse = 1;
   private Membership membership = members(3);
@@ -56,13 +57,13 @@ final class CommandVersionsTest {
         Optional.of(
             "not possible yet: server 2 runs an older version; upgrade it first;"
                 + " server 3 has not been seen with this version; start it, or remove it"),
-        refusal(BAN));
+        refusal(TELEPORT));
     versions.onShown(new ServerId(2), 2);
     versions.onShown(new ServerId(3), 2);
     assertEquals(2, versions.common(membership));
-    assertEquals(ErrorCode.BUSY, versions.refusal(BAN).orElseThrow().code());
+    assertEquals(ErrorCode.BUSY, versions.refusal(TELEPORT).orElseThrow().code());
     inUse = 2;
-    assertEquals(Optional.empty(), refusal(BAN));
+    assertEquals(Optional.empty(), refusal(TELEPORT));
   }
 
   @Test
@@ -77,6 +78,6 @@ final class CommandVersionsTest {
     inUse = 2;
     versions.onShown(new ServerId(2), 1);
     assertEquals(2, versions.common(membership));
-    assertEquals(List.of(), refusal(BAN).stream().toList());
+    assertEquals(List.of(), refusal(TELEPORT).stream().toList());
   }
 }

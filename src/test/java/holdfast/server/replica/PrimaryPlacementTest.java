@@ -16,7 +16,6 @@ import holdfast.server.TestCore;
 import holdfast.server.cluster.Peers;
 import holdfast.server.replica.PrimaryPlacement.Situation;
 import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,8 +59,6 @@ final class PrimaryPlacementTest {
 
   PrimaryPlacementTest() {
     List<Member> members = core.replica.membership().members();
-    probes.onLinkUp(TWO, new PeerIdentity(Optional.empty(), "key", "boot"));
-    probes.onLinkUp(THREE, new PeerIdentity(Optional.empty(), "key", "boot"));
     long tripUs = TimeUnit.NANOSECONDS.toMicros(TRIP_NANOS);
     probes.onProbe(
         TWO, new PeerFrame.Probe(0, 1, 5, List.of(new PeerFrame.MeasuredTrip(THREE, tripUs))));

@@ -68,15 +68,6 @@ final class PasswordHasherTest {
     assertFalse(hasher.verify("cafe creme", hasher.hash(composed, HERE), HERE));
   }
 
-  /// Version 0.1 hashed the input as typed.
-  @Test
-  void hashesOfBothUnicodeFormsAreAccepted() throws Exception {
-    String ofParted =
-        "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$3ziZ1/kWmMe9DHgURdQo+233aQG3vNTGmPaqYc9/Kqc";
-    assertTrue(hasher.verify("caf\u00e9 cr\u00e8me", ofParted, HERE));
-    assertTrue(hasher.verify("cafe\u0301 cre\u0300me", ofParted, HERE));
-  }
-
   /// Memory blocks are reused.
   @Test
   void resultsDoNotDependOnEarlierHashes() throws Exception {

@@ -49,7 +49,7 @@ final class CatchUpTest {
         1,
         channel,
         JsonEvents.INSTANCE,
-        new RateLimits(new RateLimits.Settings(0, 0)).allowance("here"),
+        new RateLimits().allowance("here"),
         new FlushQueue(),
         new ResultCounts());
   }

@@ -69,7 +69,7 @@ final class ClientConnectionTest {
   }
 
   private ClientConnection connection(ClientProtocol protocol) {
-    RateLimits limits = new RateLimits(new RateLimits.Settings(0, 0));
+    RateLimits limits = new RateLimits();
     return new ClientConnection(
         1, channel, protocol, limits.allowance("here"), new FlushQueue(), answers);
   }

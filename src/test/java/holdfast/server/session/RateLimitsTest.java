@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class RateLimitsTest {
   private static final int MANY = 1_000;
 
-  private final RateLimits limits = new RateLimits(new RateLimits.Settings(0, 0));
+  private final RateLimits limits = new RateLimits();
 
   private static void assertLimited(Limited limited) {
     RequestRefused refused =

@@ -279,7 +279,7 @@ final class DirectorySeederTest {
       assertNotEquals(before, message(source.store.check().run(COMMANDS)));
       source.store.main.run(
           "UPDATE log SET checksum = checksum + 1 WHERE first_index = (SELECT max(first_index) FROM log)");
-      source.store.main.run("UPDATE room SET members = members + 1 WHERE closed = 0");
+      source.store.main.run("UPDATE room SET members = members + 1, closed = 0, name = name || id");
       List<String> faults = source.store.check().run(COMMANDS).faults();
       assertTrue(faults.stream().anyMatch(fault -> fault.contains("checksum")), faults::toString);
       assertTrue(faults.stream().anyMatch(fault -> fault.contains("members")), faults::toString);

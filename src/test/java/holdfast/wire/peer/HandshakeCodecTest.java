@@ -16,14 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 public class HandshakeCodecTest {
-  private static final PeerIdentity IDENTITY = before(Optional.of("cl"));
-
-  /// A server that does not know versions of frames.
-  private static PeerIdentity before(Optional<String> clusterId) {
-    PeerIdentity now = new PeerIdentity(clusterId, "key", "boot");
-    return new PeerIdentity(
-        clusterId, "key", "boot", now.commands(), 0, Optional.empty(), now.content());
-  }
+  private static final PeerIdentity IDENTITY = new PeerIdentity(Optional.of("cl"), "key", "boot");
 
   public static List<HandshakeFrame> frames() {
     return List.of(
@@ -32,7 +25,7 @@ public class HandshakeCodecTest {
         new HandshakeFrame.Proof("abcd", Optional.empty()),
         new HandshakeFrame.Proof("abcd", Optional.of("ef01")),
         new HandshakeFrame.Identity(IDENTITY),
-        new HandshakeFrame.Identity(before(Optional.empty())),
+        new HandshakeFrame.Identity(new PeerIdentity(Optional.empty(), "key", "boot")),
         new HandshakeFrame.Refused("OTHER_KEY", "why, in a sentence", Optional.empty()),
         new HandshakeFrame.Join(IDENTITY, "2001:db8::6", 8096, 8086),
         new HandshakeFrame.Joined(
@@ -47,8 +40,8 @@ public class HandshakeCodecTest {
                 Optional.empty(),
                 "key",
                 "boot",
-                Optional.empty(),
-                0,
+                PeerIdentity.ALL_COMMANDS,
+                1,
                 Optional.empty(),
                 new DirectoryContent(41, 12, Optional.of("older data in data/server-2.old-1")))),
         new HandshakeFrame.Identity(
@@ -56,7 +49,7 @@ public class HandshakeCodecTest {
                 Optional.of("cl"),
                 "key",
                 "boot",
-                Optional.empty(),
+                new HandshakeFrame.Versions(1, 2),
                 2,
                 Optional.empty(),
                 DirectoryContent.NOTHING)),
@@ -65,7 +58,7 @@ public class HandshakeCodecTest {
                 Optional.of("cl"),
                 "key",
                 "boot",
-                Optional.empty(),
+                new HandshakeFrame.Versions(1, 2),
                 2,
                 Optional.of(new PeerIdentity.Address("10.0.0.3", 8091, 8081)),
                 DirectoryContent.NOTHING)));

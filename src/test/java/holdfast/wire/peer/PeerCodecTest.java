@@ -92,11 +92,9 @@ public class PeerCodecTest {
         new PeerFrame.Core(new PeerMessage.RequestVote(7, true, false, new LogPosition(6, 41))),
         new PeerFrame.Core(new PeerMessage.RequestVote(BIG, false, true, LogPosition.NONE)),
         new PeerFrame.VoteResponse(
-            new PeerMessage.VoteResponse(7, true, Optional.empty()),
-            Optional.of(1_700_000_000_000L)),
+            new PeerMessage.VoteResponse(7, true, Optional.empty()), 1_700_000_000_000L),
         new PeerFrame.VoteResponse(
-            new PeerMessage.VoteResponse(7, false, Optional.of(VoteDenial.LOG_BEHIND)),
-            Optional.empty()),
+            new PeerMessage.VoteResponse(7, false, Optional.of(VoteDenial.LOG_BEHIND)), 5),
         new PeerFrame.Core(new PeerMessage.Replicate(7, new LogPosition(6, 41), List.of(), 40)),
         new PeerFrame.Core(
             new PeerMessage.Replicate(
