@@ -249,8 +249,7 @@ public sealed interface Condition {
   record SnapshotReceiving(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "server %s is too far behind for the log: it is receiving a snapshot"
-          .formatted(server);
+      return "server %s is receiving a snapshot".formatted(server);
     }
   }
 
