@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /// Opens a server's data directory. Meanwhile other servers are told which cluster it belongs to.
 final class StoreOpening {
-  /// Messages that are indexed in memory. More means less work per message and a longer start.
-  private static final int INDEX_TAIL_MAX = 262_144;
+  /// Messages that are indexed in memory. More means less work per message and a longer start. They
+  /// take about 30 MB if each is in another conversation.
+  private static final int INDEX_TAIL_MAX = 524_288;
 
   /// Reads queued for the read pool; beyond: BUSY.
   private static final int READS_WAITING_MAX = 1_024;

@@ -35,7 +35,7 @@ public final class ConversationIndex {
   private static final int MERGE_PACE = 2;
 
   /// The weight of both memtables while a copy gets its index.
-  private static final int BUILD_WEIGHT_MAX = 262_144;
+  private static final int BUILD_WEIGHT_MAX = 524_288;
 
   /// The number of messages and read marks in one transaction of a start.
   private static final int LOAD_ROWS = 8_192;
@@ -77,7 +77,7 @@ public final class ConversationIndex {
     return index;
   }
 
-  /// Builds the index of a copy from nothing, so that a start has little left to do.
+  /// Builds the index of a copy from nothing, so that a start need not.
   ///
   /// @param beforeStep called regularly; an exception ends the work
   public static void build(Sqlite copy, Runnable beforeStep) {
@@ -108,6 +108,16 @@ public final class ConversationIndex {
         log.info("{}: indexing messages, at id {} of {}", main.file(), lastId, appliedId);
       }
       rows = storedAfter(lastId);
+    }
+    // Otherwise each start of a quiet server would read the same rows again.
+    if (memtables.filling.weight() > LOAD_ROWS) {
+      beforeStep.run();
+      main.inTransaction(() -> {
+        mergeDownTo(memtables.older, 0);
+        mergeDownTo(memtables.filling, 0);
+      });
+      merged.clear();
+      memtables = new Memtables(new Memtable(), 0, new Memtable());
     }
   }
 
@@ -165,11 +175,15 @@ public final class ConversationIndex {
     Memtables now = memtables;
     now.filling.addPosition(id, account, conversation, seq);
     long due = now.olderRows * now.filling.weight() * MERGE_PACE / tableWeightMax;
-    while (now.older.unmerged.size() > Math.max(0, now.olderRows - due)) {
-      merged.add(now.older.unmerged.removeFirst());
-      merge(now.older, merged.getLast());
-      if (now.older.unmerged.isEmpty()) {
-        main.query("UPDATE merge_point SET id = ?").with(now.older.lastId()).update();
+    mergeDownTo(now.older, Math.max(0, now.olderRows - due));
+  }
+
+  private void mergeDownTo(Memtable from, long rowsLeft) {
+    while (from.unmerged.size() > rowsLeft) {
+      merged.add(from.unmerged.removeFirst());
+      merge(from, merged.getLast());
+      if (from.unmerged.isEmpty()) {
+        main.query("UPDATE merge_point SET id = ?").with(from.lastId()).update();
       }
     }
   }

@@ -17,7 +17,7 @@ final class Memtable {
   static final int ROW_IDS_MAX = 120;
 
   /// What a row of the index weighs in addition to its messages and read marks, which weigh 1 each.
-  /// It takes about 200 bytes, an id 8 to 16.
+  /// It takes about 150 bytes, an id 8 to 16.
   private static final int ROW_WEIGHT = 2;
 
   private final Map<ConversationId, Run> runs = new ConcurrentHashMap<>();

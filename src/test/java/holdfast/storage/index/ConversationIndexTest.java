@@ -145,6 +145,20 @@ final class ConversationIndexTest {
   }
 
   @Test
+  void aStartMergesManyRowsSoThatTheNextOneNeedNotReadThem() {
+    RandomGenerator random = new SplittableRandom(1);
+    open("data", 1_000_000);
+    main.begin();
+    for (int i = 0; i < 10_000; i++) {
+      addAny(random);
+    }
+    commit();
+    index = ConversationIndex.open(main, 1_000_000);
+    assertEquals(rows.size(), main.number("SELECT id FROM merge_point"));
+    check(index.rows(), rows.size(), random);
+  }
+
+  @Test
   void aMessageMergesOnlyAFewRows() {
     open("data", 2_000);
     for (int room = 1; room <= 1_000; room++) {
