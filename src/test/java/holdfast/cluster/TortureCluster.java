@@ -76,8 +76,7 @@ final class TortureCluster implements AutoCloseable {
             NUMBERS,
             // The log is kept while a member has no vote, and needs space for that.
             survives ? "log.keep=16MiB" : "log.keep=1MiB",
-            "survivor.takeover=" + (survives ? "6s" : "off"),
-            "clock.skew.max=5s");
+            "survivor.takeover=" + (survives ? "6s" : "off"));
     Optional<FaultShim> faults = servers.withFaultsIfPossible();
     if (faults.isEmpty()) {
       System.out.println("no C compiler: no disk and clock faults");
