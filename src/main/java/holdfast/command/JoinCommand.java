@@ -13,6 +13,7 @@ import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -85,7 +85,7 @@ final class JoinCommand extends ConfiguredCommand {
     }
     write(given);
     for (Path directory : unused) {
-      delete(directory);
+      DataDirectory.deleteFolder(directory);
       say("deleted: " + directory + ", a cluster without accounts");
     }
     return start(given.id());
@@ -142,14 +142,6 @@ final class JoinCommand extends ConfiguredCommand {
                   directory, "a cluster with %,d accounts".formatted(summary.accounts())));
     } catch (StoreException e) {
       return Optional.of(kept.formatted(directory, "a database that cannot be read"));
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 

@@ -57,15 +57,6 @@ final class RestoreCommand extends ConfiguredCommand {
   private List<Path> sources = new ArrayList<>();
 
   @Option(
-      names = "--without-redo-log",
-      description = {
-        "Accept a directory whose redo log is missing or damaged. Its database may lack the last "
-            + "acknowledged writes: milliseconds, or seconds if holdfast.db-wal is lost as well. Use it "
-            + "only if there is no better directory."
-      })
-  private boolean withoutRedoLog;
-
-  @Option(
       names = "--files",
       paramLabel = "FOLDER",
       description =
@@ -112,31 +103,39 @@ final class RestoreCommand extends ConfiguredCommand {
 
   /// Says what the data of this machine has and the backup has not. Returns whether anybody may
   /// miss it: a cluster without accounts, as a package founds it, was never used.
-  private boolean sayLosses(ServerConfig config, List<Member> here, StateFile backup)
-      throws StoreException {
+  private boolean sayLosses(ServerConfig config, List<Member> here, StateFile backup) {
     boolean isUsed = false;
     for (Member member : here) {
       Path directory = config.directory(member.id());
-      if (DirectorySummary.look(directory).filter(found -> found.accounts() > 0).isPresent()) {
+      try {
+        if (DirectorySummary.look(directory).filter(found -> found.accounts() > 0).isPresent()) {
+          isUsed = true;
+          say(loss(directory, DirectorySummary.later(directory, backup.time())));
+        }
+      } catch (StoreException e) {
         isUsed = true;
-        DirectorySummary.Later later = DirectorySummary.later(directory, backup.time());
         say(
-            later.messages() == 0
-                ? "%s has no later message".formatted(directory)
-                : "would be lost: %,d later %s in %s, the newest of %s"
-                    .formatted(
-                        later.messages(),
-                        later.messages() == 1 ? "message" : "messages",
-                        directory,
-                        HumanUnits.utc(later.newest())));
+            "%s cannot be compared with the backup: it is damaged or of another version"
+                .formatted(directory));
       }
     }
     return isUsed;
   }
 
+  private static String loss(Path directory, DirectorySummary.Later later) {
+    return later.messages() == 0
+        ? "%s has no later message".formatted(directory)
+        : "would be lost: %,d later %s in %s, the newest of %s"
+            .formatted(
+                later.messages(),
+                later.messages() == 1 ? "message" : "messages",
+                directory,
+                HumanUnits.utc(later.newest()));
+  }
+
   private int fromDirectories(ServerConfig config) throws Exception {
     NewCluster cluster = NewCluster.here(config);
-    Recovery recovery = Recovery.look(sources, withoutRedoLog);
+    Recovery recovery = Recovery.look(sources);
     recovery.survivors().forEach(survivor -> say(describe(recovery, survivor)));
     if (recovery.isQuorum()) {
       say(
@@ -152,7 +151,7 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   private static String describe(Recovery recovery, OfflineDirectory survivor) {
-    return "%s (%s): log ends at index %d of term %s; applied up to %d, %s%s%s"
+    return "%s (%s): log ends at index %d of term %s; applied up to %d, %s%s"
         .formatted(
             survivor.directory(),
             recovery
@@ -163,7 +162,6 @@ final class RestoreCommand extends ConfiguredCommand {
             Timeline.termText(survivor.last().term()),
             survivor.appliedIndex(),
             HumanUnits.utc(survivor.time()),
-            survivor.redoLogLost() ? "; redo log missing, not counted as a voter" : "",
             survivor.equals(recovery.chosen()) ? "  <- most advanced, used" : "");
   }
 

@@ -122,6 +122,11 @@ final class ServerCommand extends ConfiguredCommand {
         server.stop();
       }
       return status;
+    } catch (StartException e) {
+      if (e.exitCode() != Server.RESTART) {
+        throw e;
+      }
+      return Server.RESTART;
     }
   }
 }

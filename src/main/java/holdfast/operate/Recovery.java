@@ -22,12 +22,10 @@ import java.util.Set;
 /// Analyses the surviving data directories of a cluster that lost its quorum: which one is the most
 /// advanced, and which writes may be missing from it (docs/DESIGN.md, Members).
 ///
-/// @param survivors the given directories. One without its redo log can be used, but does not count
-///   as a surviving voter, because its last acknowledged writes may be missing
+/// @param survivors the given directories
 /// @param chosen the directory whose log ends last, by term and index. It contains every write
 ///   acknowledged by a majority that includes a surviving voter
-/// @param votersMissing voters of the last membership without a directory here, or without their
-///   redo log
+/// @param votersMissing voters of the last membership without a directory here
 public record Recovery(
     List<OfflineDirectory> survivors, OfflineDirectory chosen, List<Member> votersMissing) {
   public Recovery {
@@ -37,16 +35,14 @@ public record Recovery(
 
   /// Reads the directories, which must belong to stopped servers of one cluster.
   ///
-  /// @param evenWithoutRedoLog accept directories whose redo log is missing or damaged
   /// @throws StoreException if a directory cannot be used
   /// @throws ConfigException if the directories do not belong together
-  public static Recovery look(List<Path> directories, boolean evenWithoutRedoLog)
+  public static Recovery look(List<Path> directories)
       throws ConfigException, IOException, StoreException {
     List<OfflineDirectory> survivors = new ArrayList<>();
     Set<String> keys = new HashSet<>();
     for (Path directory : directories) {
-      OfflineDirectory survivor =
-          OfflineDirectory.look(directory, new CommandCodec(), evenWithoutRedoLog);
+      OfflineDirectory survivor = OfflineDirectory.look(directory, new CommandCodec());
       survivors.add(survivor);
       if (!survivor.clusterId().equals(survivors.getFirst().clusterId())) {
         throw new ConfigException(
@@ -64,10 +60,6 @@ public record Recovery(
     }
     OfflineDirectory chosen =
         survivors.stream().max(Comparator.comparing(OfflineDirectory::last)).orElseThrow();
-    survivors.stream()
-        .filter(OfflineDirectory::redoLogLost)
-        .map(OfflineDirectory::memberKey)
-        .forEach(keys::remove);
     Membership membership = chosen.membership();
     List<Member> missing =
         membership.members().stream()

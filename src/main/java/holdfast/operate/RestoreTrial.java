@@ -10,6 +10,7 @@ import holdfast.replication.log.Member;
 import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,11 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Tries out a backup: a cluster of one server starts with it, in a temporary folder and on free
 /// ports of this machine, and checks its tables. Everything is deleted afterwards.
@@ -54,7 +53,7 @@ public final class RestoreTrial {
         }
       }
     } finally {
-      delete(folder);
+      DataDirectory.deleteFolder(folder);
     }
   }
 
@@ -80,16 +79,6 @@ public final class RestoreTrial {
         Poll.until(PRIMARY_MAX, () -> ClusterStatus.askCluster(config, PRIMARY_MAX).primary());
     if (primary.isEmpty()) {
       throw new IOException("server %s did not become primary".formatted(member.id()));
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    List<Path> all;
-    try (Stream<Path> found = Files.walk(folder)) {
-      all = found.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : all) {
-      Files.deleteIfExists(path);
     }
   }
 }

@@ -26,6 +26,9 @@ import java.util.function.Predicate;
 /// Elections: this server's hard state and role, and every event that changes them (thesis §3.4,
 /// §4.2.3, §6.2, §9.6).
 final class Elections {
+  /// A server without a database leaves the others this many of the longest election time-outs.
+  private static final int STATELESS_TIMEOUTS = 2;
+
   private final ServerId self;
   private final ReplicaSettings settings;
   private final byte[] noop;
@@ -52,6 +55,9 @@ final class Elections {
   private record Candidacy(long term, long askedTick) {}
 
   private PrimaryPreference preference = PrimaryPreference.NONE;
+
+  /// The tick when this server first refused a candidate for its log since it last knew a primary.
+  private Optional<Long> refusedTick = Optional.empty();
 
   /// Whether this server must not stand for election, as of the last tick.
   private boolean heldBack;
@@ -176,12 +182,21 @@ final class Elections {
   /// One that the latest membership leaves out stands for election until it knows that this
   /// membership is committed: it may be the only one whose log has it (thesis §4.2.2).
   private void onElectionTimeout() {
-    if (membership().counts(self) || log.memberships().views().before().counts(self)) {
+    boolean counts = membership().counts(self) || log.memberships().views().before().counts(self);
+    if (counts && (log.hasState() || isLastResort())) {
       becomePreCandidate();
     } else {
       becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
       timer.restart();
     }
+  }
+
+  /// Whether this server has entries that a candidate lacked, and no other has won since. Only then
+  /// does a server without a database stand for election.
+  private boolean isLastResort() {
+    return refusedTick
+        .filter(tick -> timer.now() - tick >= (long) STATELESS_TIMEOUTS * timeout.max())
+        .isPresent();
   }
 
   /// Records that the process of `peer` died. If it was primary, this server soon stands for
@@ -238,6 +253,9 @@ final class Elections {
   void onRequestVote(ServerId from, PeerMessage.RequestVote request) {
     Optional<VoteDenial> denial = voteRules().denialOf(from, request);
     boolean granted = denial.isEmpty();
+    if (refusedTick.isEmpty() && denial.equals(Optional.of(VoteDenial.LOG_BEHIND))) {
+      refusedTick = Optional.of(timer.now());
+    }
     if (request.preVote()) {
       long term = granted ? request.term() : hardState.term();
       outbox.sendAfterSync(from, new PeerMessage.VoteResponse(term, true, denial));
@@ -414,6 +432,7 @@ final class Elections {
     if (takeOver.term() == hardState.term()
         && primary().equals(Optional.of(from))
         && !from.equals(self)
+        && log.hasState()
         && membership().counts(self)) {
       becomeCandidate(true);
     }
@@ -435,6 +454,7 @@ final class Elections {
     timer.restart();
     timer.onPrimary();
     followed = Optional.of(from);
+    refusedTick = Optional.empty();
     return true;
   }
 
@@ -544,7 +564,7 @@ final class Elections {
   }
 
   private Optional<FoundingRules> foundingRules(Predicate<ServerId> silent) {
-    return settings.survivorTicks() == 0 || primary().isPresent()
+    return settings.survivorTicks() == 0 || primary().isPresent() || !log.hasState()
         ? Optional.empty()
         : Optional.of(
             new FoundingRules(

@@ -1,5 +1,6 @@
 package holdfast.replication;
 
+import holdfast.check.As;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import java.util.List;
@@ -93,9 +94,20 @@ public sealed interface PeerMessage {
 
   /// Answers `round`, or `NO_ROUND` if the heartbeat's term is over. `lastIndex` is the last index
   /// on the sender's disk.
-  record HeartbeatAck(long term, long round, long lastIndex, long appliedIndex)
+  ///
+  /// @param lacksState see `StoredLog.hasState`
+  record HeartbeatAck(
+      long term,
+      long round,
+      long lastIndex,
+      long appliedIndex,
+      @As(As.Form.UNLESS_ZERO) boolean lacksState)
       implements PeerMessage {
     public static final long NO_ROUND = 0;
+
+    public HeartbeatAck(long term, long round, long lastIndex, long appliedIndex) {
+      this(term, round, lastIndex, appliedIndex, false);
+    }
 
     @Override
     public String toString() {

@@ -87,8 +87,9 @@ final class Primary implements RoleState {
     return log.termAt(log.commitIndex()).equals(Optional.of(term));
   }
 
+  /// A primary without a database takes no proposals: it only brings a successor up to date.
   boolean handingOver() {
-    return handOver.isPresent();
+    return handOver.isPresent() || !log.hasState();
   }
 
   ProgressTracker members() {
@@ -167,7 +168,7 @@ final class Primary implements RoleState {
     if (membership().index() > log.commitIndex()) {
       return Optional.of(ChangeDenial.CHANGE_PENDING);
     }
-    return handingOver() ? Optional.of(ChangeDenial.HANDING_OVER) : Optional.empty();
+    return handOver.map(_ -> ChangeDenial.HANDING_OVER);
   }
 
   private MemberRules rules() {
@@ -295,7 +296,7 @@ final class Primary implements RoleState {
       members
           .progress(from)
           .ifPresent(progress -> {
-            progress.onApplied(ack.appliedIndex());
+            progress.onApplied(ack.appliedIndex(), ack.lacksState());
             progress.onHeartbeatAck(ack.round(), sentTick.get(), ack.lastIndex(), log);
           });
     }
@@ -351,6 +352,9 @@ final class Primary implements RoleState {
     confirmReads();
     askForReads();
     members.forEach(this::replicate);
+    if (!log.hasState() && handOver.isEmpty()) {
+      onTakeOverRequested(Optional.empty());
+    }
     handOver = handOver.map(this::askToTakeOver);
   }
 

@@ -68,6 +68,9 @@ final class Progress {
   /// The applied index that the member reported last.
   private long appliedIndex;
 
+  /// The member reported last that it has lost its database.
+  private boolean lacksState;
+
   /// @param next the first index to send
   Progress(long next, ReplicaSettings settings) {
     this.next = next;
@@ -290,7 +293,12 @@ final class Progress {
     return appliedIndex;
   }
 
-  void onApplied(long index) {
+  boolean lacksState() {
+    return lacksState;
+  }
+
+  void onApplied(long index, boolean withoutState) {
+    lacksState = withoutState;
     appliedIndex = Math.max(appliedIndex, index);
   }
 

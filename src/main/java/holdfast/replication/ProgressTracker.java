@@ -149,7 +149,9 @@ final class ProgressTracker {
   boolean isInSync(ServerId peer) {
     return answers(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
-        && progress(peer).map(p -> p.state() != Progress.State.SNAPSHOT).orElse(peer.equals(self));
+        && progress(peer)
+            .map(p -> p.state() != Progress.State.SNAPSHOT && !p.lacksState())
+            .orElse(peer.equals(self));
   }
 
   /// Returns whether `peer` has been in sync at each heartbeat for `ReplicaSettings.caughtUpTicks`.
@@ -217,7 +219,7 @@ final class ProgressTracker {
     Membership list = membership();
     List<ServerId> inSync =
         list.voters().stream().filter(voter -> list.counts(voter) && isInSync(voter)).toList();
-    if (inSync.stream().anyMatch(voter -> appliedIndex(voter) < list.index())) {
+    if (!log.hasState() || inSync.stream().anyMatch(voter -> appliedIndex(voter) < list.index())) {
       return 0;
     }
     boolean lastSurvivor =

@@ -96,6 +96,10 @@ public final class Replica {
     if (elections.state() instanceof Primary primary) {
       primary.finishStep();
     }
+    if (!log.hasState()) {
+      // Nothing will apply these entries, and they must not stay in memory.
+      log.applied(log.commitIndex());
+    }
     checkInvariants();
     return drainEffects();
   }
@@ -216,10 +220,11 @@ public final class Replica {
     // If this server has a later term, `from` may be its primary by now and have begun a round with
     // the same number. The answer to an old round must not count for the new one.
     long round = follows ? heartbeat.round() : PeerMessage.HeartbeatAck.NO_ROUND;
+    long applied = log.hasState() ? log.appliedIndex() : 0;
     outbox.sendAfterSync(
         from,
         new PeerMessage.HeartbeatAck(
-            elections.term(), round, log.syncedIndex(), log.appliedIndex()));
+            elections.term(), round, log.syncedIndex(), applied, !log.hasState()));
   }
 
   /// Advances the commit index to what the primary says is committed and known to be in this log.
@@ -334,9 +339,9 @@ public final class Replica {
     return log.memberships().committed();
   }
 
-  /// The latest membership that is applied here. Applying is durable, so this server remembers the
-  /// list as committed after a restart. Only then may a removed server be told to leave: until then
-  /// it may be needed to commit the list.
+  /// The latest membership that is applied here. Its commit index is saved first, so this server
+  /// remembers the list as committed after a restart. Only then may a removed server be told to
+  /// leave: until then it may be needed to commit the list.
   public Membership appliedMembership() {
     return log.memberships().applied();
   }
@@ -486,6 +491,13 @@ public final class Replica {
     return elections.state() instanceof Primary primary ? primary.members().lacking() : List.of();
   }
 
+  /// Returns whether `peer` has told this primary that it has lost its database. It still votes and
+  /// acknowledges, but needs a snapshot.
+  public boolean lacksState(ServerId peer) {
+    return elections.state() instanceof Primary primary
+        && primary.members().progress(peer).map(Progress::lacksState).orElse(false);
+  }
+
   /// Returns whether `peer` needs a snapshot because it is of a lower timeline. Its snapshot must
   /// contain the log, too, so that it can move here (survivor rule 7). False until this primary has
   /// applied the entry that founded its own timeline.
@@ -499,8 +511,13 @@ public final class Replica {
     return log.matches(position);
   }
 
-  /// Records that the log rows up to `upTo`, all applied, were deleted. A member that still needs
-  /// one of them appears in `lacking`.
+  /// The last entry that the server has reported as both applied and synced.
+  public long appliedAndSynced() {
+    return Math.min(log.appliedIndex(), log.syncedIndex());
+  }
+
+  /// Records that the log entries up to `upTo`, all applied, were deleted. A member that still
+  /// needs one of them appears in `lacking`.
   public void compacted(LogPosition upTo) {
     log.compacted(upTo);
   }

@@ -226,8 +226,8 @@ final class ClientPorts implements AutoCloseable {
   /// Limits client connections so that file descriptors are left for the database and the other
   /// servers.
   static final class OpenFiles {
-    /// Descriptors reserved for databases and their readers, the redo log, snapshots, links to
-    /// other servers, and connections being rejected.
+    /// Descriptors reserved for databases and their readers, the log, snapshots, links to other
+    /// servers, and connections being rejected.
     static final int RESERVED = 512;
 
     private static final Path LIMITS = Path.of("/proc/self/limits");

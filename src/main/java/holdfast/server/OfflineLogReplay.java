@@ -26,6 +26,10 @@ public final class OfflineLogReplay {
     try (SqliteStore store =
         SqliteStore.open(
             directory, StoreSettings.defaults(), new CommandCodec(), new CommandCodec())) {
+      if (!store.hasState()) {
+        throw StoreException.refused(
+            "the most advanced directory has a damaged database: leave it out");
+      }
       Applier applier = new Applier(store, ChatLimits.defaults());
       applier.applyRest();
       if (applier.stopped().isPresent()) {

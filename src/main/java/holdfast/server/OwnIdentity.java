@@ -2,8 +2,8 @@ package holdfast.server;
 
 import holdfast.replication.log.Member;
 import holdfast.server.cluster.ClusterViews;
-import holdfast.storage.Reads;
 import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.wire.peer.PeerIdentity;
@@ -24,20 +24,21 @@ public final class OwnIdentity implements Supplier<PeerIdentity> {
 
   private final PeerIdentity.Address address;
   private final String memberKey;
+  private final boolean databaseLost;
   private final String bootId;
   private final Optional<String> putAside;
   private final ClusterViews views;
   private final AccountCount accounts;
 
   /// @param putAside older data beside this server's directory (`DirectoryContent`)
-  OwnIdentity(
-      Member own, String memberKey, Optional<String> putAside, ClusterViews views, Reads reads) {
+  OwnIdentity(Member own, SqliteStore store, Optional<String> putAside, ClusterViews views) {
     this.address = new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort());
-    this.memberKey = memberKey;
+    this.memberKey = store.memberKey();
+    this.databaseLost = !store.hasState();
     this.bootId = newBootId();
     this.putAside = putAside;
     this.views = views;
-    this.accounts = new AccountCount(reads::accounts);
+    this.accounts = new AccountCount(store.reads()::accounts);
   }
 
   static String newBootId() {
@@ -63,7 +64,7 @@ public final class OwnIdentity implements Supplier<PeerIdentity> {
             memberKey,
             bootId,
             views.commandVersions(),
-            new DirectoryContent(views.lastIndex(), accounts.last(), putAside))
+            new DirectoryContent(views.lastIndex(), accounts.last(), putAside, databaseLost))
         .at(Optional.of(address));
   }
 

@@ -5,6 +5,7 @@ import holdfast.api.RequestTypes;
 import holdfast.api.ServerStatus.ServerStats;
 import holdfast.api.service.ChatService;
 import holdfast.chat.model.ChatLimits;
+import holdfast.chat.model.EntryId;
 import holdfast.check.FileOwner;
 import holdfast.check.ProcessEnd;
 import holdfast.config.ClusterSecret;
@@ -44,6 +45,7 @@ import holdfast.server.session.NameCache;
 import holdfast.server.session.Presence;
 import holdfast.server.session.PresenceNotifier;
 import holdfast.server.session.PushSender;
+import holdfast.server.session.RequestRefused;
 import holdfast.server.session.SessionRegistry;
 import holdfast.server.session.WebPush;
 import holdfast.server.web.FileDownloads;
@@ -52,10 +54,12 @@ import holdfast.server.web.HttpPort;
 import holdfast.server.web.JsonConnection;
 import holdfast.server.web.JsonFormat;
 import holdfast.server.web.ServerMetrics;
+import holdfast.storage.DatabaseFile;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.ClientCodec;
@@ -118,7 +122,7 @@ public final class Server implements AutoCloseable {
   private final ClientConnections connections = new ClientConnections(flushQueue);
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
-  private final RequestGate gate = new RequestGate();
+  private final RequestGate gate;
   private final RequestDispatcher dispatcher;
   private final Watchdog watchdog;
   private final AdminHandler admin;
@@ -184,6 +188,7 @@ public final class Server implements AutoCloseable {
     this.own = own;
     this.addresses = new ServerAddresses(config);
     this.store = store;
+    this.gate = new RequestGate(store.hasState());
     this.hasher = new PasswordHasher(surroundings.hashKib());
     this.backups = new ScheduledBackups(self, config.backups(), config.clusterName(), wallClock);
     Reads reads = store.reads();
@@ -211,7 +216,9 @@ public final class Server implements AutoCloseable {
     this.views = replica.views();
     ServerKeys keys = keys(secret);
     this.encryption = ServerEncryption.start(config, own, keys, this::browserHosts, wallClock);
-    this.replicaExecutor = new ReplicaExecutor(replica, sessionRegistry, flushQueue, reads);
+    this.replicaExecutor =
+        new ReplicaExecutor(
+            replica, sessionRegistry, flushQueue, reads, () -> exit.complete(RESTART));
     this.consistency = new ReadConsistency(replicaExecutor, reads);
     this.messagePurge = messagePurge(limits);
     this.scrubber = replica.addScrubber(surroundings.scrub(), scrubbedDatabase());
@@ -222,7 +229,7 @@ public final class Server implements AutoCloseable {
         new WebPush(views::tokenKey, surroundings.push().isService(), config.web().url());
     this.pushSender = pushSender(surroundings.push().unread(), webPush, nameCache, presence);
     this.dispatcher = dispatcher(reads, nameCache, presence, keys, webPush);
-    OwnIdentity identity = new OwnIdentity(own, store.memberKey(), putAside, views, reads);
+    OwnIdentity identity = new OwnIdentity(own, store, putAside, views);
     this.links =
         new PeerLinks(
             keys.linkSettings(self, encryption.certificates()),
@@ -478,7 +485,13 @@ public final class Server implements AutoCloseable {
       store.close();
       throw new StartException(1, "the data directory cannot be used: " + FileOwner.sentence(e));
     }
-    Server server = new Server(config, own, configured, store, secret, putAside, surroundings);
+    Server server;
+    try {
+      server = new Server(config, own, configured, store, secret, putAside, surroundings);
+    } catch (DiskFailedException e) {
+      store.close();
+      throw new StartException(DatabaseFile.condemnIfDamaged(e) ? RESTART : 1, e.getMessage());
+    }
     try {
       server.open();
       return server;
@@ -491,14 +504,18 @@ public final class Server implements AutoCloseable {
   private void open() throws IOException {
     encryption.logState(own);
     links.start(own.host(), own.peerPort());
+    long committed = store.hasState() ? store.savedCommitIndex() : 0;
     replicaExecutor.start();
+    awaitRecovery(committed);
     watchdog.start();
-    backups.start(
-        views,
-        store.snapshots(),
-        FileDirectory.in(config.directory(self)),
-        replica.snapshots()::suspects);
-    files.start();
+    if (store.hasState()) {
+      backups.start(
+          views,
+          store.snapshots(),
+          FileDirectory.in(config.directory(self)),
+          replica.snapshots()::suspects);
+      files.start();
+    }
     ClientPorts ports = new ClientPorts(config, connections, encryption.certificates());
     clientPorts = Optional.of(ports);
     ports.open(own.host(), own.clientPort(), false, json());
@@ -510,14 +527,9 @@ public final class Server implements AutoCloseable {
         own.clientPort(),
         own.host(),
         own.peerPort());
-    FileDownloads downloads = new FileDownloads(dispatcher.fileLinks(), files);
-    webPort =
-        WebPort.open(config, own, views, hosts, ports, dispatcher, downloads, this::onClosedPort);
-    ircPort = IrcPort.open(config, own, VERSION, this::open, this::onClosedPort);
-    ServerAddresses.adopt(own, views.current().membership(), this::change);
-    purge = Optional.of(WorkerThread.start("purge", messagePurge));
-    push = Optional.of(WorkerThread.start("push", pushSender));
-    acme = acmeOrders.map(orders -> WorkerThread.start("acme", orders));
+    if (store.hasState()) {
+      startServices(ports);
+    }
     httpPort =
         HttpEndpoints.open(
             config,
@@ -536,6 +548,37 @@ public final class Server implements AutoCloseable {
                 dispatcher.logins(),
                 encryption.certificates()),
             this::onClosedPort);
+  }
+
+  /// Waits until the database has what was committed before this start, or the replica thread makes
+  /// no progress with that.
+  private void awaitRecovery(long committed) {
+    long applied = -1;
+    while (applied != store.reads().appliedId()
+        && EntryId.indexOf(store.reads().appliedId()) < committed) {
+      applied = store.reads().appliedId();
+      try {
+        consistency.awaitIndex(committed, ReadConsistency.CATCH_UP);
+        return;
+      } catch (RequestRefused e) {
+        log.info("applying the log: at entry {} of {}", EntryId.indexOf(applied), committed);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+  }
+
+  /// Opens the further ports and starts the jobs of a server that has its database.
+  private void startServices(ClientPorts ports) throws IOException {
+    FileDownloads downloads = new FileDownloads(dispatcher.fileLinks(), files);
+    webPort =
+        WebPort.open(config, own, views, hosts, ports, dispatcher, downloads, this::onClosedPort);
+    ircPort = IrcPort.open(config, own, VERSION, this::open, this::onClosedPort);
+    ServerAddresses.adopt(own, views.current().membership(), this::change);
+    purge = Optional.of(WorkerThread.start("purge", messagePurge));
+    push = Optional.of(WorkerThread.start("push", pushSender));
+    acme = acmeOrders.map(orders -> WorkerThread.start("acme", orders));
   }
 
   /// An optional port cannot be opened: the server goes on without it, with a warning.
@@ -643,8 +686,7 @@ public final class Server implements AutoCloseable {
     files.close();
     try {
       if (!replicaExecutor.stop(REPLICA_END_MAX)) {
-        // Only the replica thread may use the store. The next start recovers its writes from the
-        // redo log.
+        // Only the replica thread may use the store. Its writes are in the log.
         log.error(
             "the replica thread has not stopped within {} s, probably because the disk does not"
                 + " respond: halting the process",
@@ -670,7 +712,7 @@ public final class Server implements AutoCloseable {
 
   /// Waits for the exit status: 0 after `stop`. Two statuses ask the caller to close this server,
   /// which still runs: `RESTART`, to start it again with a received snapshot; `REMOVED`, for good,
-  /// because the cluster refuses it.
+  /// because the cluster refuses it or no member has a database.
   public int awaitExit() throws InterruptedException {
     try {
       return exit.get();
@@ -744,6 +786,16 @@ public final class Server implements AutoCloseable {
     @Override
     public void restart() {
       exit.complete(RESTART);
+    }
+
+    @Override
+    public void onDatabaseLost() {
+      if (exit.complete(REMOVED)) {
+        log.error(
+            "this server must stop: it has lost its database, and no other server has one that fits the log. Use the newest backup{} as OPERATING.md describes under \"A database is lost\"; what is left of the database is in {}",
+            config.backups().map(schedule -> " in " + schedule.folder()).orElse(""),
+            config.directory(self));
+      }
     }
 
     @Override

@@ -8,6 +8,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.cluster.ClusterFounding;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
+import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
@@ -30,9 +31,11 @@ final class StoreOpening {
   /// Reads queued for the read pool; beyond: BUSY.
   private static final int READS_WAITING_MAX = 1_024;
 
-  /// Size of each redo log file: more than a second of writing at full speed, many times what
-  /// arrives between two syncs of the database.
-  private static final int REDO_FILE_BYTES = 8 << 20;
+  /// Size of a log file: about a second of writing at full speed.
+  private static final int LOG_FILE_BYTES_MAX = 8 << 20;
+
+  /// `log.keep` is divided into at least this many files.
+  private static final int LOG_FILES_MIN = 8;
 
   /// Space reserved for the write-ahead log, slightly more than the length at which it is reset.
   private static final long WAL_BYTES_RESERVED = 40L << 20;
@@ -59,7 +62,7 @@ final class StoreOpening {
     checkNotRemoved(config.directory(self));
     Optional<StartingPeerPort> peerPort = StartingPeerPort.open(config, self, secret, clock);
     try {
-      SqliteStore store = open(config.directory(self));
+      SqliteStore store = open(config, self, clock);
       if (!ClusterFounding.isUnused(self, store, new Membership(0, config.servers()))) {
         return store;
       }
@@ -70,8 +73,9 @@ final class StoreOpening {
           config.file());
       try (DataDirectory data = DataDirectory.lock(config.directory(self))) {
         DataDirectory.delete(data.main());
+        LogFiles.delete(data.directory());
       }
-      return open(config.directory(self));
+      return open(config, self, clock);
     } catch (StoreException e) {
       throw new StartException(exitCode(e.kind()), e.getMessage());
     } catch (IOException e) {
@@ -81,10 +85,13 @@ final class StoreOpening {
     }
   }
 
-  private static SqliteStore open(Path directory) throws StoreException {
+  private static SqliteStore open(ServerConfig config, ServerId self, InstantSource clock)
+      throws StoreException {
+    int fileBytes = (int) Math.min(LOG_FILE_BYTES_MAX, config.logKeepBytes() / LOG_FILES_MIN);
     return SqliteStore.open(
-        directory,
-        new StoreSettings(INDEX_TAIL_MAX, READS_WAITING_MAX, REDO_FILE_BYTES)
+        config.directory(self),
+        new StoreSettings(INDEX_TAIL_MAX, READS_WAITING_MAX, fileBytes)
+            .running(clock, true)
             .reserving(WAL_BYTES_RESERVED)
             .settling(SETTLE_AFTER),
         new CommandCodec(),

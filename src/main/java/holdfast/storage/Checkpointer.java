@@ -2,21 +2,19 @@ package holdfast.storage;
 
 import holdfast.check.LogThrottle;
 import holdfast.check.ProcessEnd;
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.MainFile;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.SyncedFile;
 import holdfast.storage.sqlite.Threads;
-import holdfast.storage.sqlite.WriteAheadLog;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Syncs the main file's write-ahead log (WAL) and copies it into the file, on a thread and a
-/// connection of its own, so that no commit waits for it.
+/// Copies the database's write-ahead log (WAL) into the file, on a thread and a connection of its
+/// own, so that no commit waits for it. SQLite syncs the WAL before that.
 ///
 /// Under constant writes these checkpoints never reach the WAL's end, so SQLite could never restart
 /// the WAL. When it has become too long, the writer copies the rest itself between two
@@ -24,16 +22,6 @@ import org.slf4j.LoggerFactory;
 final class Checkpointer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
   private static final int CACHE_KIB = 256;
-
-  /// The minimum time between two syncs. It is short, because one large sync would delay the redo
-  /// log's syncs.
-  private static final Duration SYNC_INTERVAL = Duration.ofMillis(10);
-
-  /// The number of applied entries that make a sync worthwhile.
-  private static final int SYNC_ENTRIES_MIN = 64;
-
-  /// After this time fewer entries are synced, too.
-  private static final Duration SYNC_INTERVAL_MAX = Duration.ofMillis(50);
 
   /// How often the thread checks for work when idle. It polls, because a wake-up would cost a
   /// system call for each commit.
@@ -46,7 +34,7 @@ final class Checkpointer implements AutoCloseable {
   private static final Duration IDLE = Duration.ofSeconds(5);
 
   /// The number of waiting pages that make a checkpoint worth its two syncs. Copying much at once
-  /// would delay the redo log's syncs.
+  /// would delay the syncs of the server's log.
   private static final long COPY_PAGES_MIN = (1L << 20) / Schema.PAGE_BYTES;
 
   /// When the WAL is longer than this, the writer finishes the checkpoint.
@@ -56,26 +44,23 @@ final class Checkpointer implements AutoCloseable {
   private static final Duration FULL_LOG_PAUSE = Duration.ofMinutes(10);
 
   private final LogThrottle fullLog = new LogThrottle(FULL_LOG_PAUSE);
-  private final MainFile file;
-  private final WriteAheadLog.Background writeAheadLog;
+  private final SyncedFile file;
   private final Sqlite sqlite;
   private final Thread thread;
-  private long syncedAtNanos = System.nanoTime();
-  private long lookedAtNanos = System.nanoTime();
-  private long copiedAtNanos = lookedAtNanos;
+  private long copiedAtNanos = System.nanoTime();
 
-  /// Nothing was committed since the whole WAL was copied.
-  private boolean isCopied;
+  /// Something was committed since the last round.
+  private volatile boolean isWritten;
 
   private volatile boolean closing;
   private volatile boolean tooLong;
   private volatile Optional<RuntimeException> failure = Optional.empty();
 
-  /// @param file the main file of `directory`
-  Checkpointer(DataDirectory directory, MainFile file, WriteAheadLog wal) throws IOException {
+  /// @param file the database. SQLite syncs it only when a checkpoint reaches the end of the WAL,
+  ///   on the writer's thread, which would then wait for everything copied before
+  Checkpointer(Path database, SyncedFile file) {
     this.file = file;
-    this.writeAheadLog = wal.background();
-    sqlite = Sqlite.open(directory.main(), CACHE_KIB);
+    sqlite = Sqlite.open(database, CACHE_KIB);
     thread = ProcessEnd.vitalThread("checkpoint").daemon().unstarted(this::run);
   }
 
@@ -84,25 +69,22 @@ final class Checkpointer implements AutoCloseable {
   }
 
   private void run() {
+    boolean isCopied = false;
     while (!closing) {
-      boolean behind = false;
+      boolean isBusy = isWritten;
+      isWritten = false;
       try {
-        behind = sync();
-        isCopied &= !behind;
-        if (!isCopied && System.nanoTime() - lookedAtNanos >= COPY_INTERVAL.toNanos()) {
-          lookedAtNanos = System.nanoTime();
-          round();
-        }
+        isCopied = (isCopied && !isBusy) || round();
       } catch (DiskFullException e) {
         logFull(e);
-        behind = false;
+        isCopied = false;
       } catch (RuntimeException e) {
         log.error("writing to the database failed", e);
         failure = Optional.of(e);
         return;
       }
       try {
-        Thread.sleep(behind ? SYNC_INTERVAL : INTERVAL);
+        Thread.sleep(isBusy ? COPY_INTERVAL : INTERVAL);
       } catch (InterruptedException e) {
         return;
       }
@@ -116,30 +98,21 @@ final class Checkpointer implements AutoCloseable {
             log.warn("the disk is full; the write-ahead log grows: {}{}", e.getMessage(), more));
   }
 
-  /// Syncs if that is worthwhile. Returns false if there was nothing to sync for a while.
-  private boolean sync() {
-    long waited = System.nanoTime() - syncedAtNanos;
-    if (writeAheadLog.entriesBehind() < SYNC_ENTRIES_MIN && waited < SYNC_INTERVAL_MAX.toNanos()) {
-      return true;
-    }
-    syncedAtNanos = System.nanoTime();
-    return writeAheadLog.syncIfBehind();
-  }
-
-  private void round() {
+  /// Returns whether the whole WAL is copied.
+  private boolean round() {
     Sqlite.WalState wal = sqlite.checkpoint(Sqlite.CheckpointMode.NOOP);
     long waiting = wal.pages() - wal.copied();
     boolean idle = System.nanoTime() - copiedAtNanos >= IDLE.toNanos();
     if (waiting >= COPY_PAGES_MIN || (waiting > 0 && idle)) {
       wal = copy();
     }
-    isCopied = wal.pages() == wal.copied();
     if (wal.pages() > WAL_PAGES_MAX) {
       // Copies what was written during the first copy, so that little is left to the writer. If a
       // reader prevents the copying, the writer could not finish it either.
       wal = copy();
       tooLong = wal.pages() > WAL_PAGES_MAX && wal.pages() - wal.copied() < COPY_PAGES_MIN;
     }
+    return wal.pages() == wal.copied();
   }
 
   private Sqlite.WalState copy() {
@@ -152,6 +125,7 @@ final class Checkpointer implements AutoCloseable {
   /// Called between two transactions of the writer: finishes the checkpoint if the WAL has become
   /// too long. Throws the exception that ended the thread, if any.
   void afterCommit(Sqlite writer) {
+    isWritten = true;
     if (failure.isPresent()) {
       throw failure.get();
     }
@@ -168,12 +142,10 @@ final class Checkpointer implements AutoCloseable {
 
   /// Waits for the thread to finish its round and end.
   @Override
-  public void close() throws IOException {
+  public void close() {
     closing = true;
     thread.interrupt();
     Threads.join(thread);
-    try (writeAheadLog) {
-      sqlite.close();
-    }
+    sqlite.close();
   }
 }

@@ -2,11 +2,10 @@ package holdfast.storage;
 
 import holdfast.chat.model.EntryId;
 import holdfast.storage.TableDigests.Slice;
-import holdfast.storage.log.LogTable.LogRow;
+import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Sqlite.LongRead;
 import java.nio.file.Path;
@@ -22,9 +21,6 @@ import java.util.concurrent.TimeUnit;
 public final class DatabaseCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// Rows of the log read in one step; they are larger.
-  private static final int LOG_STEP_ROWS = 64;
-
   /// After each step the thread pauses for this many times the step's duration.
   private static final int REST_FACTOR = 1;
 
@@ -32,11 +28,13 @@ public final class DatabaseCheck {
   private static final int FAULTS_MAX = 10;
 
   private final Path main;
+  private final LogFiles logFiles;
   private final Path search;
   private final List<String> faults = new ArrayList<>();
   private final List<Table> tables = new ArrayList<>();
 
-  DatabaseCheck(DataDirectory data) {
+  DatabaseCheck(DataDirectory data, LogFiles logFiles) {
+    this.logFiles = logFiles;
     main = data.main();
     search = data.search();
   }
@@ -62,7 +60,6 @@ public final class DatabaseCheck {
     try (Sqlite sqlite = Sqlite.openToRead(main, CACHE_KIB);
         LongRead longRead = new LongRead(sqlite, LongRead.LOG_GROWTH_BYTES_MAX)) {
       soundness(sqlite, longRead);
-      log(sqlite);
       appended(sqlite, "message", logIndex);
       for (String table : SnapshotTables.APPENDED) {
         appended(sqlite, table, logIndex);
@@ -74,6 +71,7 @@ public final class DatabaseCheck {
           LongRead longWords = new LongRead(words, LongRead.LOG_GROWTH_BYTES_MAX)) {
         soundness(words, longWords);
       }
+      logFiles.verify();
     } catch (DiskFailedException e) {
       faults.add(e.getMessage());
     }
@@ -117,31 +115,6 @@ public final class DatabaseCheck {
           }
           return true;
         });
-  }
-
-  private void log(Sqlite sqlite) throws InterruptedException {
-    PreparedQuery rows =
-        sqlite.prepare(
-            "SELECT first_index, count, term, checksum, entries FROM log WHERE first_index > ?"
-                + " ORDER BY first_index LIMIT "
-                + LOG_STEP_ROWS);
-    long last = -1;
-    while (true) {
-      long begun = System.nanoTime();
-      List<LogRow> step = rows.with(last).list(LogRow::read);
-      for (LogRow row : step) {
-        if (!row.intact()) {
-          faults.add(
-              "%s: wrong checksum of log entries %d to %d"
-                  .formatted(main, row.firstIndex(), row.lastIndex()));
-        }
-      }
-      if (step.isEmpty()) {
-        return;
-      }
-      last = step.getLast().firstIndex();
-      rest(begun);
-    }
   }
 
   // ---- digests

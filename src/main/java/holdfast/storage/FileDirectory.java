@@ -41,7 +41,7 @@ public final class FileDirectory {
 
   private static final int SHARD_CHARACTERS = 2;
 
-  /// A draft is synced in steps of this size: one large sync would delay those of the redo log.
+  /// A draft is synced in steps of this size: one large sync would delay those of the log.
   private static final long SYNC_BYTES = 1L << 20;
 
   /// Bytes read at a time by `copyFrom`.

@@ -18,23 +18,23 @@ import holdfast.storage.chat.SqliteChatState;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
-import holdfast.storage.log.LogTable;
-import holdfast.storage.log.RedoLog;
-import holdfast.storage.log.RedoRecord;
-import holdfast.storage.log.ServerLog;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.snapshot.Snapshots;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;
+import holdfast.storage.sqlite.DiskCondition.Ballast;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
-import holdfast.storage.sqlite.WriteAheadLog;
+import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.storage.sqlite.SyncedFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
@@ -45,56 +45,38 @@ import org.slf4j.LoggerFactory;
 
 /// A server's data directory:
 ///
-/// - `holdfast.db` has the log, hard state, memberships and chat tables. It only changes in
-///   transactions, so it is consistent after a crash at any moment.
-/// - The redo log has the newest entries and hard state. They are on disk there before a step ends.
-/// - `search.db` has the full-text index. It is updated in the background and can be rebuilt.
+/// - `log/` has what belongs to this server: identity, term, vote and entries.
+/// - `holdfast.db` has what is the same on all servers, up to its applied index.
+/// - `search.db` has the full-text index. It may be deleted.
 ///
 /// All methods but `reads`, `check` and `syncTimes` belong to the replica thread.
 public final class SqliteStore implements Store, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
+  private static final int MAIN_CACHE_KIB = 16 * 1024;
   private static final int SEARCH_CACHE_KIB = 1024;
-
-  /// The maximum size of log entries that wait for their rows. Beyond it the transaction is
-  /// committed at once.
-  private static final long WAITING_BYTES_MAX = 1L << 20;
 
   public final Sqlite main; // tests limit its size
 
   private final DataDirectory data;
-  private final String memberKey;
+  private final LogFiles logFiles;
+  private final SyncedFile writeAheadLog;
   private final AppliedState state;
-  private final ServerLog serverLog;
+  private final boolean hasState;
   private final SqliteChatState chat;
   private final SqliteRescuedWrites rescuedWrites;
   private final Checkpointer checkpointer;
   private final Reads reads;
   private final Snapshots snapshots;
-  private final PreparedQuery saveRedo;
-  private final Optional<RedoLog> redo;
   private final DiskCondition disk;
   private final long commitDelayNanos;
 
-  public final WriteAheadLog writeAheadLog; // tests close it to make syncs fail
+  /// Everything that is open, the last one first.
+  private final Deque<AutoCloseable> opened;
 
-  private final Deque<AutoCloseable> toClose;
+  /// Since when a transaction is open.
+  private OptionalLong openSinceNanos = OptionalLong.empty();
 
-  /// The number of the last step that changed the log or the hard state.
-  private long sequence;
-
-  /// Whether a database transaction is open, and since when.
-  private boolean uncommitted;
-
-  private long uncommittedSinceNanos;
-
-  /// Whether a step is open, whether it may change log and hard state, and whether its applied
-  /// changes must be synced, too.
-  private boolean inStep;
-
-  private boolean syncing;
-  private boolean syncingApplied;
-
-  /// The last commit failed because the disk was full. Until one succeeds, every step is committed
+  /// The last commit failed because the disk was full. Until one succeeds, every transaction is due
   /// at once, because only a commit shows whether there is space again.
   private boolean commitFailed;
 
@@ -103,93 +85,209 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   private long heldBytesBefore;
 
-  /// Opens the directory, or creates it if it is missing. Returns when the index is complete; after
-  /// a restore, that takes a few seconds per million messages.
+  /// Opens the directory, or creates it if it is missing, and installs a snapshot that waits there.
+  /// After a restore, indexing takes a few seconds per million messages.
   public static SqliteStore open(
       Path directory, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
       throws StoreException {
-    return StoreFiles.open(
-        directory,
-        memberships,
-        writes,
-        files -> new SqliteStore(files, settings, memberships, writes));
+    for (boolean isRepeat = false; ; isRepeat = true) {
+      Deque<AutoCloseable> opened = new ArrayDeque<>();
+      try {
+        SqliteStore store = new SqliteStore(directory, settings, memberships, writes, opened);
+        opened = new ArrayDeque<>();
+        Ballast.create(directory);
+        return store;
+      } catch (DiskFailedException e) {
+        if (isRepeat || !DatabaseFile.condemnIfDamaged(e)) {
+          throw e.damagedFile().isPresent()
+              ? DataDirectory.damaged(e.damagedFile().get(), e.getMessage())
+              : unusable(directory, e);
+        }
+      } catch (DiskFullException | IOException | StoreException e) {
+        if (!isFull(directory, e)) {
+          throw e instanceof StoreException refusal ? refusal : unusable(directory, e);
+        }
+        if (!Ballast.drop(directory)) {
+          throw new StoreException(
+              Kind.DISK,
+              "the disk of data directory %s is full: make room, and start the server again (%s)"
+                  .formatted(directory, e.getMessage()),
+              e);
+        }
+      } finally {
+        closeAll(opened);
+      }
+    }
+  }
+
+  /// Whether the directory could not be opened because its disk, or a quota, is full.
+  static boolean isFull(Path directory, Throwable failure) {
+    Throwable cause = failure instanceof StoreException ? failure.getCause() : failure;
+    return cause instanceof DiskFullException
+        || (cause instanceof IOException io && DiskCondition.isFull(directory, io));
+  }
+
+  private static StoreException unusable(Path directory, Exception cause) {
+    return StoreException.disk("data directory %s cannot be used".formatted(directory), cause);
   }
 
   private SqliteStore(
-      StoreFiles files, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
+      Path directory,
+      StoreSettings settings,
+      MembershipReader memberships,
+      WriteCodec writes,
+      Deque<AutoCloseable> opened)
       throws IOException, StoreException {
-    data = files.data();
-    disk = new DiskCondition(data.directory());
-    main = files.main();
-    memberKey = files.memberKey();
-    toClose = files.toClose();
-    saveRedo = main.prepare("UPDATE redo SET sequence = ?, written = ?");
+    this.opened = opened;
     commitDelayNanos = settings.commitDelayNanos();
-    sequence = main.number("SELECT sequence FROM redo");
-    redo = beginRedo(data, settings.redoFileBytes());
-    // Makes all committed data durable.
-    main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
+    data = closedLater(DataDirectory.lockOwn(directory));
+    disk = new DiskCondition(data.directory());
+    SpareRoom room = new SpareRoom(data.directory());
+    Snapshots.tidy(data, room);
+    if (!LogFiles.existsIn(directory)) {
+      DatabaseFile.requireNone(data);
+      LogFiles.create(directory, settings.log(), LogFiles.Cluster.UNKNOWN, 0, LogPosition.NONE);
+    }
+    DatabaseFile.prepare(data);
+    SnapshotInstall.runIfReady(data, settings.log(), memberships, writes);
+    logFiles = LogFiles.open(data.directory(), settings.log(), memberships);
+    opened.push(logFiles);
+    DatabaseFile.matchTo(logFiles, data);
+    SyncedFile mainFile = closedLater(new SyncedFile(data.main()));
+    main = closedLater(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
     main.run("PRAGMA synchronous=NORMAL");
     // What is deleted is overwritten with zeros.
     main.run("PRAGMA secure_delete=ON");
+    SnapshotInstall.dropCopiedLog(main);
+    main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     data.reserveLog(settings.walBytesReserved());
-    writeAheadLog = data.writeAheadLog(this::onDurable);
-    toClose.push(writeAheadLog);
+    writeAheadLog = closedLater(new SyncedFile(DataDirectory.besides(data.main(), "-wal")));
+    // Its thread may still sync the write-ahead log.
+    opened.push(logFiles::awaitBackground);
     state = new AppliedState(main);
-    serverLog = new ServerLog(new LogTable(main, memberships, state.appliedIndex()));
-    rescuedWrites = new SqliteRescuedWrites(main, state, writes);
+    hasState = state.appliedIndex() >= logFiles.start().index();
+    recordCluster();
+    rescuedWrites = closedLater(new SqliteRescuedWrites(data, state::timelines, writes));
     ConversationIndex index = ConversationIndex.open(main, settings.indexTailMax());
     chat = new SqliteChatState(main, state, index);
-    SearchFile searchFile = SearchFile.open(data.search(), memberKey, state.appliedId());
-    toClose.push(searchFile);
-    Sqlite searched = Sqlite.openToRead(data.main(), SEARCH_CACHE_KIB);
-    toClose.push(searched);
-    SearchIndexer search = new SearchIndexer(searched, searchFile);
-    toClose.push(search);
-    checkpointer = new Checkpointer(data, files.mainFile(), writeAheadLog);
-    toClose.push(checkpointer);
-    if (settings.background()) {
+    SearchFile words = closedLater(SearchFile.open(data.search(), memberKey(), appliedId()));
+    Sqlite searched = closedLater(Sqlite.openToRead(data.main(), SEARCH_CACHE_KIB));
+    SearchIndexer search = closedLater(new SearchIndexer(searched, words));
+    checkpointer = closedLater(new Checkpointer(data.main(), mainFile));
+    if (settings.log().background()) {
       search.start();
       checkpointer.start();
     }
     List<Connections> readers = new ArrayList<>();
     for (int i = 0; i < ReaderPool.THREADS; i++) {
-      Connections reader = Connections.open(data);
-      toClose.push(reader);
-      readers.add(reader);
+      readers.add(closedLater(Connections.open(data)));
     }
-    ReaderPool pool = new ReaderPool(readers, settings.readsWaitingMax());
-    toClose.push(pool);
+    ReaderPool pool = closedLater(new ReaderPool(readers, settings.readsWaitingMax()));
     reads =
-        new Reads(
-            pool, index, settings, clusterId().orElse(""), state.appliedId(), state.timelines());
-    snapshots = new Snapshots(data, new SpareRoom(data.directory()), memberKey);
+        new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
+    snapshots = new Snapshots(data, room, logFiles);
   }
 
-  /// Starts a redo log, which a start after a crash will read.
-  private Optional<RedoLog> beginRedo(DataDirectory data, int fileBytes) throws IOException {
-    if (fileBytes == 0) {
-      return Optional.empty();
-    }
-    Optional<RedoLog> begun = RedoLog.begin(data, fileBytes, sequence);
-    begun.ifPresent(toClose::push);
-    begun.ifPresent(_ -> saveRedo.with(sequence, sequence).update());
-    return begun;
+  private <T extends AutoCloseable> T closedLater(T part) {
+    opened.push(part);
+    return part;
   }
 
-  /// Called by the thread that synced.
-  private void onDurable(WriteAheadLog.Commit upTo) {
-    redo.ifPresent(redoLog -> redoLog.covered(upTo.sequence()));
+  /// The log names the cluster, too, so that a server without its database is still a member.
+  private void recordCluster() {
+    state
+        .clusterId()
+        .ifPresent(
+            id -> logFiles.belongsTo(new LogFiles.Cluster(id, state.keySalt().orElseThrow())));
   }
+
+  // ---- the log
 
   @Override
   public String memberKey() {
-    return memberKey;
+    return logFiles.memberKey();
+  }
+
+  @Override
+  public StoredLog storedLog(Membership configured) {
+    return logFiles.storedLog(configured, state.appliedIndex());
+  }
+
+  @Override
+  public void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex) {
+    Check.that(
+        entries.isEmpty() || entries.getFirst().index() > state.committedIndex(),
+        "entries would replace what is applied, up to %d",
+        state.committedIndex());
+    disk.timed(() -> logFiles.append(hardState.orElse(logFiles.hardState()), entries, commitIndex));
+  }
+
+  @Override
+  public long savedCommitIndex() {
+    return logFiles.commitIndex();
+  }
+
+  @Override
+  public List<LogEntry> read(long fromIndex, int entriesMax, long bytesMax) {
+    return logFiles.read(fromIndex, entriesMax, bytesMax);
+  }
+
+  @Override
+  public Optional<LogPosition> compact(long upToIndex, long keepBytes) {
+    Check.that(!hasState || upToIndex <= committedIndex(), "%d is not committed", upToIndex);
+    return !hasState || state.held().outside()
+        ? Optional.empty()
+        : logFiles.compact(upToIndex, keepBytes, writeAheadLog::sync);
+  }
+
+  @Override
+  public long lastIndex() {
+    return logFiles.last().index();
+  }
+
+  @Override
+  public long logBytes() {
+    return logFiles.bytes();
+  }
+
+  @Override
+  public long logBytesSinceHeld() {
+    DedupFreeze freeze = state.held();
+    if (!freeze.outside()) {
+      return 0;
+    }
+    if (!freeze.equals(heldMeasured)) {
+      heldBytesBefore = logFiles.bytes() - logFiles.bytesAfter(freeze.index().orElseThrow());
+      heldMeasured = freeze;
+    }
+    return logFiles.bytes() - heldBytesBefore;
+  }
+
+  @Override
+  public long syncMs() {
+    return disk.syncMs();
+  }
+
+  /// How long each sync of the log took, for any thread.
+  public LatencyHistogram syncTimes() {
+    return disk.syncTimes();
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return disk.hasRoom();
+  }
+
+  // ---- the database
+
+  @Override
+  public boolean hasState() {
+    return hasState;
   }
 
   @Override
   public Optional<String> clusterId() {
-    return state.clusterId();
+    return hasState ? state.clusterId() : Optional.of(logFiles.cluster().id());
   }
 
   @Override
@@ -199,12 +297,7 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   @Override
   public Optional<String> keySalt() {
-    return state.keySalt();
-  }
-
-  @Override
-  public StoredLog storedLog(Membership configured) {
-    return serverLog.storedLog(configured, state.appliedIndex());
+    return hasState ? state.keySalt() : Optional.of(logFiles.cluster().keySalt());
   }
 
   @Override
@@ -228,157 +321,49 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   @Override
-  public SqliteRescuedWrites rescue() {
-    return rescuedWrites;
-  }
-
-  @Override
-  public void beginStep(boolean sync) {
-    Check.that(!inStep, "a step has begun");
-    if (!uncommitted) {
+  public void begin() {
+    if (openSinceNanos.isEmpty()) {
       main.begin();
-      uncommitted = true;
-      uncommittedSinceNanos = System.nanoTime();
+      openSinceNanos = OptionalLong.of(System.nanoTime());
     }
-    serverLog.begin();
-    inStep = true;
-    syncing = sync;
-    syncingApplied = false;
-  }
-
-  @Override
-  public void syncApplied() {
-    Check.that(inStep, "no step has begun");
-    syncingApplied = true;
-  }
-
-  @Override
-  public void saveHardState(HardState hardState) {
-    checkSynced();
-    serverLog.saveHardState(hardState);
-  }
-
-  @Override
-  public void append(List<LogEntry> entries) {
-    checkSynced();
-    if (!entries.isEmpty()) {
-      serverLog.append(entries, state.appliedIndex());
-    }
-  }
-
-  private void checkSynced() {
-    Check.that(inStep && syncing, "this needs a step that is synced");
   }
 
   @Override
   public void setApplied(long index, long id, byte[] runningDigest) {
-    Check.that(inStep, "no step has begun");
-    Check.that(index <= serverLog.last().index(), "applied %d beyond %s", index, serverLog.last());
+    Check.that(openSinceNanos.isPresent(), "no transaction is open");
     state.setApplied(index, id, runningDigest);
   }
 
   @Override
   public void announceApplied() {
-    Check.that(inStep, "no step has begun");
     reads.announced(clusterId().orElse(""), state.appliedId());
   }
 
   @Override
-  public void endStep() {
-    Check.that(inStep, "no step has begun");
-    boolean mustCommit =
-        redo.isEmpty()
-            || commitDelayNanos == 0
-            || syncingApplied
-            || commitFailed
-            || serverLog.cutsRows()
-            || state.addsTimeline()
-            || serverLog.waitingBytes() > WAITING_BYTES_MAX;
-    if (mustCommit) {
-      commitStep();
-    } else if (serverLog.hasStaged()) {
-      if (inRedo(serverLog.step(sequence + 1))) {
-        sequence++;
-        serverLog.kept();
-      } else {
-        commitStep();
-      }
-    }
-    inStep = false;
-  }
-
-  /// Commits the transaction with the open step and makes it durable. The redo log is written last,
-  /// because its records cannot be rolled back.
-  private void commitStep() {
-    boolean staged = serverLog.hasStaged();
-    RedoRecord step = serverLog.step(staged ? sequence + 1 : sequence);
-    commitTransaction(step.sequence());
-    if (syncingApplied || (staged && !inRedo(step))) {
-      disk.timed(writeAheadLog::sync);
-    }
-    afterCommit();
-  }
-
-  private boolean inRedo(RedoRecord step) {
-    return redo.isPresent() && disk.timed(() -> redo.get().append(step));
-  }
-
-  @Override
   public void commit() {
-    Check.that(!inStep, "a step has begun");
-    if (uncommitted) {
-      commitTransaction(sequence);
-      afterCommit();
+    if (openSinceNanos.isEmpty()) {
+      return;
     }
-  }
-
-  @Override
-  public OptionalLong commitDueNanos() {
-    return uncommitted
-        ? OptionalLong.of(Math.max(0, uncommittedSinceNanos + commitDelayNanos - System.nanoTime()))
-        : OptionalLong.empty();
-  }
-
-  private void commitTransaction(long upTo) {
-    boolean failedBefore = commitFailed;
     commitFailed = true;
-    serverLog.writeRows(state.committedIndex());
-    redo.ifPresent(redoLog -> saveRedo.with(upTo, redoLog.written()).update());
-    state.flush();
+    state.flush(logFiles.positionAt(state.appliedIndex()).term());
     main.query("COMMIT").update();
     commitFailed = false;
-    uncommitted = false;
-    sequence = upTo;
-    serverLog.rowsCommitted();
+    openSinceNanos = OptionalLong.empty();
     state.committed();
     chat.committed();
-    rescuedWrites.committed();
-    writeAheadLog.committed(new WriteAheadLog.Commit(sequence, state.appliedIndex()));
-    if (failedBefore) {
-      // The failed commit may be complete in the write-ahead log on disk, with the same number but
-      // other content. A start must not find that one instead of this.
-      writeAheadLog.sync();
-    }
-  }
-
-  private void afterCommit() {
+    recordCluster();
     reads.published(state.appliedId(), state.timelines());
     checkpointer.afterCommit(main);
   }
 
+  /// A new timeline is committed at once, because readers must know all of them.
   @Override
-  public long syncMs() {
-    return disk.syncMs();
-  }
-
-  /// How long each sync of the log took, for any thread.
-  public LatencyHistogram syncTimes() {
-    return disk.syncTimes();
-  }
-
-  @Override
-  public boolean hasRoom() {
-    return disk.hasRoom();
+  public OptionalLong commitDueNanos() {
+    if (openSinceNanos.isEmpty()) {
+      return openSinceNanos;
+    }
+    long left = openSinceNanos.getAsLong() + commitDelayNanos - System.nanoTime();
+    return OptionalLong.of(commitFailed || state.addsTimeline() ? 0 : Math.max(0, left));
   }
 
   @Override
@@ -388,62 +373,14 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   @Override
   public void rollback() {
-    if (inStep) {
-      inStep = false;
-      serverLog.takeBack();
-    }
-    if (!uncommitted) {
+    if (openSinceNanos.isEmpty()) {
       return;
     }
-    uncommitted = false;
-    heldMeasured = DedupFreeze.NOTHING;
-    serverLog.rowsRolledBack();
+    openSinceNanos = OptionalLong.empty();
     state.rolledBack();
     chat.rolledBack();
-    rescuedWrites.rolledBack();
     main.rollBack();
     reads.published(state.appliedId(), state.timelines());
-  }
-
-  @Override
-  public List<LogEntry> read(long fromIndex, int entriesMax, long bytesMax) {
-    return serverLog.read(fromIndex, entriesMax, bytesMax);
-  }
-
-  @Override
-  public Optional<LogPosition> compact(long upToIndex, long keepBytes, long bytesMax) {
-    Check.that(inStep, "no step has begun");
-    return state.held().outside()
-        ? Optional.empty()
-        : serverLog.compact(upToIndex, state.appliedIndex(), keepBytes, bytesMax);
-  }
-
-  @Override
-  public long lastIndex() {
-    return serverLog.last().index();
-  }
-
-  @Override
-  public long logBytes() {
-    return serverLog.bytes();
-  }
-
-  /// The last log index at which all members were inside, while one is outside.
-  public OptionalLong heldIndex() {
-    return state.held().index();
-  }
-
-  @Override
-  public long logBytesSinceHeld() {
-    DedupFreeze freeze = state.held();
-    if (!freeze.outside()) {
-      return 0;
-    }
-    if (!freeze.equals(heldMeasured)) {
-      heldBytesBefore = serverLog.bytes() - serverLog.bytesAfter(freeze.index().orElseThrow());
-      heldMeasured = freeze;
-    }
-    return serverLog.bytes() - heldBytesBefore;
   }
 
   /// Reads for any thread.
@@ -456,37 +393,41 @@ public final class SqliteStore implements Store, AutoCloseable {
     return snapshots;
   }
 
+  @Override
+  public SqliteRescuedWrites rescue() {
+    return rescuedWrites;
+  }
+
   /// A check for another thread, which must end before `close`.
   public DatabaseCheck check() {
-    return new DatabaseCheck(data);
+    return new DatabaseCheck(data, logFiles);
   }
 
-  /// Undoes an open step, commits, stops the store's threads and unlocks the directory.
+  /// Undoes an open transaction, stops the store's threads and unlocks the directory.
   @Override
   public void close() {
+    if (opened.isEmpty()) {
+      return;
+    }
     try {
-      endInOrder();
+      rollback();
+      // With a record after it, damage to the last step cannot be taken for a torn write.
+      logFiles.append(logFiles.hardState(), List.of(), state.committedIndex());
     } catch (DiskFullException | DiskFailedException e) {
-      log.warn(
-          "the last steps could not be committed; the next start will recover them from the redo log: {}",
-          e.getMessage());
+      log.warn("the store was not closed in order: {}", e.getMessage());
     } finally {
-      StoreFiles.closeAll(toClose);
+      closeAll(opened);
     }
   }
 
-  /// Commits everything, so that the next start need not read the redo log.
-  private void endInOrder() {
-    if (inStep) {
-      rollback();
-    }
-    if (serverLog.isWaiting() && !uncommitted) {
-      main.begin();
-      uncommitted = true;
-    }
-    commit();
-    if (redo.isPresent()) {
-      saveRedo.with(sequence, 0).update();
+  private static void closeAll(Deque<AutoCloseable> opened) {
+    while (!opened.isEmpty()) {
+      try {
+        opened.pop().close();
+      } catch (Exception e) {
+        // The others must still be closed, the lock last.
+        log.warn("failed to close a part of the data directory", e);
+      }
     }
   }
 }

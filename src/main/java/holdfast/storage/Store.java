@@ -13,15 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A server's log, hard state and chat tables, as used by the replica thread.
+/// A server's log and database, as used by the replica thread. The log is on disk when `save`
+/// returns. The database follows in transactions that several steps share; readers see what was
+/// applied once it is committed. After a crash it may be a little older than the log.
 ///
-/// Work is done in steps, from `beginStep` to `endStep` or `rollback`. One database transaction may
-/// contain several steps (group commit). Readers see what was applied once it is committed.
-///
-/// Methods that change something may throw DiskFullException. Then `rollback` undoes the open step
-/// and everything applied since the last commit, but not the entries appended by earlier steps.
-/// They may also throw DiskFailedException, after which the server must exit: it may have lost a
-/// vote.
+/// Methods that change something may throw DiskFullException. Then `rollback` must follow. They may
+/// also throw DiskFailedException, after which the server must exit: it may have lost a vote.
 public interface Store extends LogReader {
   /// The identity of this directory: 128 random bits, hex. It is durable before anything else is
   /// written.
@@ -41,6 +38,9 @@ public interface Store extends LogReader {
   /// The state that the replication core starts from.
   StoredLog storedLog(Membership configured);
 
+  /// See `StoredLog.hasState`. Without state the chat tables are empty and must not be used.
+  boolean hasState();
+
   long appliedIndex();
 
   /// The id of the last applied command; 0 at first.
@@ -57,20 +57,18 @@ public interface Store extends LogReader {
   /// Snapshots, for the threads that send and receive them.
   SnapshotStore snapshots();
 
-  /// Begins a step. Only with `sync` may it append entries or save hard state, and `endStep` then
-  /// waits until these are on disk. Applied changes alone may be lost in a power failure, and are
-  /// then applied again from the log. Waits if the index is too far behind; throws
-  /// DiskFullException, without beginning a step, if the index cannot continue.
-  void beginStep(boolean sync);
+  /// Saves one step of the core with one sync.
+  ///
+  /// @param hardState empty: unchanged
+  /// @param entries consecutive; they replace all entries from their first index on
+  /// @param commitIndex what a start will apply
+  void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex);
 
-  /// Makes `endStep` wait until the applied changes are on disk, too.
-  void syncApplied();
+  /// The commit index that was saved last.
+  long savedCommitIndex();
 
-  void saveHardState(HardState hardState);
-
-  /// Appends consecutive `entries`. If the log reaches the first one's index, it is truncated there
-  /// first.
-  void append(List<LogEntry> entries);
+  /// Opens a transaction for applying commands, unless one is open.
+  void begin();
 
   /// Records that everything up to the log's `index`, whose command has this `id`, is applied.
   void setApplied(long index, long id, byte[] runningDigest);
@@ -80,11 +78,8 @@ public interface Store extends LogReader {
   /// committed by the cluster may be announced.
   void announceApplied();
 
-  /// Ends the step. If it throws DiskFullException, the step has failed and `rollback` must follow.
-  void endStep();
-
-  /// Commits the open transaction, if any, and shows its changes to readers. No step may be open.
-  /// If it throws DiskFullException, nothing is committed and `rollback` must follow.
+  /// Commits the open transaction, if any, and shows its changes to readers. The entries that it
+  /// applied must have been saved.
   void commit();
 
   /// The time until the open transaction should be committed; empty if there is none.
@@ -93,16 +88,15 @@ public interface Store extends LogReader {
   /// The last log index that is applied and committed to the database.
   long committedIndex();
 
-  /// Undoes the open step and everything applied since the last commit; does nothing without a
-  /// transaction. If a `ChatMachine` has applied commands since then, a new one must be created.
+  /// Undoes everything applied since the last commit. If a `ChatMachine` has applied commands since
+  /// then, a new one must be created.
   void rollback();
 
-  /// Deletes log entries up to `upToIndex`, which must be applied, in the open step, while at least
-  /// `keepBytes` of the log remain. Only whole rows are deleted: a limited number per call, and not
-  /// more than one if it has more than `bytesMax`, so the caller repeats it later. Nothing is
-  /// deleted while a member is outside, because its own writes can only be found by comparing it
-  /// with the common log. Returns the new start of the log, if it has moved.
-  Optional<LogPosition> compact(long upToIndex, long keepBytes, long bytesMax);
+  /// Deletes the oldest log files, as far as their entries end at `upToIndex`, which must be
+  /// committed to the database, and at least `keepBytes` remain. Nothing is deleted while a member
+  /// is outside, because its own writes can only be found by comparing it with the common log.
+  /// Returns the new start of the log, if it has moved.
+  Optional<LogPosition> compact(long upToIndex, long keepBytes);
 
   /// The index of the last log entry.
   long lastIndex();
@@ -110,7 +104,7 @@ public interface Store extends LogReader {
   /// The size of the log in bytes.
   long logBytes();
 
-  /// The size of the log since a member went outside, counted in whole rows; 0 if none is outside.
+  /// The size of the log since a member went outside, roughly; 0 if none is outside.
   long logBytesSinceHeld();
 
   /// How long the log's syncs take, in ms: the fastest of the last few; 0 if there were fewer.

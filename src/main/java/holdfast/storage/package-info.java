@@ -1,6 +1,6 @@
 /// The store of one server: [SqliteStore] writes on the replica thread, [Reads] reads on any
 /// thread.
 ///
-/// The sub-packages hold its parts: `sqlite` (connections, files, schema), `log`, `chat` (tables),
-/// `index` (what is derived from them), `snapshot`.
+/// The sub-packages hold its parts: `sqlite` (connections, files, schema), `log` (what belongs to
+/// this server), `chat` (tables), `index` (what is derived from them), `snapshot`.
 package holdfast.storage;

@@ -1,6 +1,5 @@
 package holdfast.chat;
 
-import holdfast.check.Check;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,8 +33,7 @@ public final class Journal {
 
   /// Makes every committed transaction durable.
   public void sync() {
-    Check.that(undos.size() == openFrom, "sync inside a transaction");
-    undos.clear();
+    undos.subList(0, openFrom).clear();
     starts.clear();
     openFrom = 0;
   }

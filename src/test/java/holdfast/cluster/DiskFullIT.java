@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 final class DiskFullIT {
   private static final String ROOM = "#ledger";
 
-  /// Disk sizes without and with room for a redo log.
+  /// Disk sizes without and with room to allocate log files in advance.
   private static final String SMALL = "size=12m";
 
   private static final String LARGER = "size=256m";
@@ -123,7 +123,8 @@ final class DiskFullIT {
     servers.startAll();
     int primary = servers.awaitPrimary();
     int full = primary % servers.all().size() + 1;
-    assertTrue(Files.exists(servers.directory(full).resolve("redo-2")), "no redo log");
+    assertTrue(
+        Files.size(servers.directory(full).resolve("log/0000000001")) > 1 << 20, "not allocated");
     List<Integer> port = List.of(servers.clientPort(primary));
     try (Writers writers = Writers.start(3, ROOM, servers.clientPorts(), port)) {
       awaitTolerated(servers, primary, 1);

@@ -136,15 +136,15 @@ final class OperatorsIT {
             DeathsIT.remove(servers.directory(number));
           }
         }
-        Files.delete(servers.directory(behind).resolve("redo-1"));
+        Path log = servers.directory(behind).resolve("log");
+        Path moved = Files.move(log, servers.folder().resolve("moved-log"));
         Commands.Said refused = Commands.run(servers, left.toArray(String[]::new));
         assertEquals(4, refused.status(), refused.text());
-        assertTrue(refused.text().contains("--without-redo-log"), refused.text());
-        left.add("--without-redo-log");
+        assertTrue(refused.text().contains("is missing or damaged"), refused.text());
+        Files.move(moved, log);
         Commands.Said asked = Commands.run(servers, left.toArray(String[]::new));
         assertEquals(1, asked.status(), asked.text());
         assertTrue(asked.text().contains("possible loss"), asked.text());
-        assertTrue(asked.text().contains("redo log missing, not counted as a voter"), asked.text());
         left.add("--yes");
         String recovered = Commands.ok(servers, left.toArray(String[]::new));
         assertTrue(

@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -132,10 +133,8 @@ final class SnapshotIT {
   }
 
   private static long logBytes(ServerProcesses servers, int number) throws IOException {
-    try {
-      return number(servers, number, "SELECT sum(length(entries)) FROM log");
-    } catch (SQLException e) {
-      throw new IOException("not now", e);
+    try (Stream<Path> files = Files.list(servers.directory(number).resolve("log"))) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }
 

@@ -204,7 +204,7 @@ final class StartIT {
     Map<Path, ByteBuffer> contents = new HashMap<>();
     for (String name : names) {
       Path file = directory.resolve(name);
-      if (Files.exists(file)) {
+      if (Files.isRegularFile(file)) {
         contents.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
       }
     }
@@ -213,16 +213,12 @@ final class StartIT {
 
   @Tag("slow")
   @Test
-  void damagedOrForeignDatabaseIsRefusedByName() throws Exception {
+  void foreignDatabaseIsRefusedByName() throws Exception {
     refusedWhenDamaged(
         "TERM",
         StartIT::checkpoint,
         List.of("holdfast.db"),
         List.of(
-            d -> flip(d.resolve("holdfast.db")),
-            d -> truncate(d.resolve("holdfast.db"), Files.size(d.resolve("holdfast.db")) / 2),
-            d -> truncate(d.resolve("holdfast.db"), 1_000),
-            d -> Files.writeString(d.resolve("holdfast.db"), "not a database at all\n".repeat(500)),
             d -> {
               Files.delete(d.resolve("holdfast.db"));
               sql(
@@ -239,16 +235,43 @@ final class StartIT {
 
   @Tag("slow")
   @Test
-  void killedServerStartsOnlyWithItsRedoLog() throws Exception {
+  void killedServerStartsOnlyWithItsLog() throws Exception {
+    String first = "log/0000000001";
     refusedWhenDamaged(
         "KILL",
         _ -> {},
-        List.of("redo-", "redo-1", "redo-2"),
+        List.of("log/", first),
         List.of(
-            d -> Files.delete(d.resolve("redo-1")),
-            d -> Files.delete(d.resolve("redo-2")),
-            d -> Files.write(d.resolve("redo-1"), new byte[1 << 20]),
-            d -> flip(d.resolve("redo-1"), 12)));
+            d -> DeathsIT.remove(d.resolve("log")),
+            d -> Files.delete(d.resolve(first)),
+            d -> truncate(d.resolve(first), 6_000),
+            d -> flip(d.resolve(first), 5_000)));
+  }
+
+  /// The log still has every entry.
+  @Tag("slow")
+  @Test
+  void lostDatabasesOfAllServersAreRebuiltFromTheirLogs() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(3)) {
+      servers.startAll();
+      servers.awaitPrimary();
+      Writer writer = Writer.start("writer0", ROOM, servers.clientPorts(), 0);
+      writer.awaitReady();
+      writer.awaitMore(MESSAGES);
+      for (int number : servers.all()) {
+        servers.kill(number);
+        servers.awaitExit(number);
+        checkpoint(servers.directory(number));
+      }
+      Files.delete(servers.directory(1).resolve("holdfast.db"));
+      truncate(servers.directory(2).resolve("holdfast.db"), 20_000);
+      Files.writeString(servers.directory(3).resolve("holdfast.db"), "noise".repeat(9_000));
+      servers.startAll();
+      writer.awaitMore(3);
+      writer.stop();
+      Histories.check(servers, servers.all(), List.of(writer), ROOM);
+      servers.passed();
+    }
   }
 
   @Tag("slow")
@@ -293,10 +316,9 @@ final class StartIT {
   }
 
   private static void copy(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    try (var files = Files.list(from)) {
+    try (var files = Files.walk(from)) {
       for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(file.getFileName()));
+        Files.copy(file, to.resolve(from.relativize(file)));
       }
     }
   }

@@ -26,12 +26,10 @@ final class RecoveryTest {
             Path.of("server-1"),
             "one",
             "cluster",
-            1,
             new LogPosition(1, 9),
             9,
             0,
-            new Membership(1, VOTERS),
-            false);
+            new Membership(1, VOTERS));
     return new Recovery(List.of(left), left, VOTERS.subList(3 - voters, 3));
   }
 

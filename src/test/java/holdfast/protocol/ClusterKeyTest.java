@@ -54,7 +54,7 @@ final class ClusterKeyTest {
       ServerConfig config = servers.config();
       Path left = Files.move(config.directory(new ServerId(1)), folder.resolve("left"));
       Files.move(config.directory(new ServerId(2)), folder.resolve("old-2"));
-      Recovery.look(List.of(left), false).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       servers.restart(1);
       assertEquals(key, key(servers, 1), "of the restored cluster");
     }

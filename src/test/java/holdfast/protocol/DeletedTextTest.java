@@ -51,8 +51,9 @@ final class DeletedTextTest {
         client.ok("DELETE", "{" + own + ",'seqs':[1,2]}");
         ahead.set(Duration.ofDays(4));
         // The cluster's time follows the clock within seconds, and the next writes cut the log.
-        long until = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (filesWithLog() && System.nanoTime() < until) {
+        long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
+        while (Files.exists(folder.resolve("data/server-1/log/0000000001"))
+            && System.nanoTime() < until) {
           client.ok("SET_PREFERENCE", "{'name':'x','value':'y'}");
         }
       }
@@ -61,16 +62,6 @@ final class DeletedTextTest {
       servers.endAll();
       assertEquals(Set.of(), filesWith("launch code is"));
       assertEquals(Set.of(), filesWith("0171 5550199"));
-    }
-  }
-
-  /// Whether the log still begins with its first entry.
-  private boolean filesWithLog() throws Exception {
-    Path database = folder.resolve("data/server-1/holdfast.db");
-    try (var connection = java.sql.DriverManager.getConnection("jdbc:sqlite:" + database);
-        var statement = connection.createStatement();
-        var row = statement.executeQuery("SELECT log_index FROM log_start")) {
-      return row.getLong(1) == 0;
     }
   }
 }

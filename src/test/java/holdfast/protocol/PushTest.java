@@ -284,7 +284,7 @@ final class PushTest {
       servers.endAll();
       ServerConfig config = servers.config();
       Path left = Files.move(config.directory(new ServerId(1)), folder.resolve("left"));
-      Recovery.look(List.of(left), false).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       servers.restart(1);
       Person again = signIn(bob);
       assertNotEquals(key, ask(again, "PUSH", "{}").path("key"));

@@ -127,7 +127,7 @@ final class ReloadTest {
       ServerConfig config = servers.config();
       Path left = config.directory(new ServerId(servers.primary()));
       servers.endAll();
-      Recovery.look(List.of(left), false).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       for (int number = 1; number <= servers.size(); number++) {
         servers.restart(number);
       }
@@ -170,7 +170,7 @@ final class ReloadTest {
   /// Founds a cluster from a stopped server's directory.
   private static void restore(TestServers servers, Path backup) throws Exception {
     ServerConfig config = servers.config();
-    Recovery.look(List.of(backup), false).begin(config, NewCluster.here(config), Instant.now());
+    Recovery.look(List.of(backup)).begin(config, NewCluster.here(config), Instant.now());
     for (int number = 1; number <= servers.size(); number++) {
       servers.restart(number);
     }

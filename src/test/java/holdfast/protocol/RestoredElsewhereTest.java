@@ -32,7 +32,7 @@ final class RestoredElsewhereTest {
       Path old = config.directory(new ServerId(3));
       servers.endAll();
       Path left = Files.move(old, folder.resolve("left"));
-      Recovery.look(List.of(left), false).begin(config, NewCluster.here(config), Instant.now());
+      Recovery.look(List.of(left)).begin(config, NewCluster.here(config), Instant.now());
       Files.move(old, folder.resolve("restored-3"));
       Files.move(left, old);
       Files.move(config.directory(new ServerId(2)), folder.resolve("restored-2"));

@@ -91,6 +91,11 @@ final class ScrubTest {
     start(OFTEN);
     int backup = servers.backup();
     servers.server(backup).close();
+    // A start reads a small database completely.
+    try (Connection connection = connect(backup);
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE filler AS SELECT zeroblob(40000000)");
+    }
     long offset =
         Long.parseLong(
             value(

@@ -119,7 +119,15 @@ public final class TestLog {
     }
     LogPosition last = entries.isEmpty() ? LogPosition.NONE : entries.getLast().position();
     return new StoredLog(
-        hardState, LogPosition.NONE, last, terms, memberships, configured, appliedIndex);
+        hardState,
+        LogPosition.NONE,
+        last,
+        terms,
+        memberships,
+        configured,
+        appliedIndex,
+        appliedIndex,
+        true);
   }
 
   /// Reads from `entries`, the first of which has index 1.

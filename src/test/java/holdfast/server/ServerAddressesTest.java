@@ -47,7 +47,9 @@ final class ServerAddressesTest {
         List.of(first),
         List.of(stated),
         new Membership(0, List.of()),
-        1);
+        1,
+        1,
+        true);
   }
 
   @BeforeEach

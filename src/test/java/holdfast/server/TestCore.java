@@ -64,7 +64,9 @@ public final class TestCore {
                 List.of(disk.getFirst().position()),
                 memberships,
                 configured,
-                applied);
+                applied,
+                applied,
+                true);
     this.replica =
         new Replica(
             ONE,

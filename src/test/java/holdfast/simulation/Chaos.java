@@ -229,8 +229,21 @@ final class Chaos {
   private void crash(Server server, long lasts) {
     if (server.process().isPresent() && maySpare()) {
       world.crash(server);
+      if (world.plan().losesDatabases() && lasts % 3 == 0 && isReplaceable(server.disk())) {
+        world.trace().line(world.agenda().now(), "%s loses its database", server.id());
+        server.disk().loseDatabase();
+      }
       later(lasts, () -> restart(server));
     }
+  }
+
+  /// Whether another server has a database that all logs can complete.
+  private boolean isReplaceable(Disk disk) {
+    List<Disk> all = world.servers().stream().map(Server::disk).toList();
+    long start = all.stream().mapToLong(one -> one.log().compacted().index()).max().orElseThrow();
+    return all.stream()
+        .anyMatch(
+            other -> !other.equals(disk) && other.hasState() && other.savedCommitIndex() >= start);
   }
 
   private void restart(Server server) {

@@ -24,9 +24,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// A store in memory, as strict as a disk. A step's log and hard state are synced before its commit
-/// returns; what is applied stands in transactions that several steps share, and that are durable
-/// only some time after they are settled. A crash loses what was not, from some transaction on.
+/// A store in memory, as strict as a disk. Log, hard state and commit index are synced before
+/// `save` returns; what is applied stands in transactions that several steps share, and that are
+/// durable only some time after they are settled. A crash loses what was not, from some transaction
+/// on.
 class Disk implements Store {
   private static final long SETTLE_NANOS = 20_000_000;
 
@@ -37,10 +38,10 @@ class Disk implements Store {
   private final World world;
   private final Server server;
 
-  /// Of log and hard state.
+  /// Of log, hard state and commit index.
   private final Journal logJournal = new Journal();
 
-  /// Of what is applied, rescued and compacted.
+  /// Of what is applied.
   private final Journal journal = new Journal();
 
   private MemoryChatState chat = new MemoryChatState(journal);
@@ -54,11 +55,13 @@ class Disk implements Store {
   /// The first index whose entry is not certain to survive a crash.
   private long firstUnsynced = 1;
 
-  private boolean inStep;
-  private boolean syncing;
-  private boolean hasStaged;
-  private final List<LogEntry> staged = new ArrayList<>();
-  private boolean syncingApplied;
+  private long savedCommit;
+
+  /// The database is lost, and the log does not reach back to the first entry.
+  private boolean isStateless;
+
+  /// What the log says of the cluster then.
+  private Optional<String> lostCluster = Optional.empty();
 
   /// Since when a transaction is open.
   private Optional<Long> unsettledNanos = Optional.empty();
@@ -69,7 +72,7 @@ class Disk implements Store {
   private final SnapshotTransfers snapshots;
 
   /// Stay whatever is installed.
-  private final RescuedRows rescued = new RescuedRows(journal);
+  private final RescuedRows rescued = new RescuedRows();
 
   /// What stood in the logs of timelines that were left.
   private final Set<LogPosition> left = new HashSet<>();
@@ -100,15 +103,9 @@ class Disk implements Store {
   // ---- steps
 
   @Override
-  public void beginStep(boolean sync) {
-    Check.that(!inStep, "a step has begun");
+  public void begin() {
     mustHaveRoom();
     world.laws().observe(process());
-    inStep = true;
-    syncing = sync;
-    hasStaged = false;
-    staged.clear();
-    syncingApplied = false;
     if (unsettledNanos.isEmpty()) {
       unsettledNanos = Optional.of(server.nanos());
     }
@@ -127,33 +124,43 @@ class Disk implements Store {
   }
 
   @Override
-  public void syncApplied() {
-    syncingApplied = true;
-  }
-
-  @Override
-  public void saveHardState(HardState newHardState) {
-    Check.that(inStep && syncing, "this needs a step that is synced");
+  public void save(Optional<HardState> newHardState, List<LogEntry> entries, long commitIndex) {
+    mustHaveRoom();
+    world.laws().observe(process());
     HardState before = hardState;
-    hardState = newHardState;
-    hasStaged = true;
-    logJournal.changed(() -> hardState = before);
+    long commitBefore = savedCommit;
+    hardState = newHardState.orElse(hardState);
+    savedCommit = Math.max(savedCommit, commitIndex);
+    logJournal.changed(() -> {
+      hardState = before;
+      savedCommit = commitBefore;
+    });
+    if (!entries.isEmpty()) {
+      append(entries);
+    }
+    logJournal.commit();
+    process().awaitSync();
+    logJournal.sync();
+    firstUnsynced = last().index() + 1;
+    if (!entries.isEmpty()) {
+      world.laws().synced(process(), entries);
+    }
   }
 
   @Override
-  public void append(List<LogEntry> entries) {
-    Check.that(inStep && syncing, "this needs a step that is synced");
-    if (entries.isEmpty()) {
-      return;
-    }
+  public long savedCommitIndex() {
+    return savedCommit;
+  }
+
+  private void append(List<LogEntry> entries) {
     world.laws().appends(process(), entries);
     long from = entries.getFirst().index();
     Violation.unless(
-        from <= last().index() + 1 && from > applied,
+        from <= last().index() + 1 && from > settled,
         "entries from %d are appended to a log that ends at %s, applied up to %d",
         from,
         last(),
-        applied);
+        settled);
     while (last().index() >= from) {
       LogEntry removed = log.removeLast();
       logJournal.changed(() -> log.add(removed));
@@ -168,15 +175,21 @@ class Disk implements Store {
       logJournal.changed(log::removeLast);
     }
     firstUnsynced = Math.min(firstUnsynced, from);
-    hasStaged = true;
-    staged.addAll(entries);
   }
 
   @Override
   public void setApplied(long index, long id, byte[] runningDigest) {
-    Check.that(inStep && index <= last().index(), "applied %d beyond %s", index, last());
-    log.entry(index)
-        .ifPresent(entry -> world.laws().digest(server.id(), entry.position(), runningDigest));
+    Check.that(unsettledNanos.isPresent(), "no transaction is open");
+    world
+        .laws()
+        .digest(
+            server.id(),
+            process()
+                .replica()
+                .termAt(index)
+                .map(term -> new LogPosition(term, index))
+                .orElseThrow(),
+            runningDigest);
     long indexBefore = applied;
     long idBefore = appliedId;
     byte[] digestBefore = digest;
@@ -194,32 +207,13 @@ class Disk implements Store {
   public void announceApplied() {}
 
   @Override
-  public void endStep() {
-    Check.that(inStep, "no step has begun");
-    mustHaveRoom();
-    logJournal.commit();
-    if (hasStaged || syncingApplied) {
-      process().awaitSync();
-      logJournal.sync();
-      firstUnsynced = last().index() + 1;
-      if (!staged.isEmpty()) {
-        world.laws().synced(process(), staged);
-      }
-    }
-    inStep = false;
-    if (syncingApplied) {
-      settleNow();
-      journal.sync();
-    }
-  }
-
-  @Override
   public void commit() {
-    Check.that(!inStep, "a step has begun");
     if (unsettledNanos.isEmpty()) {
       return;
     }
     mustHaveRoom();
+    Violation.unless(
+        applied < firstUnsynced, "%d is committed to the database, but not saved", applied);
     settleNow();
   }
 
@@ -253,27 +247,20 @@ class Disk implements Store {
 
   @Override
   public void rollback() {
-    if (inStep) {
-      inStep = false;
-      logJournal.rollback();
-      firstUnsynced = Math.min(firstUnsynced, last().index() + 1);
-    }
     journal.rollback();
     unsettledNanos = Optional.empty();
   }
 
   @Override
-  public Optional<LogPosition> compact(long upToIndex, long keepBytes, long bytesMax) {
-    if (chat.dedupFreeze().outside()) {
+  public Optional<LogPosition> compact(long upToIndex, long keepBytes) {
+    if (isStateless || chat.dedupFreeze().outside()) {
       return Optional.empty();
     }
     LogPosition before = log.compacted();
-    long bytesBefore = log.bytes();
     while (true) {
       Optional<LogEntry> first = log.entry(log.compacted().index() + 1);
       if (first.isEmpty()
           || first.get().index() > upToIndex
-          || bytesBefore - log.bytes() >= bytesMax
           || log.bytes() - first.get().command().length < keepBytes) {
         return log.compacted().equals(before) ? Optional.empty() : Optional.of(log.compacted());
       }
@@ -282,9 +269,10 @@ class Disk implements Store {
   }
 
   protected final void removeUpTo(long index) {
-    Violation.unless(index <= applied, "%d is compacted, applied %d", index, applied);
+    Violation.unless(index <= settled, "%d is compacted, settled %d", index, settled);
+    journal.sync();
     while (log.compacted().index() < index) {
-      journal.changed(log.removeFirst());
+      log.removeFirst();
     }
   }
 
@@ -327,6 +315,7 @@ class Disk implements Store {
     log = found;
     hardState = stored.hardState();
     applied = store.appliedIndex();
+    savedCommit = store.savedCommitIndex();
     if (installed(store)) {
       world.laws().installed();
       snapshots.installed(store.snapshots().installed());
@@ -350,18 +339,26 @@ class Disk implements Store {
     snapshots.crash(random);
   }
 
+  /// The database of a server that does not run is lost; its log is not.
+  void loseDatabase() {
+    journal.sync();
+    isStateless = log.compacted().index() > 0;
+    lostCluster = clusterId().filter(_ -> isStateless);
+    chat = new MemoryChatState(journal);
+    applied = 0;
+    appliedId = 0;
+    digest = new byte[RunningDigest.BYTES];
+    restarted();
+  }
+
   /// The process ends in order.
   void close() {
-    if (inStep) {
-      rollback();
-    }
-    journal.commit();
+    rollback();
     journal.sync();
     restarted();
   }
 
   private void restarted() {
-    inStep = false;
     unsettledNanos = Optional.empty();
     whenSettled.clear();
     settled = applied;
@@ -377,7 +374,7 @@ class Disk implements Store {
 
   @Override
   public Optional<String> clusterId() {
-    return chat.clusterId();
+    return chat.clusterId().or(() -> lostCluster);
   }
 
   @Override
@@ -402,6 +399,11 @@ class Disk implements Store {
 
   HardState hardState() {
     return hardState;
+  }
+
+  @Override
+  public boolean hasState() {
+    return !isStateless;
   }
 
   @Override
@@ -476,8 +478,17 @@ class Disk implements Store {
 
   @Override
   public StoredLog storedLog(Membership configured) {
+    long committed = Math.max(savedCommit, Math.max(applied, log.compacted().index()));
     return new StoredLog(
-        hardState, log.compacted(), last(), log.terms(), log.memberships(), configured, applied);
+        hardState,
+        log.compacted(),
+        last(),
+        log.terms(),
+        log.memberships(),
+        configured,
+        isStateless ? committed : applied,
+        committed,
+        !isStateless);
   }
 
   // ---- snapshots
@@ -509,7 +520,8 @@ class Disk implements Store {
     Snapshot snapshot = snapshots.takeReady();
     LogPosition position = snapshot.position();
     Timeline own = Timeline.of(hardState.term());
-    // A server without a log has nothing to lose, whatever its term (`TimelineMove.course`).
+    // A server without a log has nothing to lose, whatever its term
+    // (`SnapshotInstall.checkUseful`).
     int higher = last().index() == 0 ? 0 : Timeline.of(position.term()).compareTo(own);
     boolean moves = higher > 0;
     if (moves) {
@@ -519,6 +531,7 @@ class Disk implements Store {
     }
     if (moves || !log.has(position)) {
       log = snapshot.log().upTo(position.index());
+      savedCommit = position.index();
     } else {
       log.remember(snapshot.log());
     }
@@ -526,6 +539,7 @@ class Disk implements Store {
       hardState = new HardState(position.term(), Optional.empty());
     }
     chat = snapshot.chat().copy(journal);
+    isStateless = false;
     applied = position.index();
     appliedId = snapshot.appliedId();
     digest = snapshot.runningDigest();

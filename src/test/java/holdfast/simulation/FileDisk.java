@@ -18,6 +18,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,7 +31,9 @@ import java.util.stream.Stream;
 /// synced. What is in memory here says what must be there then.
 final class FileDisk extends Disk {
   private static final StoreSettings SETTINGS =
-      new StoreSettings(1_000_000, 16, 1 << 20).settling(Duration.ofHours(1)).withoutBackground();
+      new StoreSettings(1_000_000, 16, 6 << 10)
+          .settling(Duration.ofHours(1))
+          .running(InstantSource.fixed(Instant.EPOCH), false);
   private static final Path TEMPORARY =
       Files.isDirectory(Path.of("/dev/shm"))
           ? Path.of("/dev/shm")
@@ -44,8 +48,6 @@ final class FileDisk extends Disk {
 
   /// The length of the database's write-ahead log when it was last synced.
   private long walSynced;
-
-  private boolean syncsApplied;
 
   FileDisk(World world, Server server, RandomGenerator random) {
     super("", world, server);
@@ -92,10 +94,10 @@ final class FileDisk extends Disk {
   void crash(RandomGenerator unused) {
     Path before = directory();
     lives++;
-    try (Stream<Path> files = Files.list(before)) {
-      Files.createDirectory(directory());
+    try (Stream<Path> files = Files.walk(before)) {
+      Files.createDirectories(directory().resolve("log"));
       for (Path file : files.filter(FileDisk::survives).toList()) {
-        Files.copy(file, directory().resolve(file.getFileName()));
+        Files.copy(file, directory().resolve(before.relativize(file)));
       }
       try (RandomAccessFile copy = new RandomAccessFile(wal().toFile(), "rw")) {
         copy.setLength(random.nextLong(walSynced, copy.length() + 1));
@@ -142,29 +144,23 @@ final class FileDisk extends Disk {
   // ---- steps
 
   @Override
-  public void beginStep(boolean sync) {
-    super.beginStep(sync);
-    store.beginStep(sync);
-    syncsApplied = false;
+  public void begin() {
+    super.begin();
+    store.begin();
   }
 
+  /// A crash during the sync finds the step on disk, or does not.
   @Override
-  public void syncApplied() {
-    super.syncApplied();
-    store.syncApplied();
-    syncsApplied = true;
-  }
-
-  @Override
-  public void saveHardState(HardState hardState) {
-    super.saveHardState(hardState);
-    store.saveHardState(hardState);
-  }
-
-  @Override
-  public void append(List<LogEntry> entries) {
-    super.append(entries);
-    store.append(entries);
+  public void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex) {
+    mustHaveRoom();
+    boolean early = random.nextBoolean();
+    if (early) {
+      store.save(hardState, entries, commitIndex);
+    }
+    super.save(hardState, entries, commitIndex);
+    if (!early) {
+      store.save(hardState, entries, commitIndex);
+    }
   }
 
   @Override
@@ -176,27 +172,6 @@ final class FileDisk extends Disk {
   @Override
   public void announceApplied() {
     store.announceApplied();
-  }
-
-  /// A crash during the sync finds the step on disk, or does not.
-  @Override
-  public void endStep() {
-    mustHaveRoom();
-    boolean early = random.nextBoolean();
-    if (early) {
-      endStoresStep();
-    }
-    super.endStep();
-    if (!early) {
-      endStoresStep();
-    }
-  }
-
-  private void endStoresStep() {
-    store.endStep();
-    if (syncsApplied) {
-      walSynced = wal().toFile().length();
-    }
   }
 
   @Override
@@ -213,9 +188,12 @@ final class FileDisk extends Disk {
   }
 
   @Override
-  public Optional<LogPosition> compact(long upToIndex, long keepBytes, long bytesMax) {
-    Optional<LogPosition> start = store.compact(upToIndex, keepBytes, bytesMax);
-    start.ifPresent(position -> removeUpTo(position.index()));
+  public Optional<LogPosition> compact(long upToIndex, long keepBytes) {
+    Optional<LogPosition> start = store.compact(upToIndex, keepBytes);
+    start.ifPresent(position -> {
+      removeUpTo(position.index());
+      walSynced = wal().toFile().length();
+    });
     return start;
   }
 

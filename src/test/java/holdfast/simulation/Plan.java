@@ -94,6 +94,11 @@ record Plan(
     return readPercent % 3 == 0;
   }
 
+  /// Whether servers that crash may lose their database.
+  boolean losesDatabases() {
+    return chaosUs / Agenda.MS % 3 == 0 && !files && !survivor() && !membersChange();
+  }
+
   /// Whether servers remember so few requests that one is forgotten while an attempt of it waits in
   /// a paused server. Then clients say what they knew before the first attempt. Always more than
   /// clients have under way and backups lag, as in a real server: else each is forgotten before its

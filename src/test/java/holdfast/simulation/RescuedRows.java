@@ -3,7 +3,6 @@ package holdfast.simulation;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.IdTranslation;
-import holdfast.chat.Journal;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.check.Check;
@@ -21,14 +20,9 @@ import java.util.Optional;
 final class RescuedRows implements RescuedWrites {
   private static final CommandCodec CODEC = new CommandCodec();
 
-  private final Journal journal;
   private final List<RescuedCommand> rescued = new ArrayList<>();
   private final List<UnreplayableWrite> unreplayable = new ArrayList<>();
   private long positions;
-
-  RescuedRows(Journal journal) {
-    this.journal = journal;
-  }
 
   /// Keeps the writes among `entries`, which only the timeline has that is left now.
   ///
@@ -78,7 +72,6 @@ final class RescuedRows implements RescuedWrites {
   public void settled(long position) {
     RescuedCommand row = rescued.removeFirst();
     Check.that(row.position() == position, "%d is settled before %s", position, row);
-    journal.changed(() -> rescued.addFirst(row));
   }
 
   @Override
@@ -86,7 +79,6 @@ final class RescuedRows implements RescuedWrites {
     RescuedCommand row = rescued.getFirst();
     settled(position);
     unreplayable.add(new UnreplayableWrite(position, row.oldId(), row.command(), reason));
-    journal.changed(unreplayable::removeLast);
   }
 
   @Override
@@ -101,9 +93,6 @@ final class RescuedRows implements RescuedWrites {
 
   @Override
   public void forget(long position) {
-    List<UnreplayableWrite> forgotten =
-        unreplayable.stream().filter(row -> row.position() <= position).toList();
-    unreplayable.removeAll(forgotten);
-    journal.changed(() -> unreplayable.addAll(0, forgotten));
+    unreplayable.removeIf(row -> row.position() <= position);
   }
 }

@@ -413,6 +413,11 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
+  public void onDatabaseLost() {
+    Violation.unless(false, "server %s gives up although another has a database", id());
+  }
+
+  @Override
   public void restart() {
     later(() -> world.restartWithSnapshot(server));
   }

@@ -231,6 +231,9 @@ final class Simulation {
     while (majority.size() < membership.quorum()) {
       majority.add(others.remove(random.nextInt(others.size())));
     }
+    if (majority.stream().anyMatch(server -> !server.disk().hasState())) {
+      return; // The only database may be outside.
+    }
     chaos.heal(majority);
     chaos.cutOff(majority);
     demandProgress();

@@ -74,16 +74,7 @@ final class SnapshotTransfers implements SnapshotStore {
             new SnapshotPart(
                 reached,
                 new SnapshotCursor(
-                        disk.memberKey(),
-                        term,
-                        schema,
-                        0,
-                        upTo,
-                        applied,
-                        digest,
-                        0,
-                        withLog ? 0 : -1,
-                        0)
+                        disk.memberKey(), term, schema, 0, upTo, applied, digest, withLog, 0)
                     .toString(),
                 cursor.equals(SnapshotCursor.START) ? schema : 0,
                 last,

@@ -465,7 +465,10 @@ final class World {
         "",
         server.commandVersions(),
         new DirectoryContent(
-            disk.lastIndex(), disk.chat().hasPasswords() ? 1 : 0, Optional.empty()));
+            disk.lastIndex(),
+            disk.chat().hasPasswords() ? 1 : 0,
+            Optional.empty(),
+            !disk.hasState()));
   }
 
   /// The link that `dialler` has to `target` ends, and is made anew.

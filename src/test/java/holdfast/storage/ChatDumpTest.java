@@ -10,6 +10,7 @@ import holdfast.storage.ChatDump.StoredMessage;
 import holdfast.storage.ChatDump.StoredRoom;
 import holdfast.storage.sqlite.Sqlite.CheckpointMode;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,8 @@ final class ChatDumpTest {
   void noReadTransactionIsOpenWhileTheReceiverTakesARow() throws Exception {
     Path directory = temp.resolve("data");
     try (SqliteStore store =
-        StoreBench.open(directory, StoreSettings.defaults().withoutBackground())) {
+        StoreBench.open(
+            directory, StoreSettings.defaults().running(InstantSource.system(), false))) {
       for (String row :
           List.of(
               "account(id, username, password_hash, generation, created, last_seen) VALUES (1, 'bob', '', 1, 10, 20), (2, 'alice', '', 1, 11, 21)",

@@ -10,9 +10,8 @@ import static org.mockito.Mockito.verify;
 
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.storage.sqlite.MainFile;
 import holdfast.storage.sqlite.Sqlite;
-import holdfast.storage.sqlite.WriteAheadLog;
+import holdfast.storage.sqlite.SyncedFile;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
@@ -30,22 +29,18 @@ final class CheckpointerTest {
 
   private DataDirectory data;
   private Sqlite writer;
-  private WriteAheadLog log;
-  private final MainFile file = mock(MainFile.class);
+  private final SyncedFile file = mock(SyncedFile.class);
 
   @BeforeEach
   void open() throws Exception {
     data = DataDirectory.lock(temp.resolve("data"));
-    data.prepareMain();
     writer = Sqlite.open(data.main(), CACHE_KIB);
     writer.run("PRAGMA journal_mode=WAL");
     writer.run("CREATE TABLE filling(bytes BLOB)");
-    log = data.writeAheadLog(_ -> {});
   }
 
   @AfterEach
   void close() throws Exception {
-    log.close();
     writer.close();
     data.close();
   }
@@ -61,7 +56,7 @@ final class CheckpointerTest {
   @Test
   void theBackgroundThreadSyncsWhatItCopied() throws Exception {
     write(2 * MIB);
-    try (Checkpointer checkpointer = new Checkpointer(data, file, log)) {
+    try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
       checkpointer.start();
       verify(file, timeout(PATIENCE_MS)).sync();
       assertEquals(wal().pages(), wal().copied());
@@ -73,7 +68,7 @@ final class CheckpointerTest {
   void theWriterFinishesTheCheckpointOfALongLog() throws Exception {
     write(33 * MIB);
     long before = wal().pages();
-    try (Checkpointer checkpointer = new Checkpointer(data, file, log)) {
+    try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
       checkpointer.start();
       verify(file, timeout(PATIENCE_MS).atLeast(2)).sync();
       while (wal().pages() >= before) {
@@ -90,7 +85,7 @@ final class CheckpointerTest {
     DiskFailedException failure = new DiskFailedException("failed", new SQLException());
     doThrow(failure).when(file).sync();
     write(2 * MIB);
-    try (Checkpointer checkpointer = new Checkpointer(data, file, log)) {
+    try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
       checkpointer.start();
       verify(file, timeout(PATIENCE_MS)).sync();
       DiskFailedException told =

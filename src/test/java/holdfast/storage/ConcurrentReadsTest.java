@@ -71,10 +71,10 @@ final class ConcurrentReadsTest {
   }
 
   private static void write(SqliteStore store, long from) {
-    store.beginStep(from % 100 == 1);
+    store.begin();
     if (from % 100 == 1) {
       for (long n = from; n < from + 100; n++) {
-        store.append(List.of(StoreBench.entry(n, 1, "x")));
+        StoreBench.append(store, List.of(StoreBench.entry(n, 1, "x")));
       }
     }
     for (long n = from; n < from + BATCH; n++) {
@@ -94,7 +94,7 @@ final class ConcurrentReadsTest {
                   request));
     }
     store.setApplied(from + BATCH - 1, from + BATCH - 1, new byte[32]);
-    store.endStep();
+    store.commit();
   }
 
   private static long read(Reads reads, AtomicBoolean written, int offset) {

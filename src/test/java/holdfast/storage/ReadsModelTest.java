@@ -102,11 +102,7 @@ final class ReadsModelTest {
   /// a transaction that is not synced. Sometimes a rolled-back transaction comes before.
   private void step(RandomChat chat) {
     if (random.nextInt(10) == 0) {
-      int before = bench.appended();
-      bench.store.beginStep(true);
-      bench.appendCommands(List.of(chat.next(), chat.next()));
-      bench.applyUpTo(bench.appended());
-      bench.rollback(before);
+      bench.applyAndRollBack(List.of(chat.next(), chat.next()));
     }
     List<Command> batch = new ArrayList<>();
     List<ApplyResult> expected = new ArrayList<>();
@@ -120,12 +116,12 @@ final class ReadsModelTest {
     if (random.nextBoolean()) {
       applied = bench.write(batch);
     } else {
-      bench.store.beginStep(true);
+      bench.store.begin();
       bench.appendCommands(batch);
-      bench.store.endStep();
-      bench.store.beginStep(false);
+      bench.store.commit();
+      bench.store.begin();
       applied = bench.applyUpTo(bench.appended());
-      bench.store.endStep();
+      bench.store.commit();
     }
     assertEquals(expected, applied, where);
     assertEquals(model.lastId(), bench.reads().appliedId(), where);

@@ -3,8 +3,14 @@ package holdfast.storage;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.snapshot.SnapshotStore;
+import holdfast.storage.sqlite.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Carries snapshots between stores, as the servers do.
 public final class SnapshotCourier {
@@ -25,6 +31,30 @@ public final class SnapshotCourier {
       } while (!parts.getLast().last());
     }
     return parts;
+  }
+
+  /// Leaves `directory` as a crash after so many `steps` of installing its snapshot would, 0 to 4.
+  ///
+  /// @param start opens and closes a copy of the directory, from which the results are taken
+  public static void interruptInstall(Path directory, int steps, Consumer<Path> start)
+      throws IOException {
+    Path done = directory.resolveSibling("done-" + directory.getFileName());
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, done.resolve(directory.relativize(file)));
+      }
+    }
+    start.accept(done);
+    for (String name :
+        List.of("rescued.db", "log", "snapshot.installed", "holdfast.db").subList(0, steps)) {
+      if (Files.exists(done.resolve(name))) {
+        DataDirectory.deleteFolder(directory.resolve(name));
+        Files.move(done.resolve(name), directory.resolve(name));
+      }
+    }
+    if (steps == 4) {
+      Files.delete(directory.resolve("snapshot-ready.db"));
+    }
   }
 
   /// Receives all parts and prepares the snapshot for the next start.

@@ -24,13 +24,11 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.check.Check;
 import holdfast.replication.log.HardState;
-import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.chat.MissedEventsScan.MissedEvents;
-import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,13 +73,13 @@ final class SqliteStoreTest {
 
   /// A synced transaction with entries up to `index`, all applied.
   private void apply(long index, Runnable change) {
-    store.beginStep(true);
+    store.begin();
     for (long next = store.storedLog(CONFIGURED).last().index() + 1; next <= index; next++) {
-      store.append(List.of(StoreBench.entry(next, 1, "c" + next)));
+      StoreBench.append(store, List.of(StoreBench.entry(next, 1, "c" + next)));
     }
     change.run();
     store.setApplied(index, index, new byte[32]);
-    store.endStep();
+    store.commit();
   }
 
   private static Message message(long id, long seq, long sender, String requestId) {
@@ -102,20 +100,8 @@ final class SqliteStoreTest {
   void aUsedUpQuotaIsAFullDisk() {
     IOException quota = new IOException("Disk quota exceeded");
     IOException other = new IOException("Input/output error");
-    assertTrue(StoreFiles.isFull(temp, StoreException.disk("lock", quota)));
-    assertFalse(StoreFiles.isFull(temp, StoreException.disk("lock", other)));
-  }
-
-  @Test
-  void aDurableStepFailsIfTheLogCannotBeSynced() throws IOException {
-    try (SqliteStore alone = StoreBench.open(temp.resolve("alone"), new StoreSettings(64, 10, 0))) {
-      alone.writeAheadLog.close();
-      alone.beginStep(false);
-      alone.endStep();
-      alone.beginStep(true);
-      alone.append(List.of(StoreBench.entry(1, 1, "c1")));
-      assertThrows(DiskFailedException.class, alone::endStep);
-    }
+    assertTrue(SqliteStore.isFull(temp, StoreException.disk("lock", quota)));
+    assertFalse(SqliteStore.isFull(temp, StoreException.disk("lock", other)));
   }
 
   @Test
@@ -145,43 +131,27 @@ final class SqliteStoreTest {
   @Test
   void theVoteSurvivesARestart() {
     HardState voted = new HardState(7, Optional.of(new ServerId(4095)));
-    store.beginStep(true);
-    store.saveHardState(voted);
-    store.endStep();
+    StoreBench.save(store, voted);
     reopen();
     assertEquals(voted, store.storedLog(CONFIGURED).hardState());
   }
 
   @Test
   void aHardStateWithoutAVoteReplacesOneWithAVote() {
-    store.beginStep(true);
-    store.saveHardState(new HardState(7, Optional.of(new ServerId(2))));
-    store.endStep();
-    store.beginStep(true);
-    store.saveHardState(new HardState(8, Optional.empty()));
-    store.endStep();
+    StoreBench.save(store, new HardState(7, Optional.of(new ServerId(2))));
+    StoreBench.save(store, new HardState(8, Optional.empty()));
     reopen();
     assertEquals(new HardState(8, Optional.empty()), store.storedLog(CONFIGURED).hardState());
-  }
-
-  @Test
-  void aStepWithoutSyncRefusesEntriesAndHardState() {
-    store.beginStep(false);
-    assertThrows(Check.Broken.class, () -> store.saveHardState(HardState.INITIAL));
-    assertThrows(Check.Broken.class, () -> store.append(List.of(StoreBench.entry(1, 1, "x"))));
-    store.rollback();
   }
 
   @Test
   void appliedIndexIdAndDigestSurviveARestart() {
     byte[] digest = new byte[32];
     digest[31] = -1;
-    store.beginStep(true);
-    store.append(List.of(StoreBench.entry(1, 1, "a"), StoreBench.entry(2, 1, "b")));
-    store.endStep();
-    store.beginStep(false);
+    StoreBench.append(store, List.of(StoreBench.entry(1, 1, "a"), StoreBench.entry(2, 1, "b")));
+    store.begin();
     store.setApplied(2, 99, digest);
-    store.endStep();
+    store.commit();
     assertEquals(99, store.reads().appliedId());
     reopen();
     assertEquals(2, store.appliedIndex());
@@ -207,11 +177,10 @@ final class SqliteStoreTest {
     apply(1, () -> store.chat().addRequest(refused, new Outcome.Refused(1, Refusal.LIMIT, "no")));
     DatabaseCheck.Result here = store.check().run(1);
     try (SqliteStore other = StoreBench.open(temp.resolve("other"), StoreSettings.defaults())) {
-      other.beginStep(true);
-      other.append(List.of(StoreBench.entry(1, 1, "c1")));
+      other.begin();
+      StoreBench.append(other, List.of(StoreBench.entry(1, 1, "c1")));
       other.chat().addRequest(refused, new Outcome.Refused(1, Refusal.LIMIT, "not now"));
       other.setApplied(1, 1, new byte[32]);
-      other.endStep();
       other.commit();
       DatabaseCheck.Result there = other.check().run(1);
       assertEquals(requests(here), requests(there));
@@ -332,7 +301,7 @@ final class SqliteStoreTest {
           store.chat().addAccount(new Account(1, "ann", "hash", 0, 10, 10));
           store.chat().addAccount(new Account(2, "bob", "hash", 0, 10, 10));
         });
-    store.beginStep(true);
+    store.begin();
     store.chat().addBlock(1, 2);
     assertTrue(store.chat().isBlocked(1, 2));
     store.rollback();
@@ -399,8 +368,8 @@ final class SqliteStoreTest {
   @Test
   void theWriterSeesItsOpenTransactionAndReadersDoNot() {
     apply(1, () -> store.chat().addMessage(message(1, 1, 1, "a")));
-    store.beginStep(true);
-    store.append(List.of(StoreBench.entry(2, 1, "x")));
+    store.begin();
+    StoreBench.append(store, List.of(StoreBench.entry(2, 1, "x")));
     store.chat().addMessage(message(2, 2, 1, "b"));
     store.setApplied(2, 2, new byte[32]);
     assertEquals(2, store.chat().lastSeq(TALK));
@@ -409,7 +378,7 @@ final class SqliteStoreTest {
     assertEquals(1, store.reads().lastSeq(TALK));
     assertEquals(1, store.reads().readSeq(1, TALK));
     assertEquals(1, store.reads().appliedId());
-    store.endStep();
+    store.commit();
     assertEquals(2, store.reads().lastSeq(TALK));
     assertEquals(2, store.reads().appliedId());
   }
@@ -425,8 +394,8 @@ final class SqliteStoreTest {
   }
 
   private void applyFirstMessage() {
-    store.beginStep(true);
-    store.append(List.of(StoreBench.entry(1, 1, "x")));
+    store.begin();
+    StoreBench.append(store, List.of(StoreBench.entry(1, 1, "x")));
     store.chat().addMessage(message(1, 1, 1, "q"));
     store.setApplied(1, 1, new byte[32]);
   }
@@ -438,7 +407,7 @@ final class SqliteStoreTest {
     store.announceApplied();
     FutureTask<Long> read = readBegun();
     assertFalse(read.isDone(), "it waits for the commit");
-    store.endStep();
+    store.commit();
     assertEquals(1, read.get());
   }
 
@@ -463,10 +432,10 @@ final class SqliteStoreTest {
       try (SqliteStore reserved = StoreBench.open(data, settings)) {
         assertEquals(1 << 20, Files.size(wal));
         assertEquals(start - 1, reserved.appliedIndex());
-        reserved.beginStep(true);
-        reserved.append(List.of(StoreBench.entry(start, 1, "x")));
+        reserved.begin();
+        StoreBench.append(reserved, List.of(StoreBench.entry(start, 1, "x")));
         reserved.setApplied(start, start, new byte[32]);
-        reserved.endStep();
+        reserved.commit();
         assertEquals(1 << 20, Files.size(wal), "it is written over, not made longer");
       }
     }
@@ -477,12 +446,11 @@ final class SqliteStoreTest {
   }
 
   private static void sendFirst(SqliteStore store) {
-    store.beginStep(true);
-    store.append(List.of(StoreBench.entry(1, 1, "c1"), StoreBench.entry(2, 1, "c2")));
+    store.begin();
+    StoreBench.append(store, List.of(StoreBench.entry(1, 1, "c1"), StoreBench.entry(2, 1, "c2")));
     store.chat().addMessage(message(1, 1, 1, "a"));
     store.setApplied(1, 1, new byte[32]);
     store.announceApplied();
-    store.endStep();
   }
 
   @Test
@@ -504,33 +472,6 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void entriesOfAnOpenTransactionAreInTheLog() {
-    Path data = temp.resolve("late");
-    try (SqliteStore late = openWithCommitDelay(data)) {
-      sendFirst(late);
-      assertEquals(2, late.lastIndex());
-      assertEquals(List.of(StoreBench.entry(2, 1, "c2")), late.read(2, 10, 1_000));
-      late.beginStep(true);
-      late.append(List.of(StoreBench.entry(2, 3, "other"), StoreBench.entry(3, 3, "c3")));
-      late.endStep();
-      late.beginStep(true);
-      late.append(List.of(StoreBench.entry(3, 4, "lost")));
-      late.rollback();
-      // The rollback undoes what was applied, but not the entries appended before.
-      assertEquals(0, late.appliedIndex());
-      assertEquals(3, late.lastIndex());
-    }
-    try (SqliteStore late = openWithCommitDelay(data)) {
-      assertEquals(
-          List.of(
-              StoreBench.entry(1, 1, "c1"),
-              StoreBench.entry(2, 3, "other"),
-              StoreBench.entry(3, 3, "c3")),
-          late.read(1, 10, 1_000));
-    }
-  }
-
-  @Test
   void aRollbackRestoresEverything() {
     apply(
         2,
@@ -538,20 +479,16 @@ final class SqliteStoreTest {
           store.chat().setTime(50);
           store.chat().addMessage(message(1, 1, 1, "a"));
         });
+    StoreBench.append(
+        store, List.of(StoreBench.entry(3, 5, "members 4"), StoreBench.entry(4, 6, "y")));
     StoredLog before = store.storedLog(CONFIGURED);
-    long bytes = store.logBytes();
-    store.beginStep(true);
-    store.saveHardState(new HardState(9, Optional.of(new ServerId(1))));
-    store.append(
-        List.of(StoreBench.entry(3, 5, "members 4"), StoreBench.entry(4, 6, "y".repeat(50))));
+    store.begin();
     store.chat().setTime(60);
     store.chat().setFounding("c", new byte[1]);
     store.chat().addMessage(message(3, 2, 2, "b"));
-    store.compact(2, 0, Long.MAX_VALUE);
     store.setApplied(4, 4, new byte[] {1});
     store.rollback();
     assertEquals(before, store.storedLog(CONFIGURED));
-    assertEquals(bytes, store.logBytes());
     assertEquals(2, store.appliedIndex());
     assertEquals(2, store.appliedId());
     assertArrayEquals(new byte[32], store.runningDigest());
@@ -572,19 +509,22 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void closingRollsBackAnOpenTransaction() {
-    store.beginStep(true);
-    store.append(List.of(StoreBench.entry(1, 1, "x")));
+  void aStartFindsTheSavedCommitIndexButNoOpenTransaction() {
+    store.save(Optional.empty(), List.of(StoreBench.entry(1, 1, "x")), 1);
+    store.begin();
+    store.setApplied(1, 1, new byte[32]);
     reopen();
-    assertEquals(LogPosition.NONE, store.storedLog(CONFIGURED).last());
+    assertEquals(0, store.appliedIndex());
+    assertEquals(1, store.storedLog(CONFIGURED).commitIndex());
   }
 
   @Test
   void theAppliedIndexNeverFallsOrPassesTheLog() {
     apply(2, () -> {});
-    store.beginStep(true);
+    store.begin();
     assertThrows(Check.Broken.class, () -> store.setApplied(1, 1, new byte[32]));
-    assertThrows(Check.Broken.class, () -> store.setApplied(3, 3, new byte[32]));
+    store.setApplied(3, 3, new byte[32]);
+    assertThrows(Check.Broken.class, store::commit);
     store.rollback();
   }
 }

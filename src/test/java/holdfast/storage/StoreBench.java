@@ -10,6 +10,7 @@ import holdfast.chat.RunningDigest;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RequestKey;
+import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -88,6 +89,15 @@ public final class StoreBench implements AutoCloseable {
     return new LogEntry(index, term, command.getBytes(StandardCharsets.UTF_8));
   }
 
+  /// Saves entries that are not known to be committed.
+  public static void append(Store store, List<LogEntry> entries) {
+    store.save(Optional.empty(), entries, 0);
+  }
+
+  public static void save(Store store, HardState hardState) {
+    store.save(Optional.of(hardState), List.of(), 0);
+  }
+
   public Reads reads() {
     return store.reads();
   }
@@ -104,12 +114,12 @@ public final class StoreBench implements AutoCloseable {
     return machine.remembered(key);
   }
 
-  /// Appends and applies the commands in one synced transaction.
+  /// Appends and applies the commands in one transaction.
   public List<ApplyResult> write(List<Command> batch) {
-    store.beginStep(true);
+    store.begin();
     appendCommands(batch);
     List<ApplyResult> applied = applyUpTo(commands.size());
-    store.endStep();
+    store.commit();
     return applied;
   }
 
@@ -117,14 +127,14 @@ public final class StoreBench implements AutoCloseable {
     return write(List.of(command)).getFirst();
   }
 
-  /// Appends commands in the open transaction.
+  /// Appends commands to the log.
   public void appendCommands(List<Command> batch) {
     List<LogEntry> entries = new ArrayList<>();
     for (Command command : batch) {
       commands.add(command);
       entries.add(entry(commands.size(), TERM, command.toString()));
     }
-    store.append(entries);
+    append(store, entries);
   }
 
   /// Applies appended commands up to `index` in the open transaction.
@@ -142,10 +152,19 @@ public final class StoreBench implements AutoCloseable {
     return applied;
   }
 
-  /// Rolls back, and forgets the appended commands from `keep` on.
-  public void rollback(int keep) {
+  /// Applies commands that never reach the log, as if the disk were full.
+  public void applyAndRollBack(List<Command> batch) {
+    int before = commands.size();
+    commands.addAll(batch);
+    store.begin();
+    applyUpTo(commands.size());
+    rollback();
+    commands.subList(before, commands.size()).clear();
+  }
+
+  /// Undoes what was applied since the last commit.
+  public void rollback() {
     store.rollback();
-    commands.subList(keep, commands.size()).clear();
     machine = new ChatMachine(store.chat(), LIMITS);
   }
 

@@ -64,7 +64,7 @@ public final class StoreSpeed {
   }
 
   private void prepare() {
-    store.beginStep(true);
+    store.begin();
     for (int i = 0; i < ACCOUNTS; i++) {
       appendNext(1);
       store.chat().addAccount(new Account(index, "user" + i, "hash", 0, 1, 1));
@@ -83,19 +83,19 @@ public final class StoreSpeed {
       index++;
       entries.add(new LogEntry(index, 1, command));
     }
-    store.append(entries);
+    StoreBench.append(store, entries);
   }
 
   private void commit() {
     store.setApplied(index, index, digest);
-    store.endStep();
+    store.commit();
   }
 
   private void measure(int batch, int messages) {
     long begun = System.nanoTime();
     long cpuBegun = CPU.getCurrentThreadCpuTime();
     for (int written = 0; written < messages; written += batch) {
-      store.beginStep(true);
+      store.begin();
       long first = index + 1;
       appendNext(batch);
       for (long id = first; id <= index; id++) {

@@ -21,6 +21,7 @@ import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
+import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
@@ -49,9 +50,10 @@ public final class TimelineServer implements AutoCloseable {
     open();
   }
 
+  /// Each step gets a log file of its own.
   private void open() {
     try {
-      store = SqliteStore.open(directory, StoreSettings.defaults(), CODEC, CODEC);
+      store = SqliteStore.open(directory, new StoreSettings(64, 10, 0), CODEC, CODEC);
     } catch (StoreException e) {
       fail("the store does not open", e);
     }
@@ -93,25 +95,22 @@ public final class TimelineServer implements AutoCloseable {
     return store.lastIndex();
   }
 
-  /// Appends commands in one transaction that also takes over the term, as after an election. Does
-  /// not apply them.
+  /// Appends commands in one step that also takes over the term, as after an election. Does not
+  /// apply them.
   public void append(long term, Command... commands) {
     List<LogEntry> entries = new ArrayList<>();
     for (Command command : commands) {
       entries.add(new LogEntry(lastIndex() + entries.size() + 1, term, bytesOf(command)));
     }
-    store.beginStep(true);
-    store.saveHardState(new HardState(term, Optional.of(new ServerId(1))));
-    store.append(entries);
-    store.endStep();
+    store.save(Optional.of(new HardState(term, Optional.of(new ServerId(1)))), entries, 0);
   }
 
   /// Appends commands and applies everything.
   public List<ApplyResult> write(long term, Command... commands) {
     append(term, commands);
-    store.beginStep(true);
+    store.begin();
     List<ApplyResult> applied = apply(lastIndex());
-    store.endStep();
+    store.commit();
     return applied;
   }
 
@@ -143,7 +142,7 @@ public final class TimelineServer implements AutoCloseable {
   /// has applied; in the open transaction.
   public List<ApplyResult> follow(TimelineServer primary) {
     if (lastIndex() < primary.lastIndex()) {
-      store.append(primary.log(lastIndex() + 1));
+      StoreBench.append(store, primary.log(lastIndex() + 1));
     }
     return apply(primary.store.appliedIndex());
   }
@@ -161,11 +160,11 @@ public final class TimelineServer implements AutoCloseable {
     machine = new ChatMachine(store.chat(), StoreBench.LIMITS);
   }
 
-  /// Compacts the applied log up to `index`, as far as whole rows allow.
+  /// Compacts the applied log up to `index`, as far as whole steps allow.
   public void compact(long index) {
-    store.beginStep(true);
-    store.compact(index, 0, Long.MAX_VALUE);
-    store.endStep();
+    // The newest file is never deleted.
+    store.save(Optional.empty(), List.of(), 0);
+    store.compact(index, 0);
   }
 
   /// Receives a copy of the other server's state, which then waits for installation. Returns the
@@ -184,40 +183,49 @@ public final class TimelineServer implements AutoCloseable {
     reopen();
   }
 
-  /// The rescued writes that still must be submitted, in order. Changes nothing.
+  /// The rescued writes that still must be submitted, in order.
   public List<RescuedCommand> waiting() {
-    List<RescuedCommand> found = new ArrayList<>();
-    store.beginStep(true);
-    while (store.rescue().waiting() > 0) {
-      found.add(store.rescue().next().orElseThrow());
-      store.rescue().settled(found.getLast().position());
+    if (store.rescue().waiting() == 0) {
+      return List.of();
     }
-    rollback();
-    assertEquals(found.size(), store.rescue().waiting());
-    return found;
+    try (Sqlite rows = Sqlite.openToRead(directory.resolve("rescued.db"), 100)) {
+      List<RescuedCommand> found =
+          rows.query(
+                  "SELECT position, old_id, first, command, since FROM rescued WHERE done = 0 ORDER BY 1")
+              .list(row ->
+                  new RescuedCommand(
+                      row.getLong(1),
+                      row.getLong(2),
+                      row.getLong(3),
+                      CODEC.writeOf(row.getBytes(4)).orElseThrow(),
+                      row.getLong(5)));
+      assertEquals(found.size(), store.rescue().waiting());
+      assertEquals(found.getFirst(), store.rescue().next().orElseThrow());
+      return found;
+    }
   }
 
-  /// Submits one rescued write through the primary, applies it here and marks it as done in the
-  /// same transaction. Returns its outcome, or empty if it could not be translated.
+  /// Submits one rescued write through the primary, applies it here and marks it as done. Returns
+  /// its outcome, or empty if it could not be translated.
   public Optional<Outcome> bringIn(TimelineServer primary, long term) {
     SqliteRescuedWrites rescuedWrites = store.rescue();
     RescuedCommand rescued = rescuedWrites.next().orElseThrow();
     Optional<Command.Write> write = rescuedWrites.translated(rescued, machine);
     if (write.isEmpty()) {
-      store.beginStep(true);
+      store.begin();
       rescuedWrites.unreplayable(rescued.position(), SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE);
-      store.endStep();
+      store.commit();
       return Optional.empty();
     }
     primary.write(term, write.get());
-    store.beginStep(true);
+    store.begin();
     Outcome outcome = follow(primary).getLast().outcome();
     if (outcome instanceof Outcome.Refused(long _, var _, String message)) {
       rescuedWrites.unreplayable(rescued.position(), message);
     } else {
       rescuedWrites.settled(rescued.position());
     }
-    store.endStep();
+    store.commit();
     return Optional.of(outcome);
   }
 

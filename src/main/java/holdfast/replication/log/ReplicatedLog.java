@@ -31,6 +31,8 @@ public final class ReplicatedLog {
   /// Entries appended since `takeUnsaved`: the tail of `window`.
   private final List<LogEntry> unsaved = new ArrayList<>();
 
+  private final boolean hasState;
+
   private LogPosition compacted;
   private LogPosition last;
   private long syncedIndex;
@@ -50,6 +52,7 @@ public final class ReplicatedLog {
         new MembershipHistory(
             stored.configured(), stored.memberships(), membershipReader, stored.appliedIndex());
     this.cacheBytesMax = cacheBytesMax;
+    this.hasState = stored.hasState();
     this.compacted = stored.compacted();
     this.last = stored.last();
     this.syncedIndex = last.index();
@@ -74,6 +77,12 @@ public final class ReplicatedLog {
         runs,
         compacted,
         last);
+    commit(stored.commitIndex());
+  }
+
+  /// See `StoredLog.hasState`.
+  public boolean hasState() {
+    return hasState;
   }
 
   public MembershipHistory memberships() {

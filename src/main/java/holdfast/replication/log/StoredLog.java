@@ -14,7 +14,10 @@ import java.util.List;
 ///   ascending by index; the first may lie at or before `compacted`; empty if the cluster is not
 ///   founded
 /// @param configured the members from the configuration file, in force while `memberships` is empty
-/// @param appliedIndex the index of the last applied command; the commit index starts here
+/// @param appliedIndex the index of the last applied command
+/// @param commitIndex the last index known to be committed; at least `appliedIndex`
+/// @param hasState false if the server has lost its database and the log does not reach back to the
+///   first entry. Then it applies nothing, and `appliedIndex` equals `commitIndex`
 public record StoredLog(
     HardState hardState,
     LogPosition compacted,
@@ -22,7 +25,9 @@ public record StoredLog(
     List<LogPosition> terms,
     List<Membership> memberships,
     Membership configured,
-    long appliedIndex) {
+    long appliedIndex,
+    long commitIndex,
+    boolean hasState) {
   public StoredLog {
     terms = List.copyOf(terms);
     memberships = List.copyOf(memberships);
@@ -30,8 +35,9 @@ public record StoredLog(
 
   /// The state of a server that has never been part of a cluster.
   public static StoredLog empty(Membership configured) {
+    LogPosition none = LogPosition.NONE;
     return new StoredLog(
-        HardState.INITIAL, LogPosition.NONE, LogPosition.NONE, List.of(), List.of(), configured, 0);
+        HardState.INITIAL, none, none, List.of(), List.of(), configured, 0, 0, true);
   }
 
   /// Reads entries that the core no longer has in memory. Called on the replica thread only.

@@ -100,7 +100,8 @@ public final class Applier {
 
   /// The time of the newest log entry that has one, applied or not.
   public long newestTime(Replica replica) {
-    for (long index = replica.last().index(); index > appliedIndex; index--) {
+    long known = Math.max(appliedIndex, replica.compacted().index());
+    for (long index = replica.last().index(); index > known; index--) {
       LogEntry entry = replica.entries(index, 1, Long.MAX_VALUE).getFirst();
       OptionalLong time = CommandCodec.timeOf(entry.command());
       if (time.isPresent()) {
@@ -121,11 +122,13 @@ public final class Applier {
   }
 
   public boolean hasWork(Replica replica) {
-    return stopped.isEmpty() && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
+    return stopped.isEmpty()
+        && store.hasState()
+        && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
   }
 
   /// Applies the next committed entries, up to the limits of one transaction. Everything up to the
-  /// commit index must be on disk, or be written by the open transaction.
+  /// commit index must be saved before the transaction is committed.
   public List<AppliedEntry> apply(Replica replica) {
     long last = Math.min(replica.commitIndex(), stopIndex);
     int wanted = (int) Math.min(ENTRIES_MAX, last - appliedIndex);
@@ -142,13 +145,13 @@ public final class Applier {
   public void applyRest() {
     long last = store.lastIndex();
     while (appliedIndex < last && stopped.isEmpty()) {
-      store.beginStep(true);
       apply(store.read(appliedIndex + 1, ENTRIES_MAX, BYTES_MAX), new ArrayList<>());
-      store.endStep();
+      store.commit();
     }
   }
 
   private void apply(List<LogEntry> entries, List<AppliedEntry> applied) {
+    store.begin();
     for (LogEntry entry : entries) {
       Command command;
       try {

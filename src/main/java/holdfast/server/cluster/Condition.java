@@ -35,7 +35,8 @@ public sealed interface Condition {
   /// ERROR: needs action now. WARN: needs attention within a day. INFO: ends by itself.
   default Level level() {
     return switch (this) {
-      case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _ -> Level.ERROR;
+      case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
+          Level.ERROR;
       case SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
       case CatchingUp _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ -> Level.INFO;
       case Condition _ -> Level.WARN;
@@ -54,6 +55,14 @@ public sealed interface Condition {
   }
 
   // ---- disk and database
+
+  record DatabaseLost(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s has lost its database: it votes, but serves no clients until another server has sent it a copy; start all servers, and check its disk"
+          .formatted(server);
+    }
+  }
 
   record DiskFull(ServerId server) implements Condition {
     @Override
@@ -208,6 +217,7 @@ public sealed interface Condition {
     enum Cause {
       TOO_FAR_BEHIND,
       EARLIER_TIMELINE,
+      NO_DATABASE,
       DIFFERS
     }
 
@@ -217,6 +227,7 @@ public sealed interface Condition {
           .formatted(
               server,
               switch (cause) {
+                case NO_DATABASE -> "without its database";
                 case TOO_FAR_BEHIND -> "too far behind for the log";
                 case EARLIER_TIMELINE -> "in an earlier timeline";
                 case DIFFERS -> "different from the others";

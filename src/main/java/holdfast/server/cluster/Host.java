@@ -39,6 +39,9 @@ public interface Host extends Workers {
   /// Any thread: restarts this server with a received snapshot.
   void restart();
 
+  /// Ends this server for good: it has lost its database, and no other member can send one.
+  void onDatabaseLost();
+
   /// Stops this server, because the cluster refuses it.
   void onRefused(PeerLinks.Refusal refusal);
 }

@@ -1,43 +1,25 @@
 package holdfast.server.cluster;
 
 import holdfast.replication.Replica;
-import holdfast.replication.log.LogEntry;
-import holdfast.replication.log.LogPosition;
 import holdfast.storage.Store;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/// Deletes applied log entries beyond `log.keep`, and old ones, as `LogCut` decides, in small
-/// passes. Each pass is part of a transaction of the replica thread, and writes wait for it. Owned
-/// by the replica thread.
+/// Deletes log files beyond `log.keep`, and old ones, as `LogCut` decides. Owned by the replica
+/// thread.
 final class LogCompaction {
-  /// The maximum number of bytes that a pass reads and deletes. A row of the log fits.
-  static final long PASS_BYTES = 1L << 20;
+  /// The pause between two attempts to shorten a log that is too long.
+  private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-  /// If the log grows by more between two passes, the next one deletes this multiple of that, so
-  /// that no load outruns the deletion.
-  private static final int GROWTH_FACTOR = 2;
-
-  /// The pause between two passes over a log that is too long, unless it has grown by `PASS_BYTES`.
-  private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
-
-  /// The pause between two passes that delete old entries. They are overwritten with zeros, which
-  /// takes time from the syncs of writes, and there is no hurry.
-  static final long OLD_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /// How often old entries are looked for while there are none that may be deleted.
+  /// How often old entries are looked for.
   static final long AGE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
   /// Older entries are deleted from a short log, too, in command time. The log has the text of
   /// messages that were deleted since (docs/OPERATING.md).
   static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
-
-  /// Keeps the log's last row, however old it is.
-  private static final long LAST_ROW_BYTES = 1;
 
   private final Store store;
   private final long keepBytes;
@@ -46,18 +28,10 @@ final class LogCompaction {
   private final TimeToReturn timeToReturn = new TimeToReturn();
   private long pinnedIndex = Long.MAX_VALUE;
 
-  /// When the next pass is due.
-  private long passNanos;
+  /// When to try again to shorten a log that is too long, and when to look for old entries.
+  private long lengthCheckNanos;
 
-  /// When to look for old entries again.
   private long ageCheckNanos;
-
-  /// Whether old entries may be deleted, or the last pass deleted something, so that there may be
-  /// more.
-  private boolean mayHaveMore;
-
-  /// The size of the log after the last pass.
-  private long bytesAfterPass;
 
   /// @param appliedByAll the last log index that every member is known to have applied
   /// @param nanoTime as `System.nanoTime`
@@ -66,9 +40,8 @@ final class LogCompaction {
     this.keepBytes = keepBytes;
     this.appliedByAll = appliedByAll;
     this.nanoTime = nanoTime;
-    this.passNanos = nanoTime.getAsLong();
-    this.ageCheckNanos = passNanos;
-    this.bytesAfterPass = store.logBytes();
+    this.lengthCheckNanos = nanoTime.getAsLong();
+    this.ageCheckNanos = lengthCheckNanos;
   }
 
   /// Keeps the entries after `index` until the next call; `Long.MAX_VALUE`: keeps none.
@@ -77,83 +50,74 @@ final class LogCompaction {
   }
 
   /// Must be called about once a second.
-  void onTime(long nowNanos, Replica replica, long appliedIndex) {
+  void onTime(long nowNanos, Replica replica) {
     timeToReturn.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
-    if (!mayHaveMore && nowNanos - ageCheckNanos >= 0) {
-      ageCheckNanos = nowNanos + AGE_CHECK_NANOS;
-      mayHaveMore = cut(replica, appliedIndex).upTo() > replica.compacted().index();
-    }
   }
 
   /// Whether the log has grown by `log.keep` since a member lost its vote. None of that may be
   /// deleted, because the member may return with a log of its own to compare it with (survivor rule
-  /// 8). Computed at each call: while writes are refused for this reason, no transaction runs that
-  /// would update a stored result.
+  /// 8). Computed at each call: while writes are refused for this reason, no step runs that would
+  /// update a stored result.
   boolean isFull() {
     return store.logBytesSinceHeld() > keepBytes;
   }
 
-  /// Whether a pass is due although nothing is written.
-  boolean isDue() {
-    return mayHaveMore && nanoTime.getAsLong() - passNanos >= 0;
-  }
-
-  /// Runs a pass as part of the store's open transaction, if one is due.
-  void run(Replica replica, long appliedIndex) {
+  /// Deletes what may be deleted, if a check is due. Only whole files are deleted, so a log that
+  /// was too long once stays a little longer than `log.keep`, and still has old entries to delete.
+  void run(Replica replica) {
     long now = nanoTime.getAsLong();
-    long grown = store.logBytes() - bytesAfterPass;
-    boolean tooLong = isTooLong();
-    boolean due = now - passNanos >= 0 || (tooLong && grown >= PASS_BYTES);
-    if (!due || !(tooLong || mayHaveMore)) {
-      return;
+    if (store.logBytes() > keepBytes && now - lengthCheckNanos >= 0) {
+      lengthCheckNanos = now + PAUSE_NANOS;
+      store.compact(cut(replica, true).upTo(), keepBytes).ifPresent(replica::compacted);
     }
-    Optional<LogPosition> start =
-        store.compact(
-            cut(replica, appliedIndex).upTo(),
-            tooLong ? keepBytes : LAST_ROW_BYTES,
-            Math.max(PASS_BYTES, GROWTH_FACTOR * grown));
-    start.filter(at -> at.index() > replica.compacted().index()).ifPresent(replica::compacted);
-    mayHaveMore = start.isPresent();
-    bytesAfterPass = store.logBytes();
-    passNanos = now + (tooLong ? PAUSE_NANOS : OLD_PAUSE_NANOS);
+    if (now - ageCheckNanos >= 0) {
+      ageCheckNanos = now + AGE_CHECK_NANOS;
+      store.compact(cut(replica, false).upTo(), 0).ifPresent(replica::compacted);
+    }
   }
 
-  private boolean isTooLong() {
-    return store.logBytes() > keepBytes;
-  }
-
-  private LogCut cut(Replica replica, long appliedIndex) {
-    // A rollback may undo applied but uncommitted entries, which are then needed again. It may also
-    // undo a deletion; the core need not know that.
-    long applied = Math.min(appliedIndex, store.committedIndex());
+  private LogCut cut(Replica replica, boolean forLength) {
+    long applied = Math.min(store.committedIndex(), replica.appliedAndSynced());
     long deleted = replica.compacted().index();
     return LogCut.of(
         new LogCut.Facts(
-            store.logBytes(),
+            forLength ? store.logBytes() : 0,
             keepBytes,
             deleted,
             applied,
             pinnedIndex,
-            isTooLong() ? 0 : lastOld(deleted + 1, applied),
+            forLength ? 0 : lastOld(deleted + 1, applied),
             appliedByAll.getAsLong(),
             timeToReturn.fetchable()));
   }
 
-  /// The last old entry among the next `PASS_BYTES` of the log from `first` to `last`; 0: none. An
-  /// entry without a time counts as the one after it.
+  /// The last old entry from `first` to `last`; 0: none. Entry times never decrease.
   private long lastOld(long first, long last) {
-    long old = 0;
-    if (first <= last) {
-      long timeMax = store.chat().time() - AGE_MS_MAX;
-      for (LogEntry entry : store.read(first, Integer.MAX_VALUE, PASS_BYTES)) {
-        OptionalLong time = CommandCodec.timeOf(entry.command());
-        if (time.isPresent() && time.getAsLong() > timeMax) {
-          return old;
-        }
-        old = time.isPresent() ? entry.index() : old;
+    if (first > last || !isOld(first, last)) {
+      return 0;
+    }
+    long old = first;
+    long young = last + 1;
+    while (young - old > 1) {
+      long middle = (old + young) / 2;
+      if (isOld(middle, last)) {
+        old = middle;
+      } else {
+        young = middle;
       }
     }
-    return Math.min(old, last);
+    return old;
+  }
+
+  /// An entry without a time counts as the one after it.
+  private boolean isOld(long index, long last) {
+    for (long next = index; next <= last; next++) {
+      OptionalLong time = CommandCodec.timeOf(store.read(next, 1, 0).getFirst().command());
+      if (time.isPresent()) {
+        return time.getAsLong() <= store.chat().time() - AGE_MS_MAX;
+      }
+    }
+    return false;
   }
 
   /// Finds the log entries that members which were away had time to fetch. Only time counts in

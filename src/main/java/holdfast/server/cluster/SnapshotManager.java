@@ -5,6 +5,7 @@ import holdfast.replication.Event;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.server.cluster.Condition.SnapshotNeeded.Cause;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /// Decides about snapshots on the replica thread: on the primary, which member gets one and which
 /// log entries are kept for it; on a backup, whether to accept one. Also owns log compaction and
@@ -127,14 +127,9 @@ public final class SnapshotManager {
     return suspects;
   }
 
-  /// Compacts the log as part of the store's open transaction.
+  /// Deletes old log files, if that is due.
   public void compact() {
-    compaction.run(replica, applier.appliedIndex());
-  }
-
-  /// Whether log entries should be deleted although nothing is written.
-  public boolean compactionDue() {
-    return compaction.isDue();
+    compaction.run(replica);
   }
 
   /// Whether the log has reached its limit while it is kept for a member without a vote.
@@ -161,7 +156,7 @@ public final class SnapshotManager {
 
   /// Starts and ends transfers. Returns an event for the core, if there is one.
   public Optional<Event> onTime(long nowNanos) {
-    compaction.onTime(nowNanos, replica, applier.appliedIndex());
+    compaction.onTime(nowNanos, replica);
     // What was wrong with a server is over once it has been removed or replaced.
     digests.onMembership(replica.membership());
     suspects = digests.suspects();
@@ -213,7 +208,11 @@ public final class SnapshotManager {
           .filter(peer -> !wanting.contains(peer) && statusTable.runsOwnVersion(peer))
           .forEach(wanting::add);
     }
-    wanting.removeIf(Predicate.not(this::isReachable));
+    replica.membership().members().stream()
+        .map(Member::id)
+        .filter(peer -> replica.lacksState(peer) && !wanting.contains(peer))
+        .forEach(wanting::add);
+    wanting.removeIf(peer -> !store.hasState() || !isReachable(peer));
     return wanting;
   }
 
@@ -282,7 +281,7 @@ public final class SnapshotManager {
         .members()
         .forEach(member -> {
           if (replica.isUp(member.id()) && replica.matchIndex(member.id()) >= commitIndexBefore) {
-            if (digests.isConsistent(member.id())) {
+            if (digests.isConsistent(member.id()) && !replica.lacksState(member.id())) {
               backoff.caughtUp(member.id());
             }
             catchingUp = catchingUp.filter(f -> !f.peer().equals(member.id()));
@@ -358,7 +357,7 @@ public final class SnapshotManager {
         }
       }
     }
-    if (receiver.isBusy()) {
+    if (receiver.isBusy() && store.hasState()) {
       warnings.add(new Condition.SnapshotReceiving(self));
     }
     receiver.refusal().ifPresent(why -> warnings.add(new Condition.SnapshotRefused(self, why)));
@@ -367,7 +366,8 @@ public final class SnapshotManager {
   }
 
   private Condition progress(SnapshotTransfer transfer) {
-    Cause cause = transfer.replaces() ? Cause.DIFFERS : Cause.TOO_FAR_BEHIND;
+    Cause replaced = replica.lacksState(transfer.to()) ? Cause.NO_DATABASE : Cause.DIFFERS;
+    Cause cause = transfer.replaces() ? replaced : Cause.TOO_FAR_BEHIND;
     return new Condition.SnapshotNeeded(
         transfer.to(),
         replica.strayed(transfer.to()) ? Cause.EARLIER_TIMELINE : cause,
@@ -413,6 +413,9 @@ public final class SnapshotManager {
   }
 
   private boolean isWanted(PeerFrame.SnapshotOffer offer) {
+    if (!store.hasState()) {
+      return true;
+    }
     return offer.replaces()
         ? store.snapshots().installed() < offer.logIndex()
         : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));

@@ -13,6 +13,7 @@ import holdfast.replication.Replica;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.Role;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
@@ -40,8 +41,10 @@ import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -94,11 +97,18 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// Empty in the simulation, whose disks have no tables to read.
   private Optional<Scrubber> scrubber = Optional.empty();
 
+  /// The members whose last link showed that they have lost their database.
+  private final Set<ServerId> databaseLost = new HashSet<>();
+
   private final List<Event> events = new ArrayList<>();
   private long term;
   private Role role = Role.BACKUP;
   private Optional<ServerId> primary = Optional.empty();
   private boolean diskFull;
+
+  /// Rescued writes that are marked as done were committed up to here. The next one may refer to
+  /// what they created, so after a start or a rollback it waits until that is applied again.
+  private long rescuedIndex;
 
   /// Ticks until the periodic work is due.
   private int periodTicks = PERIOD_TICKS;
@@ -187,6 +197,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     nanoTime = host.nanoTime();
     replica = newCore();
     term = replica.term();
+    rescuedIndex = store.savedCommitIndex();
     applier = new Applier(store, settings.limits());
     clock = new ClusterClock(self, host.wallClock(), nanoTime);
     statusTable = new ClusterStatusTable(self, settings.version(), nanoTime, settings.tickNanos());
@@ -315,10 +326,12 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return snapshots;
   }
 
-  /// Adds the scrubber. Called once, before the replica thread starts.
+  /// Adds the scrubber. Called once, before the replica thread starts. Without a database it stays
+  /// idle.
   public Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
-    scrubber = Optional.of(snapshots.newScrubber(schedule, database));
-    return scrubber.get();
+    Scrubber made = snapshots.newScrubber(schedule, database);
+    scrubber = Optional.of(made).filter(_ -> store.hasState());
+    return made;
   }
 
   public Optional<Scrubber> scrubber() {
@@ -429,7 +442,8 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     }
     pendingWrites.sendHeld();
     clients.flushPresence();
-    if (rescueReplayer.isIdle() && open() && replica.superseded().isEmpty()) {
+    boolean mayReplay = applier.appliedIndex() >= rescuedIndex && replica.superseded().isEmpty();
+    if (rescueReplayer.isIdle() && open() && mayReplay) {
       rescueReplayer.submitNext(nanoTime.getAsLong());
     }
   }
@@ -450,7 +464,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   void onDiskFull() {
     // Entries that were rolled back can no longer be read.
     readIndexes.onApplied(applier.appliedIndex());
-    rescueReplayer.rolledBack();
     diskFull = true;
     publish();
     transferRoleIfDiskFull();
@@ -474,21 +487,14 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return rescueReplayer.hasRows();
   }
 
-  /// Whether log entries should be deleted although there is nothing to write.
-  boolean compactionDue() {
-    return snapshots.compactionDue();
-  }
-
-  /// Writes compaction and this server's own rows as part of the store's open transaction, before
-  /// entries are applied.
-  void write() {
-    snapshots.compact();
+  void writeRows() {
     rescueReplayer.write();
+    rescuedIndex = replica.commitIndex();
   }
 
-  /// The transaction of `write` is committed.
-  void committed() {
-    rescueReplayer.committed();
+  /// Deletes old log files, if that is due.
+  void compact() {
+    snapshots.compact();
   }
 
   // ---- periodic work, which no single message or request starts
@@ -508,9 +514,21 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     takeover.onTime(now).ifPresent(events::add);
     snapshots.onTime(now).ifPresent(events::add);
     movePrimary(now);
+    stopIfNoCopyCanCome();
     publish();
     members.dropRemovedMembers();
     clients.pushCluster(views.current());
+  }
+
+  /// A server without a database stops if no other member has one that this log can complete.
+  private void stopIfNoCopyCanCome() {
+    if (!store.hasState()
+        && replica.membership().members().stream()
+            .map(Member::id)
+            .allMatch(id ->
+                id.equals(self) || databaseLost.contains(id) || replica.lacking().contains(id))) {
+      host.onDatabaseLost();
+    }
   }
 
   /// Transfers the primary role if another server is better suited for it.
@@ -552,7 +570,10 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     warnings.addAll(takeover.warnings());
     warnings.addAll(snapshots.warnings());
     warnings.addAll(rescueReplayer.warnings(self));
-    boolean avoided = diskFull && replica.membership().members().size() > 1;
+    if (!store.hasState()) {
+      warnings.addFirst(new Condition.DatabaseLost(self));
+    }
+    boolean avoided = !store.hasState() || (diskFull && replica.membership().members().size() > 1);
     List<String> told = new ArrayList<>();
     // For STATUS of this server they are added when it is asked.
     host.warnings().forEach(text -> told.add(withName(text)));
@@ -804,6 +825,11 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// A link to `peer` is open and authenticated.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onShown(peer, identity);
+    if (identity.content().databaseLost()) {
+      databaseLost.add(peer);
+    } else {
+      databaseLost.remove(peer);
+    }
     scrubber.ifPresent(one -> one.onLinkUp(peer, identity.bootId()));
     statusTable.linkUp(peer);
     founding.onLinkUp(peer, identity);

@@ -12,7 +12,9 @@ import holdfast.server.session.RequestRefused;
 import holdfast.server.session.SessionRegistry;
 import holdfast.server.session.WriteReply;
 import holdfast.server.session.WriteSession;
+import holdfast.storage.DatabaseFile;
 import holdfast.storage.Reads;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerInbox;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
@@ -49,13 +51,20 @@ public final class ReplicaExecutor {
   /// A read waits for the store's open transaction to be committed.
   private volatile boolean commitRequested;
 
+  /// @param restart called when the thread has ended because the database is damaged
   public ReplicaExecutor(
-      ReplicaDriver driver, SessionRegistry sessions, FlushQueue flushQueue, Reads reads) {
+      ReplicaDriver driver,
+      SessionRegistry sessions,
+      FlushQueue flushQueue,
+      Reads reads,
+      Runnable restart) {
     this.driver = driver;
     this.sessions = sessions;
     // A lambda is a method of this class, which the launcher tells the JVM not to inline.
     this.loop = driver.newLoop(deadlineNanos -> tasks.runUntil(deadlineNanos));
-    this.thread = ProcessEnd.vitalThread("replica").unstarted(() -> runLoop(flushQueue, reads));
+    this.thread =
+        ProcessEnd.vitalThread("replica")
+            .unstarted(() -> runUntilDamage(flushQueue, reads, restart));
   }
 
   // ---- tasks
@@ -169,6 +178,19 @@ public final class ReplicaExecutor {
   public boolean stop(Duration within) throws InterruptedException {
     tasks.close();
     return !thread.isAlive() || thread.join(within);
+  }
+
+  private void runUntilDamage(FlushQueue flushQueue, Reads reads, Runnable restart) {
+    try {
+      runLoop(flushQueue, reads);
+    } catch (DiskFailedException e) {
+      if (!DatabaseFile.condemnIfDamaged(e)) {
+        throw e;
+      }
+      tasks.close();
+      loop.abandon();
+      restart.run();
+    }
   }
 
   /// Waits for frames, tasks or the next tick, then makes a pass.

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /// One pass of the replica thread. It passes all waiting input to the core as one batch and carries
 /// out the effects in the only safe order: (1) send messages that claim nothing about this server's
-/// disk; (2) write hard state and entries, synced, and apply committed entries; (3) send the
+/// disk; (2) apply committed entries, and save hard state and entries with one sync; (3) send the
 /// remaining messages; (4) answer. Several steps share one SQL transaction, which is committed when
 /// due. The replica thread owns the core, the store's writing connection, and everything in
 /// `ReplicaDriver`.
@@ -155,6 +155,7 @@ public final class ReplicaLoop {
     if (store.commitDueNanos().orElse(Long.MAX_VALUE) == 0) {
       commitStore();
     }
+    compact();
   }
 
   /// Logs a pause before its consequences: this server may lose the primary role, and links.
@@ -171,6 +172,19 @@ public final class ReplicaLoop {
   public void commitStore() {
     try {
       store.commit();
+    } catch (DiskFullException e) {
+      onDiskFull(new ArrayList<>());
+    }
+  }
+
+  /// Undoes the open transaction after the last pass has failed, so that no read waits for it.
+  void abandon() {
+    store.rollback();
+  }
+
+  private void compact() {
+    try {
+      driver.compact();
     } catch (DiskFullException e) {
       onDiskFull(new ArrayList<>());
     }
@@ -233,37 +247,27 @@ public final class ReplicaLoop {
     if (diskFull && !retrySaving()) {
       return false;
     }
-    boolean sync = !unsaved.isEmpty();
-    // A membership must be saved as committed before removed members are disconnected.
-    boolean syncApplied = replica.committedMembership().index() > applier.appliedIndex();
+    // A membership must be saved as committed before removed members are disconnected, and a
+    // rescued
+    // write before it is marked as done.
     boolean hasRows = driver.hasRows();
-    if (!sync && !syncApplied && !applier.hasWork(replica) && !hasRows && !driver.compactionDue()) {
-      return true;
-    }
+    boolean savesCommit =
+        hasRows || replica.committedMembership().index() > store.savedCommitIndex();
+    boolean saves = savesCommit || !unsaved.isEmpty();
     // If no client of this server waits for an outcome, apply in the next step: the other servers
     // first need to know that this disk has the entries.
-    boolean appliesFirst = !sync || syncApplied || applyPending || driver.hasPendingWrites();
+    boolean applies = !savesCommit && (!saves || applyPending || driver.hasPendingWrites());
     try {
-      store.beginStep(sync);
-      if (syncApplied) {
-        store.syncApplied();
-      }
-      if (sync) {
-        saveUnsaved();
-      }
-      // Before applying: compaction may only cover entries that the core knows to be applied.
-      driver.write();
-      if (appliesFirst) {
+      if (applies && applier.hasWork(replica)) {
         apply(applied);
         announce(applied);
       }
-      applyPending = !appliesFirst;
-      store.endStep();
-      // On disk now, whatever becomes of the commit.
-      saved();
+      applyPending = !applies;
+      if (saves) {
+        save();
+      }
       if (hasRows) {
-        store.commit();
-        driver.committed();
+        driver.writeRows();
       }
     } catch (DiskFullException e) {
       onDiskFull(applied);
@@ -290,12 +294,8 @@ public final class ReplicaLoop {
     return driver.slowWrites().commitTimes();
   }
 
-  private void saveUnsaved() {
-    unsaved.hardState().ifPresent(store::saveHardState);
-    store.append(unsaved.entries());
-  }
-
-  private void saved() {
+  private void save() {
+    store.save(unsaved.hardState(), unsaved.entries(), replica.commitIndex());
     if (!unsaved.isEmpty()) {
       unsaved.saved();
       driver.add(new Event.Synced(replica.last()));
@@ -333,9 +333,8 @@ public final class ReplicaLoop {
     driver.onDiskFull();
   }
 
-  /// Tries to save the state that a full disk has not accepted. Applies nothing in this
-  /// transaction: a rollback of applied entries would force the dedup table to be loaded again.
-  /// Returns true if the disk has space again.
+  /// Tries to save the state that a full disk has not accepted. Returns true if the disk has space
+  /// again.
   private boolean retrySaving() {
     long now = nanoTime.getAsLong();
     if (now - diskTriedNanos < diskRetryNanos) {
@@ -346,13 +345,8 @@ public final class ReplicaLoop {
       return false;
     }
     try {
-      store.beginStep(true);
-      saveUnsaved();
-      store.endStep();
-      saved();
-      store.commit();
+      save();
     } catch (DiskFullException e) {
-      store.rollback();
       return false;
     }
     diskFull = false;

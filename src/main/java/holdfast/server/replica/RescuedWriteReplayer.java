@@ -45,11 +45,11 @@ public final class RescuedWriteReplayer {
   /// The write being logged again.
   private Optional<RescuedCommand> current = Optional.empty();
 
-  /// The result of the last write, to be stored with the next transaction: the reason for refusing
-  /// it, or empty if it is logged.
+  /// The result of the last write, to be stored in the next step: the reason for refusing it, or
+  /// empty if it is logged.
   private Optional<Finished> finished = Optional.empty();
 
-  /// Deletions requested by operators, for the next transaction.
+  /// Deletions requested by operators, for the next step.
   private final List<Deletion> deletions = new ArrayList<>();
 
   private long notBeforeNanos;
@@ -174,18 +174,20 @@ public final class RescuedWriteReplayer {
   }
 
   /// Deletes the unreplayable writes up to the position `upTo`, at an operator's request. `done` is
-  /// completed when that is committed.
+  /// completed when that is on disk.
   public void forget(long upTo, CompletableFuture<Void> done) {
     deletions.add(new Deletion(upTo, done));
   }
 
-  /// Stores results and deletions as part of the store's open transaction. The write itself is
-  /// applied in this transaction or an earlier one. If the result were lost, the write would be
-  /// submitted again and found to be a repeat.
+  /// Stores results and deletions. If a result were lost, the write would be submitted again and
+  /// found to be a repeat.
   void write() {
     finished.ifPresent(this::write);
     finished = Optional.empty();
-    deletions.forEach(wish -> rescue.forget(wish.upTo()));
+    while (!deletions.isEmpty()) {
+      rescue.forget(deletions.getFirst().upTo());
+      deletions.removeFirst().done().complete(null);
+    }
   }
 
   private void write(Finished done) {
@@ -199,18 +201,6 @@ public final class RescuedWriteReplayer {
           "all writes of the lost timeline are processed; {} could not be logged again",
           rescue.unreplayableCount());
     }
-  }
-
-  /// The transaction of `write` is committed.
-  void committed() {
-    deletions.forEach(wish -> wish.done().complete(null));
-    deletions.clear();
-  }
-
-  /// The transaction was rolled back. The result is determined again; deletions are part of the
-  /// next transaction.
-  void rolledBack() {
-    finished = Optional.empty();
   }
 
   /// Writes that could not be logged again, after `position`, oldest first.

@@ -11,6 +11,12 @@ import java.util.Optional;
 public final class RequestGate {
   private volatile boolean stopping;
   private volatile boolean hanging;
+  private final boolean hasDatabase;
+
+  /// @param hasDatabase without one, only requests about the server itself are answered
+  public RequestGate(boolean hasDatabase) {
+    this.hasDatabase = hasDatabase;
+  }
 
   /// Refuses new requests with SHUTTING_DOWN from now on.
   public void beginShutdown() {
@@ -36,6 +42,11 @@ public final class RequestGate {
     }
     if (hanging) {
       throw diskHangs();
+    }
+    if (!hasDatabase) {
+      throw new RequestRefused(
+          ErrorCode.SHUTTING_DOWN,
+          "request not processed: this server waits for a copy of the database; use another server");
     }
   }
 

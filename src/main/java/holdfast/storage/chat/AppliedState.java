@@ -157,12 +157,14 @@ public final class AppliedState {
   }
 
   /// Writes the changes of this transaction.
-  public void flush() {
+  ///
+  /// @param appliedTerm the term of the last applied command
+  public void flush(long appliedTerm) {
     if (!values.equals(committed)) {
       main.query(
               "UPDATE state SET applied_index = ?, applied_id = ?, running_digest = ?, time = ?,"
                   + " cluster_id = ?, token_key = ?, held_id = ?, held_since = ?, held_until = ?,"
-                  + " command_version = ?, key_salt = ?")
+                  + " command_version = ?, key_salt = ?, applied_term = ?")
           .with(values.appliedIndex, values.appliedId)
           .set(3, values.runningDigest)
           .set(4, values.time)
@@ -173,6 +175,7 @@ public final class AppliedState {
           .set(9, values.freeze.until())
           .set(10, (long) values.commandVersion)
           .set(11, values.founding.keySalt)
+          .set(12, appliedTerm)
           .update();
     }
     if (!timelines.equals(committedTimelines)) {

@@ -2,9 +2,13 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
 import holdfast.chat.model.EntryId;
+import holdfast.check.OwnerOnly;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
@@ -16,11 +20,10 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Creates databases for a new cluster that starts from a copied state. Each has the copy, a new
-/// member key, the new cluster's id and token key, and as its term the first one of the next
-/// timeline. The log is empty and starts after the copied state. There is no membership, so the
-/// configured one is in force until the first primary's first entry states it. A copy of an older
-/// version is upgraded when the server starts.
+/// Creates data directories for a new cluster that starts from a copied state. The database has the
+/// copy with the new cluster's id and token key. The log has a new member key and the first term of
+/// the next timeline, and starts after the copied state. There is no membership, so the configured
+/// one is in force until the first primary's first entry states it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -80,59 +83,58 @@ public final class DirectorySeeder {
     }
   }
 
-  /// Whether `directory` has a server's database, complete or not.
-  public static boolean hasDatabase(Path directory) {
-    return Files.exists(directory.resolve("holdfast.db"))
-        || Files.exists(directory.resolve("holdfast.db-wal"));
-  }
-
-  /// Creates the new file `database` with the state, for a server of `cluster`. It is on disk when
-  /// this returns.
-  static void make(StateFile stateFile, Path database, NewCluster cluster)
+  /// Creates the new data directory `directory` with the state, for a server of `cluster`. It is on
+  /// disk when this returns.
+  static void make(StateFile stateFile, Path directory, NewCluster cluster)
       throws IOException, StoreException {
+    Path database = directory.resolve(DataDirectory.MAIN);
+    OwnerOnly.createDirectory(directory);
+    DataDirectory.create(database);
     try {
-      SnapshotFiles.copy(stateFile.file(), database);
-      try (Sqlite sqlite = Sqlite.open(database, CACHE_KIB)) {
-        write(sqlite, stateFile, cluster);
+      boolean isOld;
+      try (Sqlite source = Sqlite.openUntouched(stateFile.file(), CACHE_KIB)) {
+        isOld = Schema.isBeforeVersion1(source);
+      }
+      if (!isOld) {
+        SnapshotFiles.copyDatabase(stateFile.file(), database);
+      }
+      String keySalt;
+      try (Sqlite sqlite = Sqlite.open(database, CACHE_KIB, "journal_mode=DELETE")) {
+        if (isOld) {
+          OldBackup.convert(stateFile, sqlite);
+        }
+        Schema.MAIN.upgrade(sqlite, database);
+        sqlite.inTransaction(() -> refound(sqlite, stateFile.time(), cluster));
+        keySalt = SnapshotState.of(sqlite).keySalt();
       }
       SnapshotFiles.force(database);
+      LogFiles.create(
+          directory,
+          LogFiles.Settings.OFFLINE,
+          new LogFiles.Cluster(cluster.clusterId(), keySalt),
+          EntryId.firstTermAfter(stateFile.position().term()),
+          stateFile.position());
     } catch (DiskFullException | DiskFailedException e) {
-      throw new StoreException(
-          Kind.DISK, "%s cannot be written: %s".formatted(database, e.getMessage()), e);
+      throw StoreException.disk(database + " cannot be written", e);
     }
   }
 
-  private static void write(Sqlite sqlite, StateFile stateFile, NewCluster cluster) {
-    sqlite.run("PRAGMA synchronous=FULL");
-    sqlite.run("BEGIN IMMEDIATE");
-    sqlite
-        .prepare("INSERT INTO identity VALUES (1, ?)")
-        .set(1, DataDirectory.newMemberKey())
-        .update();
-    sqlite
-        .prepare("INSERT INTO hard_state VALUES (1, ?, 0)")
-        .with(EntryId.firstTermAfter(stateFile.position().term()))
-        .update();
-    sqlite.run("DELETE FROM membership");
+  /// @param time that of the last command
+  private static void refound(Sqlite sqlite, long time, NewCluster cluster) {
     sqlite
         .prepare("UPDATE state SET cluster_id = ?, token_key = ?")
         .set(1, cluster.clusterId())
         .set(2, cluster.tokenKey())
         .update();
-    // The new key voids all tokens. Backups of older versions have no such table.
-    if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'login_session'") > 0) {
-      sqlite.run("DELETE FROM login_session");
-    }
-    if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'preference'") > 0) {
-      sqlite
-          .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
-          .set(1, Command.SetReadOnly.PREFERENCE)
-          .update();
-    }
-    // The new members agree on it again. Builds before 1.0 counted differently.
-    correct(sqlite, "state.command_version", "?1", 1, 1);
-    correctTimes(sqlite, stateFile.time() - cluster.begun(), cluster.begun());
-    sqlite.run("COMMIT");
+    // The new key voids all tokens.
+    sqlite.run("DELETE FROM login_session");
+    sqlite
+        .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
+        .set(1, Command.SetReadOnly.PREFERENCE)
+        .update();
+    // The new members agree on it again.
+    sqlite.run("UPDATE state SET command_version = 1");
+    correctTimes(sqlite, time - cluster.begun(), cluster.begun());
   }
 
   /// @param aheadMs how far the old cluster's clock was ahead
@@ -148,22 +150,16 @@ public final class DirectorySeeder {
     }
   }
 
-  /// Sets the values above `min`, unless the backup is older than the column.
+  /// Sets the values above `min`.
   private static void correct(
       Sqlite sqlite, String column, String value, long parameter, long min) {
     String[] names = column.split("\\.", -1);
-    long exists =
-        sqlite.number(
-            "SELECT count(*) FROM pragma_table_info('%s') WHERE name = '%s'"
-                .formatted(names[0], names[1]));
-    if (exists > 0) {
-      sqlite
-          .prepare(
-              "UPDATE %s SET %s = %s WHERE %2$s > ?2"
-                  .formatted(names[0], names[1], value.formatted(names[1])))
-          .set(1, parameter)
-          .set(2, min)
-          .update();
-    }
+    sqlite
+        .prepare(
+            "UPDATE %s SET %s = %s WHERE %2$s > ?2"
+                .formatted(names[0], names[1], value.formatted(names[1])))
+        .set(1, parameter)
+        .set(2, min)
+        .update();
   }
 }

@@ -2,6 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.check.FileOwner;
 import holdfast.check.OwnerOnly;
+import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
@@ -14,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,7 +28,6 @@ public final class NewDirectories {
   private static final String UNFINISHED = "restore-unfinished";
   private static final String READY = "restore-ready";
   private static final String WORK = "work";
-  private static final String DATABASE = ".db";
   private static final String OLD = ".old-";
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -47,7 +46,7 @@ public final class NewDirectories {
   public static NewDirectories begin(Path dataDir) throws IOException {
     NewDirectories begun = new NewDirectories(dataDir);
     begun.discard();
-    delete(dataDir.resolve(READY));
+    DataDirectory.deleteFolder(dataDir.resolve(READY));
     OwnerOnly.createDirectories(dataDir);
     OwnerOnly.createDirectory(begun.folder());
     FileOwner.inherit(begun.folder());
@@ -65,23 +64,19 @@ public final class NewDirectories {
     return folder().resolve(WORK);
   }
 
-  /// Writes the new database of a server.
+  /// Writes the new database and log of a server.
   ///
   /// @param directory the server's data directory, which is not changed yet
   public void add(Path directory, StateFile stateFile, DirectorySeeder.NewCluster cluster)
       throws IOException, StoreException {
-    Path database = database(UNFINISHED, directory);
-    DirectorySeeder.make(stateFile, database, cluster);
-    FileOwner.inherit(database);
-  }
-
-  private static Path database(String folder, Path directory) {
-    return directory.resolveSibling(folder).resolve(directory.getFileName() + DATABASE);
+    Path made = folder().resolve(directory.getFileName());
+    DirectorySeeder.make(stateFile, made, cluster);
+    FileOwner.inherit(made);
   }
 
   /// Decides that the new databases replace the old ones.
   public void commit() throws IOException {
-    delete(work());
+    DataDirectory.deleteFolder(work());
     DataDirectory.sync(folder());
     Files.move(folder(), dataDir.resolve(READY), StandardCopyOption.ATOMIC_MOVE);
     DataDirectory.sync(dataDir);
@@ -89,29 +84,19 @@ public final class NewDirectories {
 
   /// Deletes the new databases, unless they are committed.
   public void discard() throws IOException {
-    delete(folder());
+    DataDirectory.deleteFolder(folder());
   }
 
-  private static void delete(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
-  }
-
-  /// Moves a committed new database into `directory`, in which no server may run. A directory that
-  /// has a database is renamed before. Returns its new name.
+  /// Moves a committed new log and database into `directory`, in which no server may run. A
+  /// directory that has either is renamed before. Returns its new name.
   public static synchronized Optional<Path> install(Path directory, Instant now)
       throws IOException {
-    Path added = database(READY, directory);
+    Path seeded = directory.resolveSibling(READY).resolve(directory.getFileName());
+    Path added = seeded.resolve(DataDirectory.MAIN);
     if (!Files.exists(added)) {
       return Optional.empty();
     }
-    Path ready = added.getParent();
+    Path ready = seeded.getParent();
     Path lockFile = ready.resolve("lock");
     DataDirectory.create(lockFile);
     Optional<Path> aside = Optional.empty();
@@ -120,7 +105,9 @@ public final class NewDirectories {
       if (!Files.exists(added)) {
         return Optional.empty();
       }
-      if (DirectorySeeder.hasDatabase(directory)) {
+      // The log moves first. Once it has, whatever the directory holds is new.
+      boolean isUntouched = LogFiles.existsIn(seeded);
+      if (isUntouched && isUsed(directory)) {
         aside =
             Optional.of(
                 directory.resolveSibling(directory.getFileName() + OLD + STAMP.format(now)));
@@ -131,10 +118,14 @@ public final class NewDirectories {
         OwnerOnly.createDirectory(directory);
         FileOwner.inherit(directory);
       }
-      DataDirectory.delete(directory.resolve("search.db"));
-      Files.move(added, directory.resolve("holdfast.db"), StandardCopyOption.ATOMIC_MOVE);
+      if (isUntouched) {
+        Files.move(seeded.resolve(DataDirectory.LOG), directory.resolve(DataDirectory.LOG));
+        DataDirectory.sync(directory);
+      }
+      Files.move(added, directory.resolve(DataDirectory.MAIN), StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.sync(directory);
       DataDirectory.sync(ready.getParent());
+      Files.delete(seeded);
       try (Stream<Path> files = Files.list(ready)) {
         if (files.allMatch(lockFile::equals)) {
           Files.delete(lockFile);
@@ -143,6 +134,12 @@ public final class NewDirectories {
       }
     }
     return aside;
+  }
+
+  private static boolean isUsed(Path directory) {
+    return Stream.of(DataDirectory.LOG, DataDirectory.MAIN, DataDirectory.MAIN + "-wal")
+        .map(directory::resolve)
+        .anyMatch(Files::exists);
   }
 
   /// What is beside an empty `directory` and may be the data that its server should have, and how

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Clients' writes that only this server had when it moved to a later timeline. They are submitted
-/// again one at a time, in order. Also keeps those that could not be submitted. Changes belong to
-/// the store's open transaction, so a write is marked as done exactly if it is applied. Used by the
-/// replica thread.
+/// again one at a time, in order. Also keeps those that could not be submitted. Every change is on
+/// disk when it returns. Used by the replica thread.
 public interface RescuedWrites {
   /// The number of waiting writes.
   long waiting();
@@ -22,12 +21,11 @@ public interface RescuedWrites {
   /// `SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE`.
   Optional<Command.Write> translated(RescuedCommand rescued, ChatMachine machine);
 
-  /// Marks the write at `position` as done: it is applied in the current timeline, in the open
-  /// transaction or earlier.
+  /// Marks the write at `position` as done: it is applied in the current timeline.
   void settled(long position);
 
-  /// Marks the write at `position` as unreplayable: an entry applied in the open transaction
-  /// refused it, or it cannot be submitted. `reason` is a sentence.
+  /// Marks the write at `position` as unreplayable: it was refused, or it cannot be submitted.
+  /// `reason` is a sentence.
   void unreplayable(long position, String reason);
 
   /// The writes that could not be submitted, after position `after` (0: from the first).

@@ -112,6 +112,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     sqlite = Optional.of(copy);
     copy.run("BEGIN IMMEDIATE");
     Schema.MAIN.createAs(copy, schema);
+    SnapshotInstall.COPIED_LOG.forEach(copy::run);
     copy.run(
         "CREATE TABLE progress(one INTEGER PRIMARY KEY CHECK (one = 1), reached TEXT NOT NULL) STRICT");
     copy.run("INSERT INTO progress VALUES (1, '')");

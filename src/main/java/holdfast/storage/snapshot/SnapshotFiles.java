@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The files of a data directory for snapshots: one that arrives, and a complete one, to be
 /// installed at the next start.
@@ -21,9 +22,6 @@ final class SnapshotFiles {
 
   private static final String ARRIVING = "snapshot-arriving.db";
   private static final String READY = "snapshot-ready.db";
-
-  /// Files that a process may leave. Earlier versions had others.
-  private static final String ANY = "(snapshot-|backup-out\\.db).*";
 
   private final DataDirectory data;
 
@@ -59,7 +57,7 @@ final class SnapshotFiles {
       return 0;
     }
     String index = Files.readString(installedMark(), StandardCharsets.US_ASCII);
-    // Earlier versions wrote a digest.
+    // A crash may have left it empty.
     return index.matches("[0-9]{1,18}") ? Long.parseLong(index) : 0;
   }
 
@@ -84,27 +82,32 @@ final class SnapshotFiles {
   /// have filled the disk.
   static void tidy(DataDirectory data, SpareRoom room) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
-    try (Stream<Path> all = Files.list(data.directory())) {
-      for (Path file : all.toList()) {
-        String name = file.getFileName().toString();
-        boolean isKept = name.startsWith(ARRIVING) || name.startsWith(READY);
-        if (name.matches(ANY) && !isKept) {
-          Files.delete(file);
-        }
-      }
-    }
+    files.deleteAll(TAIL);
     if (room.bytes() < 0) {
       DataDirectory.delete(files.arriving());
     }
     if (room.bytes() < -SpareRoom.RESERVE_BYTES / 2) {
       // The start itself needs some room, also to install a snapshot.
-      files.dropReady();
+      DataDirectory.delete(files.ready());
     }
   }
 
-  /// Deletes the complete snapshot that waits to be installed.
-  void dropReady() throws IOException {
-    DataDirectory.delete(ready());
+  /// Deletes the files whose names begin with `prefix`.
+  void deleteAll(String prefix) throws IOException {
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(data.directory(), prefix + "*")) {
+      for (Path file : found) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /// Copies a database that nobody writes to, with its write-ahead log, as far as they exist.
+  static void copyDatabase(Path from, Path to) throws IOException {
+    for (String suffix : List.of("", "-wal")) {
+      if (Files.exists(DataDirectory.besides(from, suffix))) {
+        copy(DataDirectory.besides(from, suffix), DataDirectory.besides(to, suffix));
+      }
+    }
   }
 
   /// Copies a file, which must not change during that, to a new file for its owner only, and syncs

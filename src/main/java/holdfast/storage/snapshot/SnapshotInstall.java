@@ -1,7 +1,13 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.Command.WriteCodec;
+import holdfast.replication.log.HardState;
+import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.Timeline;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.log.LogSummary;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -12,196 +18,156 @@ import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces the database with a complete snapshot at the start, before any other connection is
-/// open. A crash at any moment leaves either the old database with the snapshot still waiting, or
-/// the new one.
+/// Installs a complete snapshot at the start, before any connection is open: the log is made to
+/// include the snapshot's position, then one rename replaces the database. After a crash the next
+/// start does the rest.
 ///
-/// This server's own data is kept: its key, its term and its vote. Its log is kept, too, if it
-/// continues after the snapshot, because this server may have acknowledged those entries. If the
-/// log ends before the snapshot or differs from it, its other entries can never be committed, and
-/// it is dropped.
-///
-/// A snapshot of a later timeline is different: writes that only this server has are kept, to be
-/// submitted again (`TimelineMove`), and the term becomes the snapshot's. Writes that are already
-/// waiting for that are always kept.
+/// A log that has the snapshot's position is kept, because this server may have acknowledged later
+/// entries. The entries of any other log can never be committed, and it is replaced. If they are of
+/// an earlier timeline, clients' writes among them are rescued first (`TimelineMove`).
 public final class SnapshotInstall {
+  /// The tables in which a copy carries its part of the sender's log: a `LogSummary`, and entries.
+  static final List<String> COPIED_LOG =
+      List.of(
+          "CREATE TABLE copied_summary(one INTEGER PRIMARY KEY, summary BLOB NOT NULL) STRICT",
+          "CREATE TABLE copied_log(log_index INTEGER PRIMARY KEY, term INTEGER NOT NULL, command BLOB NOT NULL) STRICT");
+
   private static final Logger log = LoggerFactory.getLogger(SnapshotInstall.class);
   private static final int CACHE_KIB = 8 * 1024;
 
-  private final DataDirectory data;
-  private final SnapshotFiles files;
-  private final WriteCodec writes;
+  /// Copied entries are appended to the log in steps of this size.
+  private static final int STEP_BYTES = 64 << 10;
 
-  private SnapshotInstall(DataDirectory data, WriteCodec writes) {
-    this.data = data;
-    this.files = new SnapshotFiles(data);
-    this.writes = writes;
-  }
+  private SnapshotInstall() {}
 
-  /// Installs the waiting snapshot, if there is one and it is useful.
-  public static void runIfReady(DataDirectory data, WriteCodec writes)
-      throws IOException, StoreException {
-    SnapshotInstall install = new SnapshotInstall(data, writes);
-    if (Files.exists(install.files.ready())) {
-      install.run(install.files.ready());
-    }
-  }
-
-  private void run(Path ready) throws IOException, StoreException {
-    Optional<LogPosition> complete = Optional.empty();
-    try {
-      complete = complete(ready);
-    } catch (DiskFullException e) {
-      log.error("disk full: the snapshot is not installed: {}", e.getMessage());
-    } catch (DiskFailedException e) {
-      if (!e.damagedFile().equals(Optional.of(ready))) {
-        throw e;
-      }
-      log.error("the snapshot is damaged and not installed: {}", e.getMessage());
-    }
-    if (complete.isEmpty()) {
-      files.dropReady();
+  /// Installs the waiting snapshot, if there is one and it is useful. Otherwise deletes it.
+  public static void runIfReady(
+      DataDirectory data,
+      LogFiles.Settings settings,
+      MembershipReader memberships,
+      WriteCodec writes)
+      throws IOException {
+    SnapshotFiles files = new SnapshotFiles(data);
+    Path ready = files.ready();
+    if (!Files.exists(ready)) {
       return;
     }
-    for (String companion : new String[] {"-wal", "-shm", "-journal"}) {
-      for (Path database : new Path[] {data.main(), ready}) {
-        if (Files.exists(DataDirectory.besides(database, companion))) {
-          throw new IOException(
-              database + companion + " exists although all connections are closed");
+    try {
+      LogPosition position;
+      try (LogFiles own = LogFiles.open(data.directory(), settings, memberships);
+          Sqlite copy = Sqlite.open(ready, CACHE_KIB, "synchronous=FULL")) {
+        position = fitLog(own, copy, data, writes);
+      }
+      for (String companion : List.of("-wal", "-shm", "-journal")) {
+        if (Files.exists(DataDirectory.besides(data.main(), companion))) {
+          throw new IOException("another program has %s open".formatted(data.main()));
         }
       }
-    }
-    files.noteInstalled(complete.get().index());
-    DataDirectory.delete(data.search());
-    data.sync();
-    files.rename(ready, data.main());
-    log.info("installed the snapshot");
-  }
-
-  /// Copies this server's own data into the snapshot; doing it again does no harm. Returns the
-  /// position of the snapshot, or empty if it is not useful.
-  private Optional<LogPosition> complete(Path ready) throws IOException, StoreException {
-    // The checkpoint empties the old database's write-ahead log, and closing removes it. The
-    // program may have been upgraded since the snapshot arrived, and both files must have the same
-    // columns.
-    try (Sqlite old = Sqlite.open(data.main(), CACHE_KIB)) {
-      Schema.MAIN.upgrade(old, data.main());
-      old.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
-    }
-    try (Sqlite next = Sqlite.open(ready, CACHE_KIB)) {
-      next.run("PRAGMA synchronous=FULL");
-      Schema.MAIN.upgrade(next, ready);
-      next.run("ATTACH '%s' AS old".formatted(data.main().toString().replace("'", "''")));
-      SnapshotState state = SnapshotState.of(next, "main");
-      SnapshotState oldState = SnapshotState.of(next, "old");
-      TimelineMove.Course course = TimelineMove.course(next);
-      boolean goesOn = termInOldLog(next, state.position().index()) == state.position().term();
-      if (!isOfUse(state, oldState, course, goesOn)) {
-        log.error(
-            "ignoring the snapshot of {}: this server has applied {}",
-            state.position(),
-            oldState.position());
-        return Optional.empty();
+      files.noteInstalled(position.index());
+      DataDirectory.delete(data.search());
+      files.rename(ready, data.main());
+      // After a split, a damaged database may have messages that no other server has.
+      if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
+        files.deleteAll(DataDirectory.DAMAGED);
       }
-      log.info(
-          "installing the snapshot of {}; applied here was {}",
-          state.position(),
-          oldState.position());
-      next.run("BEGIN IMMEDIATE");
-      keepOwn(next);
-      switch (course) {
-        case BACK -> throw new IllegalStateException("a snapshot of an earlier timeline is of use");
-        case STAY -> {
-          // No entry may have a later term than the server itself.
-          if (goesOn) {
-            keepLog(next, state.position());
-          }
-          next.run(
-              "UPDATE main.hard_state SET term = %1$d, vote = 0 WHERE term < %1$d"
-                  .formatted(state.position().term()));
-        }
-        case MOVE -> {
-          try {
-            move(next, state.position());
-          } catch (StoreException e) {
-            log.error("the snapshot is not installed: {}", e.getMessage());
-            next.run("ROLLBACK");
-            return Optional.empty();
-          }
-        }
+      log.info("installed the snapshot of {}", position);
+    } catch (DiskFullException | DiskFailedException | StoreException e) {
+      if (e instanceof DiskFailedException failure
+          && !failure.damagedFile().equals(Optional.of(ready))) {
+        throw failure;
       }
-      next.run("COMMIT");
-      return Optional.of(state.position());
+      log.error("the snapshot is not installed: {}", e.getMessage());
+      DataDirectory.delete(ready);
     }
   }
 
-  /// Copies the data that only this server has.
-  private static void keepOwn(Sqlite next) {
-    next.run("INSERT OR REPLACE INTO main.identity SELECT * FROM old.identity");
-    next.run("INSERT OR REPLACE INTO main.hard_state SELECT * FROM old.hard_state");
-    next.run("DELETE FROM main.unreplayable");
-    next.run("INSERT INTO main.unreplayable SELECT * FROM old.unreplayable");
-    next.run("DELETE FROM main.rescued");
-    // Submitted writes are kept while others wait, because those may refer to what they created.
-    next.run(
-        "INSERT INTO main.rescued SELECT * FROM old.rescued"
-            + " WHERE EXISTS (SELECT 1 FROM old.rescued WHERE done = 0)");
-  }
-
-  private void move(Sqlite next, LogPosition position) throws StoreException {
-    // Writes submitted to the timeline that is left must be submitted again.
-    next.run(
-        "UPDATE main.rescued SET done = %d WHERE done = %d"
-            .formatted(SqliteRescuedWrites.WAITING, SqliteRescuedWrites.SETTLED));
-    long rescued = TimelineMove.rescue(next, data.main(), writes);
-    next.run("UPDATE main.hard_state SET term = %d, vote = 0".formatted(position.term()));
-    log.warn(
-        "moving to the timeline of {}: {} writes that only this server has will be submitted again",
-        position,
-        rescued);
-  }
-
-  /// A server never goes back to a state that its log cannot complete, nor to another cluster or an
-  /// earlier timeline.
-  private static boolean isOfUse(
-      SnapshotState state, SnapshotState old, TimelineMove.Course course, boolean goesOn) {
-    boolean forward =
-        switch (course) {
-          case BACK -> false;
-          case STAY -> goesOn || state.position().index() > old.position().index();
-          case MOVE -> true;
-        };
-    return forward && (old.clusterId().isEmpty() || old.clusterId().equals(state.clusterId()));
-  }
-
-  /// The term of the entry at `index` in the old log; -1 if it has none.
-  private static long termInOldLog(Sqlite next, long index) {
-    return next.number(
-        """
-        SELECT CASE
-          WHEN %1$d < log_index THEN -1
-          WHEN %1$d = log_index THEN term
-          WHEN %1$d > (SELECT coalesce(max(first_index + count - 1), 0) FROM old.log) THEN -1
-          ELSE coalesce((SELECT term FROM old.term_run WHERE first_index <= %1$d
-            ORDER BY first_index DESC LIMIT 1), term)
-          END FROM old.log_start
-        """
-            .formatted(index));
-  }
-
-  private static void keepLog(Sqlite next, LogPosition position) {
-    for (String table : new String[] {"log", "log_start"}) {
-      next.run("DELETE FROM main." + table);
-      next.run("INSERT INTO main.%s SELECT * FROM old.%s".formatted(table, table));
+  /// Makes `own` include the position of the snapshot, and returns that.
+  private static LogPosition fitLog(
+      LogFiles own, Sqlite copy, DataDirectory data, WriteCodec writes)
+      throws IOException, StoreException {
+    // The program may have been upgraded since the snapshot arrived.
+    Schema.MAIN.upgrade(copy, copy.file());
+    SnapshotState state = SnapshotState.of(copy);
+    LogPosition position = state.position();
+    LogSummary theirs = summaryOf(copy);
+    Optional<LogPosition> common = checkUseful(own, theirs);
+    if (common.isPresent()) {
+      TimelineMove.rescue(data, own, common.get(), state.appliedId(), writes);
+    } else if (own.has(position)) {
+      return position;
     }
-    // Either of them may remember older terms.
-    next.run("INSERT OR IGNORE INTO main.term_run SELECT * FROM old.term_run");
-    next.run(
-        "INSERT OR IGNORE INTO main.membership SELECT * FROM old.membership WHERE log_index > "
-            + position.index());
+    // No entry may have a later term than the server itself.
+    HardState hardState =
+        position.term() > own.hardState().term()
+            ? new HardState(position.term(), Optional.empty())
+            : own.hardState();
+    long start =
+        copy.number(
+            "SELECT coalesce(min(log_index) - 1, %d) FROM copied_log".formatted(position.index()));
+    own.replace(
+        theirs.upTo(Math.max(start, theirs.firstKnown())),
+        hardState,
+        new LogFiles.Cluster(state.clusterId(), state.keySalt()),
+        index -> entriesAfter(copy, index));
+    return position;
+  }
+
+  static LogSummary summaryOf(Sqlite copy) throws IOException {
+    return LogSummary.decode(
+        copy.query("SELECT summary FROM copied_summary")
+            .first(row -> row.getBytes(1))
+            .orElseThrow(() -> new DiskFailedException(copy.file(), "it has no log summary")));
+  }
+
+  /// Rejects a snapshot that this server cannot use. If it is of a later timeline, returns the last
+  /// entry that both logs have.
+  ///
+  /// A server without a log has nothing to lose, whatever its term: a restored cluster commits
+  /// nothing in its own timeline before most servers have its state, which is of an earlier one.
+  static Optional<LogPosition> checkUseful(LogFiles own, LogSummary theirs) throws StoreException {
+    int course =
+        own.last().index() == 0
+            ? 0
+            : Timeline.of(theirs.last().term()).compareTo(Timeline.of(own.hardState().term()));
+    if (course < 0) {
+      throw StoreException.refused("the snapshot is of an earlier timeline");
+    }
+    if (course == 0 && theirs.last().index() < own.start().index()) {
+      throw StoreException.refused("the snapshot is older than this server's log");
+    }
+    if (course == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        own.summary(Long.MAX_VALUE)
+            .lastCommon(theirs)
+            .orElseThrow(() ->
+                StoreException.refused(
+                    "the log here and that of the later timeline have no common entry left, so the writes that only this server has cannot be determined: keep a copy of its data directory, and replace this server with a new member")));
+  }
+
+  private static List<LogEntry> entriesAfter(Sqlite copy, long index) {
+    List<LogEntry> entries = new ArrayList<>();
+    long[] bytes = {0};
+    copy.query("SELECT log_index, term, command FROM copied_log WHERE log_index > ? ORDER BY 1")
+        .with(index)
+        .visit(row -> {
+          entries.add(new LogEntry(row.getLong(1), row.getLong(2), row.getBytes(3)));
+          bytes[0] += entries.getLast().command().length;
+          return bytes[0] < STEP_BYTES;
+        });
+    return entries;
+  }
+
+  /// Deletes the tables that only a copy has.
+  public static void dropCopiedLog(Sqlite database) {
+    database.run("DROP TABLE IF EXISTS copied_summary");
+    database.run("DROP TABLE IF EXISTS copied_log");
   }
 }

@@ -4,12 +4,12 @@ import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
-import holdfast.storage.log.LogTable.LogRow;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.log.LogSummary;
 import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;
-import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
@@ -41,10 +41,8 @@ import java.util.stream.Stream;
 ///   with the row of `message_change` that names them.
 /// - When little is left, it follows together with the small tables, as of one moment.
 ///
-/// Data that belongs to the sender alone is left out: its key, term, vote and rescued writes. The
-/// log is included if servers may have to move to a later timeline; the terms of its entries always
-/// are, so that servers of other timelines can find the last common entry. For one thread at a
-/// time, except `yieldRoom`.
+/// A copy carries the `LogSummary` up to its last command, and the entries, too, if servers may
+/// have to move to a later timeline. For one thread at a time, except `yieldRoom`.
 final class SnapshotSource implements SnapshotStore.Source {
   private static final int CACHE_KIB = 4 * 1024;
 
@@ -54,21 +52,9 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// Less than every key.
   private static final long NO_KEY = -1;
 
-  /// The part of the log's description that a copy has: the members, and the terms of all entries.
-  private static final Map<String, String> LOG =
-      Map.of(
-          "membership",
-          """
-          SELECT * FROM membership WHERE log_index <= (SELECT applied_index FROM state)
-            ORDER BY log_index DESC LIMIT 1
-          """,
-          "term_run",
-          "SELECT * FROM term_run WHERE first_index <= (SELECT applied_index FROM state)");
-
   private final Path directory;
   private final Consumer<SnapshotSource> onClosed;
   private final SpareRoom room;
-  private final String sender;
   private final long term;
   private final Sqlite sqlite;
   private final boolean withLog;
@@ -76,7 +62,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   private final long bytes;
   private final Map<String, PreparedQuery> appended = new LinkedHashMap<>();
   private final Map<String, PreparedQuery> small = new LinkedHashMap<>();
-  private final CopiedLog log;
+  private final LogFiles log;
 
   /// The size of one table's rows in the part that is read.
   private long partBytes;
@@ -111,14 +97,14 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// What the open transaction sees.
   private record Now(long index, long id, String digest) {}
 
-  /// @param sender with `term`: names this server in cursors
+  /// @param term with the member key, names this server in cursors
   /// @param withLog whether the copy includes the log up to the last applied command
   /// @param tableBytes the size of one table's rows in a part; the rows of one command are not
   ///   separated
   SnapshotSource(
       DataDirectory data,
       SpareRoom room,
-      String sender,
+      LogFiles log,
       long term,
       boolean withLog,
       long tableBytes,
@@ -128,28 +114,20 @@ final class SnapshotSource implements SnapshotStore.Source {
     this.directory = data.directory();
     this.onClosed = onClosed;
     this.room = room;
-    this.sender = sender;
+    this.log = log;
     this.term = term;
     sqlite = Sqlite.openToRead(data.main(), CACHE_KIB);
-    bytes = size(sqlite, withLog);
+    long pages = sqlite.number("PRAGMA page_count") - sqlite.number("PRAGMA freelist_count");
+    bytes = pages * Schema.PAGE_BYTES + (withLog ? log.bytes() : 0);
     Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPENDED.stream())
         .forEach(table -> appended.put(table, sqlite.prepare(rowsOf(table))));
     SnapshotTables.CHANGED.forEach(
         table -> small.put(table, sqlite.prepare("SELECT * FROM " + table)));
-    LOG.forEach((table, sql) -> small.put(table, sqlite.prepare(sql)));
-    log = new CopiedLog(sqlite);
   }
 
   private static String rowsOf(String table) {
     return "SELECT * FROM %1$s WHERE %2$s > ? AND %2$s <= ? ORDER BY %2$s"
         .formatted(table, table.equals("reaction") ? "message" : "id");
-  }
-
-  /// The approximate size of a copy.
-  private static long size(Sqlite sqlite, boolean withLog) {
-    long pages = sqlite.number("PRAGMA page_count") - sqlite.number("PRAGMA freelist_count");
-    long log = withLog ? 0 : sqlite.number("SELECT coalesce(sum(length(entries)), 0) FROM log");
-    return Math.max(0, pages * Schema.PAGE_BYTES - log);
   }
 
   @Override
@@ -161,7 +139,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   public Optional<SnapshotPart> next(String reached, boolean continues, long wantedBytes) {
     partBytes = Math.min(tableBytes, wantedBytes);
     SnapshotCursor asked = SnapshotCursor.parse(reached);
-    SnapshotCursor cursor = continues && asked.hasLog() == withLog ? asked : SnapshotCursor.START;
+    SnapshotCursor cursor = continues && asked.withLog() == withLog ? asked : SnapshotCursor.START;
     Optional<Integer> chunk = tail.flatMap(t -> t.after(reached, cursor));
     if (chunk.isPresent()) {
       return Optional.of(chunk(tail.orElseThrow(), chunk.get(), reached));
@@ -191,41 +169,35 @@ final class SnapshotSource implements SnapshotStore.Source {
     RowBatch rows = new RowBatch();
     // What a tail brought that was not completed.
     appended.keySet().forEach(table -> rows.deleteAfter(table, cursor.id()));
-    rows.deleteAfter("log", copied);
+    rows.deleteAfter("copied_log", copied);
     long upTo = now.id();
     for (Map.Entry<String, PreparedQuery> table : appended.entrySet()) {
       upTo = append(rows, table.getKey(), table.getValue().with(cursor.id(), upTo), upTo);
     }
     upTo = repeatChanged(rows, cursor.id(), Math.max(begunId, cursor.id()), upTo);
-    LogPosition logStart = cursor.logStart();
     if (withLog) {
-      logStart = log.start(logStart, copied);
-      if (!logStart.equals(cursor.logStart())) {
-        rows.deleteAfter("log", NO_KEY);
-      }
-      upTo = log.append(rows, Math.max(copied, logStart.index()), upTo, partBytes);
+      upTo = appendLog(rows, copied, upTo);
     }
     rows.cutAfter(upTo);
     SnapshotCursor to =
         new SnapshotCursor(
-            sender,
+            log.memberKey(),
             term,
             Schema.MAIN.version(),
             begunId,
             upTo,
             now.index(),
             now.digest(),
-            logStart.term(),
-            logStart.index(),
+            withLog,
             0);
     if (upTo < now.id()) {
       return Optional.of(part(reached, to, begins, false, rows.packed()));
     }
-    LogPosition position = SnapshotState.of(sqlite, "main").position();
+    LogPosition position = SnapshotState.of(sqlite).position();
     SnapshotTail chunks = new SnapshotTail(directory, room);
     Tail made = new Tail(reached, begins, to.atId(cursor.id()), to, position, chunks);
     tail = Optional.of(made);
-    addSmallTables(chunks, rows, withLog ? logStart : position);
+    addSmallTables(chunks, rows, log.summary(position.index()));
     return Optional.of(chunk(made, 0, reached));
   }
 
@@ -245,6 +217,26 @@ final class SnapshotSource implements SnapshotStore.Source {
       return !cut[0];
     });
     return cut[0] ? last[0] : upTo;
+  }
+
+  /// Adds the log entries after the index `copied`. If this server has deleted the next ones, the
+  /// copy's log begins anew. Returns as `append`.
+  private long appendLog(RowBatch rows, long copied, long upTo) {
+    long last = EntryId.indexOf(upTo);
+    long after = copied;
+    List<LogEntry> entries = List.of();
+    while (entries.isEmpty() && (after = Math.max(after, log.start().index())) < last) {
+      entries = log.read(after + 1, (int) Math.min(last - after, Integer.MAX_VALUE), partBytes);
+    }
+    if (after > copied) {
+      rows.deleteAfter("copied_log", NO_KEY);
+    }
+    long id = upTo;
+    for (LogEntry entry : entries) {
+      id = EntryId.of(entry.term(), entry.index());
+      rows.add("copied_log", id, entry.index(), entry.term(), entry.command());
+    }
+    return id;
   }
 
   /// Adds messages that were sent before, up to `sent`, and changed by commands after `after`.
@@ -292,9 +284,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   }
 
   /// Adds `first` and the tables that are copied as a whole.
-  ///
-  /// @param log the position before the first entry of the copy's log
-  private void addSmallTables(SnapshotTail chunks, RowBatch first, LogPosition log) {
+  private void addSmallTables(SnapshotTail chunks, RowBatch first, LogSummary summary) {
     RowBatch[] rows = {first};
     small.forEach((table, query) -> {
       rows[0].deleteAfter(table, NO_KEY);
@@ -307,8 +297,8 @@ final class SnapshotSource implements SnapshotStore.Source {
         return true;
       });
     });
-    rows[0].deleteAfter("log_start", NO_KEY);
-    rows[0].add("log_start", 0, 1, log.term(), log.index());
+    rows[0].deleteAfter("copied_summary", NO_KEY);
+    rows[0].add("copied_summary", 0, 1, summary.encode());
     chunks.add(rows[0].packed());
   }
 
@@ -340,85 +330,6 @@ final class SnapshotSource implements SnapshotStore.Source {
     onClosed.accept(this);
     dropTail();
     sqlite.close();
-  }
-
-  /// Reads the log for a copy that includes it. Entries are packed into rows anew, because each
-  /// server has them in other rows.
-  private static final class CopiedLog {
-    private final Path file;
-    private final PreparedQuery rowsFrom;
-    private final PreparedQuery start;
-
-    CopiedLog(Sqlite sqlite) {
-      file = sqlite.file();
-      rowsFrom =
-          sqlite.prepare(
-              "SELECT first_index, count, term, checksum, entries FROM log WHERE first_index >="
-                  + " (SELECT max(first_index) FROM log WHERE first_index <= ?) ORDER BY first_index");
-      start = sqlite.prepare("SELECT term, log_index FROM log_start");
-    }
-
-    /// The position before the first entry in a copy that has entries after `copied`, up to `last`.
-    /// If this server has deleted the next ones meanwhile, the copy's log begins anew.
-    LogPosition start(LogPosition copied, long last) {
-      LogPosition own =
-          start.first(row -> new LogPosition(row.getLong(1), row.getLong(2))).orElseThrow();
-      return own.index() > last || copied.index() < 0 ? own : copied;
-    }
-
-    /// Adds the entries after `index` until there are enough. Returns the last one's id, or `upTo`
-    /// if all entries up to there are added.
-    long append(RowBatch rows, long index, long upTo, long enoughBytes) {
-      long last = EntryId.indexOf(upTo);
-      List<LogEntry> entries = new ArrayList<>();
-      long[] bytes = {0};
-      boolean[] cut = {false};
-      rowsFrom
-          .with(index + 1)
-          .visit(result -> {
-            LogRow row = LogRow.read(result);
-            if (!row.intact()) {
-              throw new DiskFailedException(
-                  file,
-                  "log entries %d to %d are damaged".formatted(row.firstIndex(), row.lastIndex()));
-            }
-            return row.unpack(
-                index + 1,
-                entry -> {
-                  cut[0] = entry.index() <= last && bytes[0] > enoughBytes;
-                  if (entry.index() > last || cut[0]) {
-                    return false;
-                  }
-                  if (!entries.isEmpty() && entries.getLast().term() != entry.term()) {
-                    add(rows, entries);
-                  }
-                  bytes[0] += entry.command().length;
-                  return entries.add(entry);
-                });
-          });
-      long reached = entries.isEmpty() ? 0 : idOf(entries.getLast());
-      add(rows, entries);
-      return cut[0] ? reached : upTo;
-    }
-
-    private static void add(RowBatch rows, List<LogEntry> entries) {
-      if (!entries.isEmpty()) {
-        LogRow row = LogRow.pack(entries);
-        rows.add(
-            "log",
-            idOf(entries.getLast()),
-            row.firstIndex(),
-            row.count(),
-            row.term(),
-            row.checksum(),
-            row.entries());
-        entries.clear();
-      }
-    }
-
-    private static long idOf(LogEntry entry) {
-      return EntryId.of(entry.term(), entry.index());
-    }
   }
 
   /// The packed rows of the last part of a copy, which must be of one moment. They are read in one
@@ -462,7 +373,7 @@ final class SnapshotSource implements SnapshotStore.Source {
           file.get().write(bytes, end + bytes.position());
         }
       } catch (IOException e) {
-        throw failure(e);
+        throw DiskCondition.failure(directory, e);
       }
       ends.add(end + chunk.length);
     }
@@ -474,13 +385,6 @@ final class SnapshotSource implements SnapshotStore.Source {
           StandardOpenOption.READ,
           StandardOpenOption.WRITE,
           StandardOpenOption.DELETE_ON_CLOSE);
-    }
-
-    private RuntimeException failure(IOException e) {
-      String message = "a copy of the database cannot be kept in %s: %s".formatted(directory, e);
-      return DiskCondition.isFull(directory, e)
-          ? new DiskFullException(message, e)
-          : new DiskFailedException(message, e);
     }
 
     /// The number of chunks; 0 after `close`.
@@ -502,7 +406,7 @@ final class SnapshotSource implements SnapshotStore.Source {
           }
         }
       } catch (IOException e) {
-        throw failure(e);
+        throw DiskCondition.failure(directory, e);
       }
       return bytes.array();
     }
@@ -521,7 +425,7 @@ final class SnapshotSource implements SnapshotStore.Source {
           file.get().close();
         }
       } catch (IOException e) {
-        throw failure(e);
+        throw DiskCondition.failure(directory, e);
       } finally {
         file = Optional.empty();
       }

@@ -88,8 +88,7 @@ public interface SnapshotStore {
   /// @param id the copy has the rows of all commands up to this one
   /// @param readIndex the applied index at which the last part was read
   /// @param digest the running digest at `readIndex`, hex
-  /// @param logTerm with `logIndex`: the position before the first log entry in the copy
-  /// @param logIndex -1 if the copy has no log
+  /// @param withLog whether the copy includes log entries
   /// @param chunk how much of the sender's `SnapshotTail` has arrived
   record SnapshotCursor(
       String sender,
@@ -99,13 +98,12 @@ public interface SnapshotStore {
       long id,
       long readIndex,
       String digest,
-      long logTerm,
-      long logIndex,
+      boolean withLog,
       int chunk) {
     /// Before the first part.
-    public static final SnapshotCursor START = new SnapshotCursor("", 0, 0, 0, 0, 0, "", 0, -1, 0);
+    public static final SnapshotCursor START = new SnapshotCursor("", 0, 0, 0, 0, 0, "", false, 0);
 
-    private static final int FIELDS = 10;
+    private static final int FIELDS = 9;
 
     /// Reads a cursor. Text that is none counts as the beginning.
     public static SnapshotCursor parse(String text) {
@@ -120,38 +118,28 @@ public interface SnapshotStore {
                 Long.parseLong(fields[4]),
                 Long.parseLong(fields[5]),
                 fields[6],
-                Long.parseLong(fields[7]),
-                Long.parseLong(fields[8]),
-                Integer.parseInt(fields[9]))
+                Boolean.parseBoolean(fields[7]),
+                Integer.parseInt(fields[8]))
             : START;
       } catch (NumberFormatException e) {
         return START;
       }
     }
 
-    boolean hasLog() {
-      return logIndex >= 0;
-    }
-
-    LogPosition logStart() {
-      return new LogPosition(logTerm, logIndex);
-    }
-
     SnapshotCursor atId(long newId) {
       return new SnapshotCursor(
-          sender, term, schema, begunId, newId, readIndex, digest, logTerm, logIndex, chunk);
+          sender, term, schema, begunId, newId, readIndex, digest, withLog, chunk);
     }
 
     SnapshotCursor atChunk(int newChunk) {
       return new SnapshotCursor(
-          sender, term, schema, begunId, id, readIndex, digest, logTerm, logIndex, newChunk);
+          sender, term, schema, begunId, id, readIndex, digest, withLog, newChunk);
     }
 
     @Override
     public String toString() {
-      return "%s %d %d %d %d %d %s %d %d %d"
-          .formatted(
-              sender, term, schema, begunId, id, readIndex, digest, logTerm, logIndex, chunk);
+      return "%s %d %d %d %d %d %s %s %d"
+          .formatted(sender, term, schema, begunId, id, readIndex, digest, withLog, chunk);
     }
 
     /// Whether a primary can continue the copy: it sent the last part itself, or had the same

@@ -3,6 +3,7 @@ package holdfast.storage.snapshot;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
@@ -27,7 +28,7 @@ public final class Snapshots implements SnapshotStore {
 
   private final DataDirectory data;
   private final SnapshotFiles files;
-  private final String memberKey;
+  private final LogFiles log;
   private final long installed;
 
   /// The open sources.
@@ -36,11 +37,11 @@ public final class Snapshots implements SnapshotStore {
   /// The arriving snapshot, once it was asked for.
   private Optional<SnapshotBuilder> arriving = Optional.empty();
 
-  public Snapshots(DataDirectory data, SpareRoom room, String memberKey) throws IOException {
+  public Snapshots(DataDirectory data, SpareRoom room, LogFiles log) throws IOException {
     this.data = data;
     this.room = room;
     this.files = new SnapshotFiles(data);
-    this.memberKey = memberKey;
+    this.log = log;
     this.installed = files.installed();
   }
 
@@ -55,7 +56,7 @@ public final class Snapshots implements SnapshotStore {
   @Override
   public Source source(long term, boolean withLog) {
     SnapshotSource source =
-        new SnapshotSource(data, room, memberKey, term, withLog, tableBytes, sources::remove);
+        new SnapshotSource(data, room, log, term, withLog, tableBytes, sources::remove);
     sources.add(source);
     return source;
   }
@@ -97,16 +98,11 @@ public final class Snapshots implements SnapshotStore {
   public LogPosition prepare(Optional<String> clusterId) throws IOException, StoreException {
     Sqlite copy = arriving().database();
     Schema.MAIN.upgrade(copy, files.arriving());
-    SnapshotState state = SnapshotState.of(copy, "main");
+    SnapshotState state = SnapshotState.of(copy);
     if (clusterId.isPresent() && !clusterId.get().equals(state.clusterId())) {
       throw StoreException.refused("the snapshot is of another cluster, " + state.clusterId());
     }
-    copy.run("ATTACH '%s' AS old".formatted(data.main().toString().replace("'", "''")));
-    try {
-      TimelineMove.checkPossible(copy);
-    } finally {
-      copy.run("DETACH old");
-    }
+    Optional<LogPosition> _ = SnapshotInstall.checkUseful(log, SnapshotInstall.summaryOf(copy));
     ConversationIndex.build(
         copy,
         () -> {

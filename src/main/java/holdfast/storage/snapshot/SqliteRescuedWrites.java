@@ -6,64 +6,125 @@ import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.IdTranslation;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Timelines;
 import holdfast.check.Check;
-import holdfast.storage.chat.AppliedState;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/// The rescued writes in the tables `rescued` and `unreplayable`. They are local to this server and
-/// never part of a snapshot.
-public final class SqliteRescuedWrites implements RescuedWrites {
+/// The rescued writes in `rescued.db`, which exists once this server has left a timeline. They are
+/// local to this server and never part of a snapshot. Every change is on disk when it returns.
+public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// The reason for `unreplayable` when `translated` returns empty.
   public static final String NAMES_WHAT_IS_NOT_THERE =
       "what it refers to could not be submitted again, or an operator has to decide it anew";
 
   /// The values of `done`: waiting; applied, but kept for its id while others wait; unreplayable.
-  static final int WAITING = 0;
+  private static final int SETTLED = 1;
 
-  static final int SETTLED = 1;
   private static final int GIVEN_UP = 2;
   private static final int CACHE_KIB = 1024;
+  private static final int CHECKPOINT_PAGES = 256;
+  static final String FILE = "rescued.db";
+  private static final String ROWS =
+      "SELECT position, old_id, first, command, since FROM rescued WHERE ";
 
-  private final Sqlite main;
+  private final Optional<Sqlite> file;
   private final WriteCodec writes;
-  private final AppliedState state;
-  private final PreparedQuery next;
-  private final PreparedQuery maker;
-  private long committedWaiting;
+  private final Supplier<Timelines> timelines;
   private long waiting;
-  private long committedUnreplayable;
   private long unreplayableCount;
 
-  public SqliteRescuedWrites(Sqlite main, AppliedState state, WriteCodec writes) {
-    this.main = main;
+  /// @param timelines those of the applied state
+  public SqliteRescuedWrites(DataDirectory data, Supplier<Timelines> timelines, WriteCodec writes)
+      throws IOException, StoreException {
     this.writes = writes;
-    this.state = state;
-    String columns = "SELECT position, old_id, first, command, since FROM rescued WHERE ";
-    next = main.prepare(columns + "done = 0 ORDER BY position LIMIT 1");
-    maker = main.prepare(columns + "old_id = ? AND position >= ? ORDER BY position LIMIT 1");
-    waiting = main.number("SELECT count(*) FROM rescued WHERE done = 0");
-    committedWaiting = waiting;
-    unreplayableCount = main.number("SELECT count(*) FROM unreplayable");
-    committedUnreplayable = unreplayableCount;
-    if (waiting == 0) {
-      // No waiting write refers to them any more.
-      main.run("DELETE FROM rescued");
+    this.timelines = timelines;
+    file = Files.exists(data.file(FILE)) ? Optional.of(open(data)) : Optional.empty();
+    if (file.isPresent()) {
+      waiting = rows().number("SELECT count(*) FROM rescued WHERE done = 0");
+      unreplayableCount = rows().number("SELECT count(*) FROM unreplayable");
     }
   }
 
-  /// The number of writes waiting in a stopped server's directory; 0 if its database cannot be
-  /// read.
+  private static Sqlite open(DataDirectory data) throws IOException, StoreException {
+    DataDirectory.create(data.file(FILE));
+    data.sync();
+    Sqlite rows =
+        Sqlite.open(
+            data.file(FILE),
+            CACHE_KIB,
+            "journal_mode=WAL",
+            "synchronous=FULL",
+            "secure_delete=ON",
+            "wal_autocheckpoint=" + CHECKPOINT_PAGES);
+    try {
+      if (Schema.isEmpty(rows)) {
+        rows.inTransaction(() -> Schema.RESCUED.create(rows));
+      }
+      Schema.RESCUED.upgrade(rows, rows.file());
+      // Submitted writes are kept while others wait, because those may refer to what they created.
+      rows.run("DELETE FROM rescued WHERE NOT EXISTS (SELECT 1 FROM rescued WHERE done = 0)");
+      return rows;
+    } catch (StoreException | RuntimeException e) {
+      rows.close();
+      throw e;
+    }
+  }
+
+  private Sqlite rows() {
+    return file.orElseThrow();
+  }
+
+  /// Adds writes after those that wait, in one transaction, and returns their number. Writes that
+  /// were submitted to the timeline that is left wait again.
+  ///
+  /// @param move names this call, so that it has no effect when repeated
+  /// @param since see `RescuedCommand.since`
+  /// @param source passes on the id and the command of each write
+  static long add(
+      DataDirectory data, long move, long since, Consumer<BiConsumer<Long, byte[]>> source)
+      throws IOException, StoreException {
+    try (Sqlite rows = open(data)) {
+      long before =
+          rows.number(
+              "SELECT max(coalesce((SELECT max(position) FROM rescued), 0),"
+                  + " coalesce((SELECT max(position) FROM unreplayable), 0))");
+      long[] position = {before};
+      PreparedQuery insert =
+          rows.prepare(
+              "INSERT INTO rescued(position, old_id, first, since, command) VALUES (?, ?, ?, ?, ?)");
+      rows.inTransaction(() -> {
+        if (rows.prepare("INSERT OR IGNORE INTO move VALUES (?)").with(move).update() > 0) {
+          rows.run("UPDATE rescued SET done = 0 WHERE done = " + SETTLED);
+          // Those rescued earlier may have less in common with this timeline than with the last.
+          rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
+          source.accept((oldId, command) ->
+              insert.with(++position[0], oldId, before + 1, since).set(5, command).update());
+        }
+      });
+      return position[0] - before;
+    }
+  }
+
+  /// The number of writes waiting in a stopped server's directory; 0 if they cannot be read.
   public static long waitingIn(Path directory) {
-    try (Sqlite sqlite = Sqlite.openUntouched(directory.resolve("holdfast.db"), CACHE_KIB)) {
+    try (Sqlite sqlite = Sqlite.openUntouched(directory.resolve(FILE), CACHE_KIB)) {
       return sqlite.number("SELECT count(*) FROM rescued WHERE done = 0");
     } catch (DiskFailedException e) {
       return 0;
@@ -77,7 +138,9 @@ public final class SqliteRescuedWrites implements RescuedWrites {
 
   @Override
   public Optional<RescuedCommand> next() {
-    return waiting == 0 ? Optional.empty() : next.first(this::rescued);
+    return waiting == 0
+        ? Optional.empty()
+        : rows().query(ROWS + "done = 0 ORDER BY position LIMIT 1").first(this::rescued);
   }
 
   @Override
@@ -111,10 +174,14 @@ public final class SqliteRescuedWrites implements RescuedWrites {
   /// is part of this history may still be lost: an entry that was never committed can have the same
   /// id as another one that was.
   private Optional<Long> presentId(long id, RescuedCommand naming, ChatMachine machine) {
-    Optional<RescuedCommand> made = maker.with(id, naming.firstPosition()).first(this::rescued);
+    Optional<RescuedCommand> made =
+        rows()
+            .query(ROWS + "old_id = ? AND position >= ? ORDER BY position LIMIT 1")
+            .with(id, naming.firstPosition())
+            .first(this::rescued);
     if (made.isEmpty()) {
       boolean isCut = naming.since() > 0 && id > naming.since();
-      return isCut || state.timelines().isLost(id) ? Optional.empty() : Optional.of(id);
+      return isCut || timelines.get().isLost(id) ? Optional.empty() : Optional.of(id);
     }
     return presentKey(made.get(), machine)
         .flatMap(machine::remembered)
@@ -143,34 +210,44 @@ public final class SqliteRescuedWrites implements RescuedWrites {
   @Override
   public void settled(long position) {
     finish(position, SETTLED);
+    waiting--;
   }
 
   @Override
   public void unreplayable(long position, String reason) {
-    finish(position, GIVEN_UP);
-    main.query(
-            "INSERT INTO unreplayable(position, old_id, command, reason)"
-                + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?")
-        .set(1, reason)
-        .set(2, position)
-        .update();
+    rows()
+        .inTransaction(() -> {
+          finish(position, GIVEN_UP);
+          rows()
+              .query(
+                  "INSERT INTO unreplayable(position, old_id, command, reason)"
+                      + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?")
+              .set(1, reason)
+              .set(2, position)
+              .update();
+        });
+    waiting--;
     unreplayableCount++;
   }
 
   private void finish(long position, int how) {
     Check.that(
-        main.query("UPDATE rescued SET done = ? WHERE position = ? AND done = 0")
+        rows()
+                .query("UPDATE rescued SET done = ? WHERE position = ? AND done = 0")
                 .with(how, position)
                 .update()
             == 1,
         "nothing waits at %d",
         position);
-    waiting--;
   }
 
   @Override
   public List<UnreplayableWrite> unreplayable(long after, int max) {
-    return main.query(
+    if (unreplayableCount == 0) {
+      return List.of();
+    }
+    return rows()
+        .query(
             "SELECT position, old_id, command, reason FROM unreplayable WHERE position > ?"
                 + " ORDER BY position LIMIT ?")
         .with(after, max)
@@ -184,8 +261,10 @@ public final class SqliteRescuedWrites implements RescuedWrites {
 
   @Override
   public void forget(long position) {
-    unreplayableCount -=
-        main.query("DELETE FROM unreplayable WHERE position <= ?").with(position).update();
+    if (unreplayableCount > 0) {
+      unreplayableCount -=
+          rows().query("DELETE FROM unreplayable WHERE position <= ?").with(position).update();
+    }
   }
 
   @Override
@@ -202,13 +281,8 @@ public final class SqliteRescuedWrites implements RescuedWrites {
         row.getLong(5));
   }
 
-  public void committed() {
-    committedWaiting = waiting;
-    committedUnreplayable = unreplayableCount;
-  }
-
-  public void rolledBack() {
-    waiting = committedWaiting;
-    unreplayableCount = committedUnreplayable;
+  @Override
+  public void close() {
+    file.ifPresent(Sqlite::close);
   }
 }

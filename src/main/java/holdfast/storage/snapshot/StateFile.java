@@ -1,6 +1,7 @@
 package holdfast.storage.snapshot;
 
 import holdfast.replication.log.LogPosition;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
@@ -9,11 +10,9 @@ import holdfast.storage.sqlite.StoreException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
-/// A file with a complete copy of a cluster's state, such as a backup or a snapshot. It has no
-/// vote, no identity and usually no log.
+/// A file with a complete copy of a cluster's state, such as a backup, or the database of a stopped
+/// server.
 ///
 /// @param file the path
 /// @param clusterId the id of its cluster
@@ -24,7 +23,6 @@ import java.util.List;
 public record StateFile(
     Path file, String clusterId, LogPosition position, long time, long accounts, long messages) {
   private static final int CACHE_KIB = 8 * 1024;
-  private static final int FAULTS_MAX = 3;
 
   /// The same copy after it has been moved.
   StateFile at(Path moved) {
@@ -38,22 +36,19 @@ public record StateFile(
     if (!Files.isRegularFile(file)) {
       throw new StoreException(Kind.REFUSED, file + " does not exist or is not a file");
     }
+    if (file.endsWith(DataDirectory.MAIN)) {
+      DirectorySeeder.checkAtRest(file.toAbsolutePath().getParent());
+    }
     try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
-      Schema.MAIN.verifyKnown(sqlite, file);
-      if (sqlite.number("SELECT count(*) FROM identity") > 0) {
-        throw new StoreException(
-            Kind.REFUSED,
-            file
-                + " is a server's own database, not a backup: it has that server's identity, and copied while the server ran it may be torn. Use what `backup` made, or the whole directory of a stopped server");
+      boolean isOld = Schema.isBeforeVersion1(sqlite);
+      if (!isOld) {
+        Schema.MAIN.verifyKnown(sqlite, file);
       }
-      List<String> faults = new ArrayList<>();
-      sqlite
-          .prepare("PRAGMA quick_check(" + FAULTS_MAX + ")")
-          .visit(row -> faults.add(row.getString(1)));
-      if (!faults.equals(List.of("ok"))) {
-        throw new StoreException(Kind.REFUSED, file + " is damaged: " + String.join("; ", faults));
+      sqlite.checkPages();
+      SnapshotState state = isOld ? OldBackup.state(sqlite) : SnapshotState.of(sqlite);
+      if (state.position().index() == 0) {
+        throw StoreException.refused(file + " is empty");
       }
-      SnapshotState state = SnapshotState.of(sqlite, "main");
       return new StateFile(
           file,
           state.clusterId(),
@@ -67,30 +62,28 @@ public record StateFile(
     }
   }
 
-  /// The position of the state in a database, and of its log.
+  /// What a database has applied.
   ///
-  /// @param compacted the position before the first log entry
+  /// @param clusterId empty if the cluster is not founded
   /// @param position the position of the last applied command
   /// @param appliedId that command's id
-  record SnapshotState(
-      String clusterId, LogPosition compacted, LogPosition position, long appliedId) {
-    /// Reads the state of the database attached as `schema`.
-    static SnapshotState of(Sqlite sqlite, String schema) {
+  public record SnapshotState(
+      String clusterId, String keySalt, LogPosition position, long appliedId) {
+    public static SnapshotState of(Sqlite sqlite) {
+      return of(sqlite, "applied_term");
+    }
+
+    /// @param term an SQL expression for the term of the last applied command
+    static SnapshotState of(Sqlite sqlite, String term) {
       return sqlite
-          .prepare(
-              """
-              SELECT cluster_id, start.term, start.log_index, applied_index, applied_id,
-                CASE WHEN applied_index = start.log_index THEN start.term
-                ELSE coalesce((SELECT term FROM %1$s.term_run WHERE first_index <= applied_index
-                  ORDER BY first_index DESC LIMIT 1), start.term) END
-              FROM %1$s.state, %1$s.log_start AS start
-              """
-                  .formatted(schema))
+          .query(
+              "SELECT cluster_id, key_salt, %s, applied_index, applied_id FROM state"
+                  .formatted(term))
           .first(row ->
               new SnapshotState(
                   row.getString(1),
-                  new LogPosition(row.getLong(2), row.getLong(3)),
-                  new LogPosition(row.getLong(6), row.getLong(4)),
+                  row.getString(2),
+                  new LogPosition(row.getLong(3), row.getLong(4)),
                   row.getLong(5)))
           .orElseThrow(() -> new DiskFailedException(sqlite.file(), "the state row is missing"));
     }

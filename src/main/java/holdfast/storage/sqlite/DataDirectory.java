@@ -11,15 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.HexFormat;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +26,11 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
-  static final String MAIN = "holdfast.db";
+  public static final String MAIN = "holdfast.db";
+  public static final String LOG = "log";
+
+  /// The prefix of the names of databases that were put aside.
+  public static final String DAMAGED = "damaged-";
 
   /// At most this fraction of the free space is reserved: one part in eight.
   private static final int RESERVED_SHARE_MAX = 8;
@@ -37,10 +39,7 @@ public final class DataDirectory implements AutoCloseable {
   /// would then write the whole unit back.
   private static final int RESERVED_STEP_BYTES = 4_096;
 
-  private static final byte[] SQLITE_MAGIC =
-      "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
   private static final int PID_BYTES_MAX = 20;
-  private static final int MEMBER_KEY_BYTES = 16;
 
   /// The number of attempts to take the lock. A process that only checks the lock holds it for a
   /// moment.
@@ -58,13 +57,6 @@ public final class DataDirectory implements AutoCloseable {
   private DataDirectory(Path directory, FileChannel lockFile) {
     this.directory = directory;
     this.lockFile = lockFile;
-  }
-
-  /// Creates a random member key, the identity of a new directory.
-  public static String newMemberKey() {
-    byte[] key = new byte[MEMBER_KEY_BYTES];
-    new SecureRandom().nextBytes(key);
-    return HexFormat.of().formatHex(key);
   }
 
   /// Locks the directory for a server, unless this user must not run one there.
@@ -189,31 +181,6 @@ public final class DataDirectory implements AutoCloseable {
     return file("search.db");
   }
 
-  /// Prepares `main()` for opening: creates an empty file if it is missing, and rejects a file that
-  /// is no database. Must be called before SQLite opens the file, because closing a descriptor of
-  /// our own would drop SQLite's locks.
-  public void prepareMain() throws StoreException {
-    Path file = main();
-    try {
-      if (!Files.exists(file)) {
-        for (Path companion : new Path[] {besides(file, "-wal"), besides(file, "-journal")}) {
-          if (Files.exists(companion)) {
-            throw new StoreException(
-                Kind.REFUSED,
-                "%s is missing although %s exists: this server has lost its data; restore the file, or keep the directory and replace this server (`holdfast replace`) if a majority of the others runs"
-                    .formatted(file, companion.getFileName()));
-          }
-        }
-        create(file);
-        sync(directory);
-      } else if (Files.size(file) > 0 && !hasMagic(file)) {
-        throw damaged(file, "it has no SQLite header");
-      }
-    } catch (IOException e) {
-      throw new StoreException(Kind.DISK, "%s cannot be used: %s".formatted(file, e), e);
-    }
-  }
-
   /// An exception that rejects a damaged file and leaves it unchanged.
   public static StoreException damaged(Path file, String reason) {
     return new StoreException(
@@ -229,6 +196,17 @@ public final class DataDirectory implements AutoCloseable {
     // without its log is damaged.
     for (String suffix : new String[] {"", "-wal", "-shm", "-journal"}) {
       Files.deleteIfExists(besides(database, suffix));
+    }
+  }
+
+  /// Deletes a folder with all that it holds, if it exists.
+  public static void deleteFolder(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
     }
   }
 
@@ -265,19 +243,6 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Opens the main file's write-ahead log, which stays the same file as long as a connection is
-  /// open.
-  ///
-  /// @param durable receives what a sync made durable, on the thread that synced
-  public WriteAheadLog writeAheadLog(Consumer<WriteAheadLog.Commit> durable) throws IOException {
-    return new WriteAheadLog(besides(main(), "-wal"), durable);
-  }
-
-  /// Opens the main file for syncing; see `MainFile` for when to open and close it.
-  public MainFile mainFile() throws IOException {
-    return new MainFile(main());
-  }
-
   /// Makes the creation and deletion of files in the directory durable.
   public void sync() throws IOException {
     sync(directory);
@@ -297,14 +262,6 @@ public final class DataDirectory implements AutoCloseable {
   /// The companion file of `file` with this suffix, as SQLite names it.
   public static Path besides(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
-  }
-
-  private static boolean hasMagic(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      ByteBuffer bytes = ByteBuffer.allocate(SQLITE_MAGIC.length);
-      channel.read(bytes);
-      return Arrays.equals(bytes.array(), SQLITE_MAGIC);
-    }
   }
 
   /// Makes the creation, renaming and deletion of files in `directory` durable.

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,16 +32,13 @@ public final class DiskCondition {
     this.directory = directory;
   }
 
-  /// Runs `sync` and, if it returns true, records how long it took.
-  public boolean timed(BooleanSupplier sync) {
+  /// Runs `sync` and records how long it took.
+  public void timed(Runnable sync) {
     long since = System.nanoTime();
-    boolean synced = sync.getAsBoolean();
-    if (synced) {
-      syncNanos[next] = System.nanoTime() - since;
-      syncTimes.record(syncNanos[next]);
-      next = (next + 1) % REMEMBERED;
-    }
-    return synced;
+    sync.run();
+    syncNanos[next] = System.nanoTime() - since;
+    syncTimes.record(syncNanos[next]);
+    next = (next + 1) % REMEMBERED;
   }
 
   /// How long each sync of the log took. Any thread may read it.
@@ -86,6 +82,14 @@ public final class DiskCondition {
   public static boolean isFull(Path path, IOException failure) {
     String message = String.valueOf(failure.getMessage());
     return message.contains("No space left") || message.contains("quota") || !hasRoom(path);
+  }
+
+  /// Translates a failure to use the disk of `path`.
+  public static RuntimeException failure(Path path, IOException cause) {
+    String message = path + ": " + cause.getMessage();
+    return isFull(path, cause)
+        ? new DiskFullException(message, cause)
+        : new DiskFailedException(message, cause);
   }
 
   private static boolean hasRoom(Path path) {

@@ -35,12 +35,12 @@ public final class DiskFailedException extends RuntimeException implements LostD
     return damagedFile;
   }
 
-  /// Only for the database: an index is rebuilt by the next start, and a disk that was gone may be
+  /// Only for the log: a database is replaced by the next start, and a disk that was gone may be
   /// back.
   @Override
   public Optional<String> remedy() {
     return damagedFile
-        .filter(file -> file.endsWith(DataDirectory.MAIN))
+        .filter(file -> file.resolveSibling("").endsWith(DataDirectory.LOG))
         .map(file -> DataDirectory.damaged(file, getMessage()).getMessage());
   }
 }

@@ -2,17 +2,24 @@ package holdfast.storage.sqlite;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tables of the two database files, and the numbers in a file's header that identify them.
-/// Files of older versions are upgraded step by step; there are no downgrades.
+/// The tables of the database files, and the numbers in a file's header that identify them. Files
+/// of older versions are upgraded step by step; there are no downgrades.
 public final class Schema {
-  /// The file with the data that cannot be rebuilt. "HOLD".
-  public static final Schema MAIN = new Schema(0x484F4C44, 1, SchemaSteps.MAIN);
+  /// `holdfast.db`, snapshots and backups. "HOL1".
+  public static final Schema MAIN = new Schema(0x484F4C31, SchemaSteps.MAIN);
 
-  /// The file with the full-text index, which can be rebuilt. "HOLX".
-  public static final Schema SEARCH = new Schema(0x484F4C58, 1, SchemaSteps.SEARCH);
+  /// The full-text index, which can be rebuilt. "HOLX".
+  public static final Schema SEARCH = new Schema(0x484F4C58, SchemaSteps.SEARCH);
+
+  /// Writes of a lost timeline. "HOLR".
+  public static final Schema RESCUED = new Schema(0x484F4C52, SchemaSteps.RESCUED);
+
+  /// The application id of builds before version 1. "HOLD".
+  private static final int BEFORE_VERSION_1 = 0x484F4C44;
 
   /// The size of a database page, in bytes.
   public static final int PAGE_BYTES = 4096;
@@ -20,19 +27,16 @@ public final class Schema {
   private static final Logger log = LoggerFactory.getLogger(Schema.class);
 
   private final int applicationId;
-  private final int firstVersion;
-  private final List<List<String>> steps;
+  private final List<String> steps;
 
-  /// @param firstVersion the version that the first step creates
-  private Schema(int applicationId, int firstVersion, List<List<String>> steps) {
+  private Schema(int applicationId, List<String> steps) {
     this.applicationId = applicationId;
-    this.firstVersion = firstVersion;
     this.steps = steps;
   }
 
   /// The version that this program reads and writes.
   public int version() {
-    return firstVersion + steps.size() - 1;
+    return steps.size();
   }
 
   /// Creates the tables and sets the numbers in the header, in the open transaction. Runs all
@@ -42,8 +46,8 @@ public final class Schema {
   }
 
   /// Creates the tables of this or an earlier version.
-  void create(Sqlite sqlite, int version) {
-    steps.subList(0, version + 1 - firstVersion).forEach(step -> step.forEach(sqlite::run));
+  private void create(Sqlite sqlite, int version) {
+    steps.subList(0, version).forEach(step -> run(sqlite, step));
     sqlite.run("PRAGMA application_id=" + applicationId);
     sqlite.run("PRAGMA user_version=" + version);
   }
@@ -52,12 +56,27 @@ public final class Schema {
   ///
   /// @throws StoreException if its version is unknown
   public void createAs(Sqlite sqlite, int version) throws StoreException {
-    if (version < firstVersion || version > version()) {
+    if (version < 1 || version > version()) {
       throw StoreException.refused(
-          "the tables of the other server have version %d, but this program supports %d to %d: install the same version of Holdfast on both"
-              .formatted(version, firstVersion, version()));
+          "the tables of the other server have version %d, but this program supports up to %d: install the same version of Holdfast on both"
+              .formatted(version, version()));
     }
     create(sqlite, version);
+  }
+
+  private static void run(Sqlite sqlite, String step) {
+    Stream.of(step.split(";\n")).forEach(sqlite::run);
+  }
+
+  public static boolean isBeforeVersion1(Sqlite sqlite) {
+    return sqlite.number("PRAGMA application_id") == BEFORE_VERSION_1;
+  }
+
+  /// The refusal of a file that a build before version 1 wrote.
+  public static StoreException beforeVersion1(Path file) {
+    return StoreException.refused(
+        file
+            + " was written by a build before version 1. Run `backup --last` with the last such build, then `restore` with this one: see docs/CHANGELOG.md");
   }
 
   public static boolean isEmpty(Sqlite sqlite) {
@@ -78,13 +97,16 @@ public final class Schema {
     for (int from = knownVersion(sqlite, file); from < version(); from++) {
       log.info("{}: upgrading schema from version {} to {}", file, from, from + 1);
       sqlite.run("BEGIN IMMEDIATE");
-      steps.get(from + 1 - firstVersion).forEach(sqlite::run);
+      run(sqlite, steps.get(from));
       sqlite.run("PRAGMA user_version=" + (from + 1));
       sqlite.run("COMMIT");
     }
   }
 
   private int knownVersion(Sqlite sqlite, Path file) throws StoreException {
+    if (isBeforeVersion1(sqlite)) {
+      throw beforeVersion1(file);
+    }
     long foundId = sqlite.number("PRAGMA application_id");
     if (foundId != applicationId) {
       throw new StoreException(
@@ -93,11 +115,11 @@ public final class Schema {
               .formatted(file, foundId));
     }
     long found = sqlite.number("PRAGMA user_version");
-    if (found < firstVersion || found > version()) {
+    if (found < 1 || found > version()) {
       throw new StoreException(
           StoreException.Kind.REFUSED,
-          "%s has schema version %d, but this program supports %d to %d: start the version of Holdfast that wrote it, or a newer one"
-              .formatted(file, found, firstVersion, version()));
+          "%s has schema version %d, but this program supports up to %d: start the version of Holdfast that wrote it, or a newer one"
+              .formatted(file, found, version()));
     }
     return Math.toIntExact(found);
   }

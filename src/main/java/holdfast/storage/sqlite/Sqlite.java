@@ -21,9 +21,9 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteOpenMode;
 
-/// A connection to one of the two database files, used by one thread at a time. JDBC's transactions
-/// are not used: they start the next one with each commit, and `synchronous` cannot be changed
-/// inside a transaction. Each statement outside a transaction is its own transaction.
+/// A connection to a database file, used by one thread at a time. JDBC's transactions are not used:
+/// they start the next one with each commit, and `synchronous` cannot be changed inside a
+/// transaction. Each statement outside a transaction is its own transaction.
 public final class Sqlite implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sqlite.class);
 
@@ -226,6 +226,16 @@ public final class Sqlite implements AutoCloseable {
       return row.getLong(1);
     } catch (SQLException e) {
       throw failure(file, e);
+    }
+  }
+
+  /// Reads the whole file.
+  ///
+  /// @throws DiskFailedException if its structure is damaged
+  public void checkPages() {
+    String verdict = query("PRAGMA quick_check(1)").first(row -> row.getString(1)).orElseThrow();
+    if (!verdict.equals("ok")) {
+      throw new DiskFailedException(file, verdict.replace('\n', ' '));
     }
   }
 

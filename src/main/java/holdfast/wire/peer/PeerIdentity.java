@@ -84,9 +84,17 @@ public record PeerIdentity(
   ///
   /// @param logEntries the index of the last log entry
   /// @param putAside older data beside an empty directory, or an unfinished restore; as named there
+  /// @param databaseLost see `StoredLog.hasState`
   public record DirectoryContent(
-      @As(UNLESS_ZERO) long logEntries, @As(UNLESS_ZERO) long accounts, Optional<String> putAside) {
+      @As(UNLESS_ZERO) long logEntries,
+      @As(UNLESS_ZERO) long accounts,
+      Optional<String> putAside,
+      @As(UNLESS_ZERO) boolean databaseLost) {
     public static final DirectoryContent NOTHING = new DirectoryContent(0, 0, Optional.empty());
+
+    public DirectoryContent(long logEntries, long accounts, Optional<String> putAside) {
+      this(logEntries, accounts, putAside, false);
+    }
 
     /// The amounts, for example `51,204 log entries and 12 accounts`.
     public String amounts() {

@@ -143,9 +143,9 @@ final class RescuedWriteReplayerTest {
     return write;
   }
 
-  /// The replica thread's transaction: its own rows first, then the winner's entries.
+  /// The replica thread's step: its own rows first, then the winner's entries.
   private void write(PendingWrite... logged) {
-    loser.store.beginStep(true);
+    loser.store.begin();
     replayer.write();
     List<ApplyResult> applied = loser.follow(winner);
     for (int i = 0; i < applied.size(); i++) {
@@ -155,15 +155,7 @@ final class RescuedWriteReplayerTest {
 
   private void commit(PendingWrite... logged) {
     write(logged);
-    loser.store.endStep();
-    replayer.committed();
-  }
-
-  /// Rolls back, as on a full disk.
-  private void rollBack(PendingWrite... logged) {
-    write(logged);
-    loser.rollback();
-    replayer.rolledBack();
+    loser.store.commit();
   }
 
   private void waits(int waiting, int unreplayable) {
@@ -380,33 +372,16 @@ final class RescuedWriteReplayerTest {
   // ---- a full disk
 
   @Test
-  void writeWhoseApplyWasRolledBackIsSubmittedAgain() throws Exception {
+  void writeWhoseApplyWasRolledBackIsDoneBecauseTheClusterCommittedIt() throws Exception {
     lose(note("one"), note("two"));
     pass(System.nanoTime());
     PendingWrite logged = log();
-    rollBack(logged);
-    assertFalse(replayer.hasRows(), "it is not on disk");
-    waits(2, 0);
-    pass(System.nanoTime());
-    assertEquals(List.of("one", "one"), submittedRequests());
+    write(logged);
+    loser.rollback();
     commit(logged);
-    commit();
     waits(1, 0);
+    assertEquals(List.of("one"), submittedRequests());
     assertEquals(2, loser.store.reads().lastSeq(NOTES));
-  }
-
-  @Test
-  void writeWhoseResultWasRolledBackIsFoundDone() throws Exception {
-    lose(note("one"), note("two"));
-    pass(System.nanoTime());
-    commit(log());
-    rollBack();
-    waits(2, 0);
-    assertTrue(replayer.isIdle());
-    pass(System.nanoTime());
-    assertEquals(List.of("one"), submittedRequests(), "the request is remembered");
-    commit();
-    waits(1, 0);
   }
 
   // ---- late replies
@@ -438,10 +413,8 @@ final class RescuedWriteReplayerTest {
     CompletableFuture<Void> done = new CompletableFuture<>();
     replayer.forget(positions.getFirst(), done);
     assertTrue(replayer.hasRows());
-    write();
     assertFalse(done.isDone());
-    loser.store.endStep();
-    replayer.committed();
+    commit();
     assertTrue(done.isDone());
     waits(0, 1);
     assertEquals(
@@ -460,20 +433,6 @@ final class RescuedWriteReplayerTest {
     replayer.forget(positions.getFirst(), first);
     commit();
     assertTrue(all.isDone() && first.isDone());
-    waits(0, 0);
-  }
-
-  @Test
-  void deletionInARolledBackTransactionIsRepeated() throws Exception {
-    List<Long> positions = twoUnreplayable();
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    replayer.forget(positions.getLast(), done);
-    rollBack();
-    waits(0, 2);
-    assertFalse(done.isDone());
-    assertTrue(replayer.hasRows());
-    commit();
-    assertTrue(done.isDone());
     waits(0, 0);
   }
 }

@@ -43,12 +43,12 @@ final class MissedEventsScanTest {
   @BeforeEach
   void open() {
     store = StoreBench.open(temp, StoreSettings.defaults());
-    store.beginStep(true);
+    store.begin();
     List<LogEntry> entries = new ArrayList<>();
     for (long index = 1; index <= FAR; index++) {
       entries.add(new LogEntry(index, 1, new byte[1]));
     }
-    store.append(entries);
+    StoreBench.append(store, entries);
     store.chat().addAccount(new Account(1, "ann", "hash", 0, 1, 1));
     store.chat().addAccount(new Account(2, "bob", "hash", 0, 1, 1));
     applied(2);
@@ -61,7 +61,7 @@ final class MissedEventsScanTest {
 
   private void applied(long id) {
     store.setApplied(EntryId.indexOf(id), id, new byte[32]);
-    store.endStep();
+    store.commit();
   }
 
   private void send(long id, ConversationId conversation, long seq) {
@@ -88,7 +88,7 @@ final class MissedEventsScanTest {
 
   @Test
   void aLongRangeIsSearchedInSeveralCalls() {
-    store.beginStep(true);
+    store.begin();
     send(5, ConversationId.direct(1, 2), 1);
     send(FAR, ConversationId.direct(1, 2), 2);
     applied(FAR);
@@ -108,7 +108,7 @@ final class MissedEventsScanTest {
   /// A thousand of the longest messages would take 32 MB.
   @Test
   void longTextsMakeAPageShort() {
-    store.beginStep(true);
+    store.begin();
     for (int seq = 1; seq <= 100; seq++) {
       send(10 + seq, ConversationId.direct(1, 2), seq, "🐙".repeat(8_192));
     }
@@ -126,7 +126,7 @@ final class MissedEventsScanTest {
   @Test
   void manyEventsOfOthersDoNotHideAnAccountsOwn() {
     // Bob left before the first message in the room, which the SQL query does not consider.
-    store.beginStep(true);
+    store.begin();
     store.chat().addRoom(new Room(3, "#r", "", false, false));
     store.chat().addRoomEvent(RoomEvents.changed(3, 0, 3, RoomChange.JOINED, 2, 2));
     store.chat().addRoomEvent(RoomEvents.changed(4, 0, 3, RoomChange.LEFT, 2, 2));
@@ -152,7 +152,7 @@ final class MissedEventsScanTest {
   @Test
   void aLongConversationContinuesFromAnyPosition() {
     int sent = 700;
-    store.beginStep(true);
+    store.begin();
     for (int seq = 1; seq <= sent; seq++) {
       send(10 + 2L * seq, ConversationId.direct(1, 2), seq);
     }
@@ -171,7 +171,7 @@ final class MissedEventsScanTest {
   @Test
   void commandsThatDeleteManyMessagesWorkWithTheSmallestPages() {
     int many = 64;
-    store.beginStep(true);
+    store.begin();
     for (int seq = 1; seq <= 2 * many; seq++) {
       send(10 + seq, ConversationId.direct(1, 2), seq);
     }
@@ -205,7 +205,7 @@ final class MissedEventsScanTest {
 
   @Test
   void messagesBeforeAnAccountJoinedABusyRoomAreSkipped() {
-    store.beginStep(true);
+    store.begin();
     store.chat().addRoom(new Room(3, "#r", "", false, false));
     for (int seq = 1; seq <= 1_000; seq++) {
       send(10 + seq, ConversationId.room(3), seq);
@@ -231,10 +231,10 @@ final class MissedEventsScanTest {
   @Test
   void aPositionOfALostTimelineIsTooOld() {
     long first = EntryId.of(1L << EntryId.TERM_BITS, 3);
-    store.beginStep(true);
+    store.begin();
     store.chat().addTimeline(first);
     store.setApplied(3, first, new byte[32]);
-    store.endStep();
+    store.commit();
     assertEquals(new MissedEvents.TooOld(), store.reads().missed(2, 3, 0, first, 10));
     assertEquals(List.of(), page(2, first, 0, 10).events());
   }
@@ -242,7 +242,7 @@ final class MissedEventsScanTest {
   @Test
   void aPositionOfTheTimelineBeforeContinues() {
     long first = EntryId.of(new Timeline(1, 3).firstTerm(), 7);
-    store.beginStep(true);
+    store.begin();
     send(5, ConversationId.direct(1, 2), 1);
     store.chat().addTimeline(first);
     send(first + 1, ConversationId.direct(1, 2), 2);
@@ -255,7 +255,7 @@ final class MissedEventsScanTest {
 
   @Test
   void aPageMayEndInsideACommandAndContinueThere() {
-    store.beginStep(true);
+    store.begin();
     store.chat().addRoom(new Room(3, "#r", "", false, false));
     List<ChatEvent> all = new ArrayList<>();
     ChatEvent.RoomChanged created = RoomEvents.changed(3, 0, 3, RoomChange.CREATED, 2, 2);
@@ -282,7 +282,7 @@ final class MissedEventsScanTest {
   @Test
   void aDeletedAccountMayLeaveMoreRoomsThanAPageHasEvents() {
     int rooms = 700;
-    store.beginStep(true);
+    store.begin();
     List<ChatEvent> all = new ArrayList<>();
     for (int i = 0; i < rooms; i++) {
       store.chat().addRoom(new Room(3 + i, "#r" + i, "", false, false));
@@ -319,7 +319,7 @@ final class MissedEventsScanTest {
 
   @Test
   void anInvitedAccountGetsOnlyTheInvitation() {
-    store.beginStep(true);
+    store.begin();
     store.chat().addRoom(new Room(3, "#r", "", true, false));
     store.chat().addMember(new RoomMember(3, 1, RoomRole.OWNER, 3));
     store.chat().addRoomEvent(RoomEvents.changed(3, 0, 3, RoomChange.CREATED, 1, 1));
@@ -333,7 +333,7 @@ final class MissedEventsScanTest {
 
   @Test
   void aKickedAccountGetsOnlyWhatConcernsItself() {
-    store.beginStep(true);
+    store.begin();
     store.chat().addRoom(new Room(3, "#r", "", false, false));
     store.chat().addMember(new RoomMember(3, 1, RoomRole.OWNER, 3));
     store.chat().addRoomEvent(RoomEvents.changed(4, 0, 3, RoomChange.JOINED, 2, 2));

@@ -9,6 +9,7 @@ import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -36,7 +37,9 @@ final class ConversationIndexTest {
   private record Row(ConversationId conversation, long seq, long account, boolean isMessage) {}
 
   private void open(String name, int weightMax) {
-    StoreBench.open(temp.resolve(name), StoreSettings.defaults().withoutBackground()).close();
+    StoreBench.open(
+            temp.resolve(name), StoreSettings.defaults().running(InstantSource.system(), false))
+        .close();
     Path file = temp.resolve(name).resolve("holdfast.db");
     main = Sqlite.open(file, 1_024, "synchronous=OFF");
     reader = Sqlite.openToRead(file, 1_024);

@@ -25,7 +25,6 @@ import holdfast.storage.sqlite.StoreException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +45,7 @@ final class DirectorySeederTest {
 
   private StoreBench source() {
     StoreBench bench = new StoreBench(temp.resolve("source"));
-    bench.store.beginStep(true);
-    bench.store.saveHardState(new HardState(StoreBench.TERM, Optional.of(new ServerId(2))));
-    bench.store.endStep();
+    StoreBench.save(bench.store, new HardState(StoreBench.TERM, Optional.of(new ServerId(2))));
     write(bench, new Command.Found(1, "c0ffee", new byte[32]));
     for (int i = 1; i < COMMANDS; i++) {
       write(bench, chat.next());
@@ -65,12 +62,6 @@ final class DirectorySeederTest {
     Files.deleteIfExists(file);
     source.store.snapshots().copyTo(file);
     return StateFile.verified(file);
-  }
-
-  private static void make(StateFile stateFile, Path directory, DirectorySeeder.NewCluster cluster)
-      throws Exception {
-    DirectorySeeder.make(
-        stateFile, Files.createDirectory(directory).resolve("holdfast.db"), cluster);
   }
 
   @Test
@@ -91,7 +82,7 @@ final class DirectorySeederTest {
       DirectorySeeder.NewCluster cluster = DirectorySeeder.NewCluster.random(NOW);
       List<String> keys = new ArrayList<>();
       for (String name : new String[] {"one", "two"}) {
-        make(stateFile, temp.resolve(name), cluster);
+        DirectorySeeder.make(stateFile, temp.resolve(name), cluster);
         try (SqliteStore store = StoreBench.open(temp.resolve(name), StoreSettings.defaults())) {
           assertEquals(Optional.of(cluster.clusterId()), store.clusterId());
           assertNotEquals("c0ffee", cluster.clusterId());
@@ -119,7 +110,7 @@ final class DirectorySeederTest {
     try (StoreBench source = source()) {
       StateFile stateFile = backup(source);
       long middle = stateFile.time() / 2;
-      make(
+      DirectorySeeder.make(
           stateFile,
           temp.resolve("new"),
           DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(middle)));
@@ -147,12 +138,12 @@ final class DirectorySeederTest {
   }
 
   @Test
-  void aServersOwnDatabaseOrADamagedFileIsNoBackup() throws Exception {
+  void aRunningServersDatabaseOrADamagedFileIsNoBackup() throws Exception {
     try (StoreBench source = source()) {
       backup(source);
+      assertThrows(
+          StoreException.class, () -> StateFile.verified(temp.resolve("source/holdfast.db")));
     }
-    assertThrows(
-        StoreException.class, () -> StateFile.verified(temp.resolve("source/holdfast.db")));
     assertThrows(StoreException.class, () -> StateFile.verified(temp.resolve("nothing")));
     try (RandomAccessFile file = new RandomAccessFile(temp.resolve("backup").toFile(), "rw")) {
       file.seek(3 * Schema.PAGE_BYTES);
@@ -161,24 +152,24 @@ final class DirectorySeederTest {
     StoreException damaged =
         assertThrows(StoreException.class, () -> StateFile.verified(temp.resolve("backup")));
     assertEquals(StoreException.Kind.REFUSED, damaged.kind());
-    assertTrue(damaged.getMessage().contains("malformed"), damaged::getMessage);
+    assertTrue(damaged.getMessage().contains("cannot be read as a backup"), damaged::getMessage);
   }
 
   @Test
   void aStoppedServersDirectoryIsReadWithoutChangingIt() throws Exception {
     Path directory = temp.resolve("source");
     try (StoreBench source = source()) {
-      source.store.beginStep(true);
-      source.store.append(List.of(StoreBench.entry(COMMANDS + 1, StoreBench.TERM, "members 3")));
-      source.store.append(List.of(StoreBench.entry(COMMANDS + 2, StoreBench.TERM + 1, "more")));
-      source.store.endStep();
+      StoreBench.append(
+          source.store, List.of(StoreBench.entry(COMMANDS + 1, StoreBench.TERM, "members 3")));
+      StoreBench.append(
+          source.store, List.of(StoreBench.entry(COMMANDS + 2, StoreBench.TERM + 1, "more")));
       assertThrows(
           StoreException.class,
-          () -> OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS, false),
+          () -> OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS),
           "it is open");
     }
     byte[] before = Files.readAllBytes(directory.resolve("holdfast.db"));
-    OfflineDirectory survivor = OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS, false);
+    OfflineDirectory survivor = OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS);
     assertEquals(new LogPosition(StoreBench.TERM + 1, COMMANDS + 2), survivor.last());
     assertEquals(COMMANDS, survivor.appliedIndex());
     assertEquals(StoreBench.membership(COMMANDS + 1, 3), survivor.membership());
@@ -192,40 +183,23 @@ final class DirectorySeederTest {
   }
 
   @Test
-  void aDirectoryWithoutItsRedoLogIsAcceptedOnlyOnRequest() throws Exception {
+  void ofADirectoryWithoutItsLogOnlyTheDatabaseCanBeRestored() throws Exception {
     Path killed = Files.createDirectories(temp.resolve("killed"));
-    StoreSettings settings = StoreSettings.defaults().settling(Duration.ofHours(1));
-    try (StoreBench bench = new StoreBench(temp.resolve("source"), settings)) {
-      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
-      bench.store.beginStep(true);
-      bench.store.append(List.of(StoreBench.entry(2, StoreBench.TERM, "members 3")));
-      bench.store.endStep();
-      bench.store.commit();
-      bench.store.beginStep(true);
-      bench.store.append(List.of(StoreBench.entry(3, StoreBench.TERM, "in the redo log only")));
-      bench.store.endStep();
-      for (String name : List.of("holdfast.db", "holdfast.db-wal", "redo-1", "redo-2")) {
+    try (StoreBench _ = source()) {
+      for (String name : List.of("holdfast.db", "holdfast.db-wal")) {
         Files.copy(temp.resolve("source").resolve(name), killed.resolve(name));
       }
     }
-    assertEquals(3, look(killed, false).last().index());
-    Files.delete(killed.resolve("redo-1"));
-    StoreException refused = assertThrows(StoreException.class, () -> look(killed, false));
-    assertEquals(StoreException.Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("--without-redo-log"), refused::getMessage);
-    OfflineDirectory survivor = look(killed, true);
-    assertTrue(survivor.redoLogLost());
-    assertEquals(2, survivor.last().index());
-    survivor.copyTo(temp.resolve("copy"));
-    try (SqliteStore copy = StoreBench.open(temp.resolve("copy"), StoreSettings.defaults())) {
-      assertEquals(2, copy.lastIndex());
+    StoreException refused =
+        assertThrows(
+            StoreException.class, () -> OfflineDirectory.look(killed, StoreBench.MEMBERSHIPS));
+    Path database = killed.resolve("holdfast.db");
+    assertTrue(refused.getMessage().contains("restore from " + database), refused::getMessage);
+    DirectorySeeder.make(
+        StateFile.verified(database), temp.resolve("new"), DirectorySeeder.NewCluster.random(NOW));
+    try (SqliteStore restored = StoreBench.open(temp.resolve("new"), StoreSettings.defaults())) {
+      assertEquals(COMMANDS, restored.appliedIndex());
     }
-    assertThrows(StoreException.class, () -> look(killed, false), "it was changed");
-  }
-
-  private static OfflineDirectory look(Path directory, boolean evenWithoutRedoLog)
-      throws Exception {
-    return OfflineDirectory.look(directory, StoreBench.MEMBERSHIPS, evenWithoutRedoLog);
   }
 
   private static List<Integer> differing(byte[] one, byte[] other) {
@@ -252,7 +226,7 @@ final class DirectorySeederTest {
       assertNotEquals(message(all), message(half));
       backup(source);
     }
-    make(
+    DirectorySeeder.make(
         StateFile.verified(temp.resolve("backup")),
         temp.resolve("other"),
         DirectorySeeder.NewCluster.random(NOW));
@@ -277,11 +251,14 @@ final class DirectorySeederTest {
       source.store.main.run(
           "UPDATE message SET text = 'forged' WHERE id = (SELECT max(id) FROM message)");
       assertNotEquals(before, message(source.store.check().run(COMMANDS)));
-      source.store.main.run(
-          "UPDATE log SET checksum = checksum + 1 WHERE first_index = (SELECT max(first_index) FROM log)");
+      try (RandomAccessFile log =
+          new RandomAccessFile(temp.resolve("source/log/0000000001").toFile(), "rw")) {
+        log.seek(2 * Schema.PAGE_BYTES);
+        log.writeBytes("forged");
+      }
       source.store.main.run("UPDATE room SET members = members + 1, closed = 0, name = name || id");
       List<String> faults = source.store.check().run(COMMANDS).faults();
-      assertTrue(faults.stream().anyMatch(fault -> fault.contains("checksum")), faults::toString);
+      assertTrue(faults.stream().anyMatch(fault -> fault.contains("is damaged")), faults::toString);
       assertTrue(faults.stream().anyMatch(fault -> fault.contains("members")), faults::toString);
     }
   }

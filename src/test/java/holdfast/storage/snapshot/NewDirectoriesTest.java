@@ -92,6 +92,15 @@ final class NewDirectoriesTest {
   }
 
   @Test
+  void anInterruptionBetweenTheLogAndTheDatabaseIsCompleted() throws Exception {
+    written(1).commit();
+    Files.createDirectory(directory(1));
+    Files.move(temp.resolve("data/restore-ready/server-1/log"), directory(1).resolve("log"));
+    assertEquals(Optional.empty(), NewDirectories.install(directory(1), NOW));
+    assertEquals(Optional.of(NEW.clusterId()), cluster(1));
+  }
+
+  @Test
   void anotherRestoreReplacesAnUnfinishedOne() throws Exception {
     written(1, 2);
     written(1).commit();

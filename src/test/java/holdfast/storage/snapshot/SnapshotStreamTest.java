@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SnapshotStreamTest {
   private static final int SEEDS = Cases.of(8);
   private static final int COMMANDS = 1_000;
-  private static final StoreSettings SETTINGS = new StoreSettings(32, 10, 1 << 20);
+  private static final StoreSettings SETTINGS = new StoreSettings(32, 10, 32 << 10);
 
   @TempDir Path temp;
 
@@ -67,9 +67,7 @@ final class SnapshotStreamTest {
 
     /// Deletes some of the log, which is copied at the same time.
     void compact(RandomGenerator random) {
-      bench.store.beginStep(true);
-      bench.store.compact(random.nextLong(bench.store.appliedIndex() + 1), 0, Long.MAX_VALUE);
-      bench.store.endStep();
+      bench.store.compact(random.nextLong(bench.store.appliedIndex() + 1), 0);
     }
 
     /// As after an election.
@@ -242,11 +240,11 @@ final class SnapshotStreamTest {
   void aSnapshotOfAnotherClusterIsRefused() throws Exception {
     try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS);
         SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
-      source.store.beginStep(true);
-      source.store.append(List.of(StoreBench.entry(1, StoreBench.TERM, "found")));
+      source.store.begin();
+      StoreBench.append(source.store, List.of(StoreBench.entry(1, StoreBench.TERM, "found")));
       source.store.chat().setFounding("one", new byte[32]);
       source.store.setApplied(1, EntryId.of(StoreBench.TERM, 1), new byte[32]);
-      source.store.endStep();
+      source.store.commit();
       Snapshots snapshots = receiver.snapshots();
       SnapshotCourier.snapshotOf(source.store)
           .forEach(part -> {
@@ -268,9 +266,6 @@ final class SnapshotStreamTest {
     TreeSet<String> known = new TreeSet<>(SnapshotTables.APPENDED);
     known.addAll(SnapshotTables.OF_MESSAGES);
     known.addAll(SnapshotTables.CHANGED);
-    // log_start, term_run and membership are copied, too; the others are local.
-    known.addAll(List.of("identity", "hard_state", "log_start", "membership", "log", "term_run"));
-    known.addAll(List.of("redo", "rescued", "unreplayable"));
     known.addAll(ConversationIndex.TABLES);
     try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
       TreeSet<String> tables =

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,13 +90,9 @@ final class SnapshotsTest {
   @Test
   void anInstalledSnapshotHasTheSendersStateAndTheReceiversIdentity() throws Exception {
     try (StoreBench source = source(400)) {
-      source.store.beginStep(true);
-      source.store.saveHardState(new HardState(9, Optional.of(new ServerId(2))));
-      source.store.endStep();
+      StoreBench.save(source.store, new HardState(9, Optional.of(new ServerId(2))));
       SqliteStore receiver = receiver();
-      receiver.beginStep(true);
-      receiver.saveHardState(new HardState(7, Optional.of(new ServerId(3))));
-      receiver.endStep();
+      StoreBench.save(receiver, new HardState(7, Optional.of(new ServerId(3))));
       String memberKey = receiver.memberKey();
       assertEquals(new LogPosition(StoreBench.TERM, 400), receive(receiver, source.store));
       assertEquals(0, receiver.appliedIndex(), "nothing changes before the next start");
@@ -113,14 +110,7 @@ final class SnapshotsTest {
         assertEquals(log.compacted(), log.last());
         assertEquals(400, installed.snapshots().installed());
         assertEquals(
-            List.of(
-                "ballast",
-                "holdfast.db",
-                "lock",
-                "redo-1",
-                "redo-2",
-                "search.db",
-                "snapshot.installed"),
+            List.of("ballast", "holdfast.db", "lock", "log", "search.db", "snapshot.installed"),
             mainFiles());
       }
     }
@@ -130,7 +120,7 @@ final class SnapshotsTest {
   void theIndexesOfTheOldStateAreDropped() throws Exception {
     ChatModel own = new ChatModel();
     RandomChat ownChat = new RandomChat(new SplittableRandom(12), own);
-    StoreSettings settings = new StoreSettings(32, 10, 0).withoutBackground();
+    StoreSettings settings = new StoreSettings(32, 10, 0).running(InstantSource.system(), false);
     Path search = temp.resolve("receiver/search.db");
     try (StoreBench source = source(400);
         StoreBench receiver = new StoreBench(temp.resolve("receiver"), settings);
@@ -163,9 +153,7 @@ final class SnapshotsTest {
   // ---- the receiver's log
 
   private static void append(SqliteStore store, LogEntry... entries) {
-    store.beginStep(true);
-    store.append(List.of(entries));
-    store.endStep();
+    StoreBench.append(store, List.of(entries));
   }
 
   private static LogEntry[] entries(long from, long to, long term) {
@@ -229,14 +217,15 @@ final class SnapshotsTest {
   @Test
   void aSnapshotOlderThanTheLogIsIgnored() throws Exception {
     try (StoreBench source = source(50)) {
-      try (SqliteStore receiver = receiver()) {
+      try (SqliteStore receiver =
+          StoreBench.open(temp.resolve("receiver"), new StoreSettings(64, 10, 0))) {
         append(receiver, entries(1, 55, StoreBench.TERM));
         append(receiver, entries(56, 60, StoreBench.TERM));
-        receiver.beginStep(true);
+        receiver.begin();
         receiver.setApplied(60, 60, new byte[32]);
-        receiver.compact(60, 1, Long.MAX_VALUE);
-        receiver.endStep();
+        receiver.commit();
         receive(receiver, source.store);
+        receiver.compact(60, 1);
       }
       try (SqliteStore same = receiver()) {
         assertEquals(60, same.appliedIndex());
@@ -301,34 +290,12 @@ final class SnapshotsTest {
         memberKey = receiver.memberKey();
         receive(receiver, source.store);
       }
-      interrupt(directory, step);
+      SnapshotCourier.interruptInstall(
+          directory, step, done -> StoreBench.open(done, StoreSettings.defaults()).close());
       try (SqliteStore installed = StoreBench.open(directory, StoreSettings.defaults())) {
         assertEquals(3, installed.appliedIndex(), "cut short at step " + step);
         assertEquals(memberKey, installed.memberKey());
       }
-    }
-  }
-
-  private static void interrupt(Path directory, int step) throws Exception {
-    Path ready = directory.resolve("snapshot-ready.db");
-    Path main = directory.resolve("holdfast.db");
-    if (step >= 1) {
-      // The server's own rows are written.
-      try (Sqlite next = Sqlite.open(ready, 1_024)) {
-        next.run("ATTACH '" + main.toString().replace("'", "''") + "' AS old");
-        next.run("INSERT OR REPLACE INTO main.identity SELECT * FROM old.identity");
-        next.run("INSERT OR REPLACE INTO main.hard_state SELECT * FROM old.hard_state");
-      }
-    }
-    if (step >= 2) {
-      Files.writeString(directory.resolve("snapshot.installed"), "3");
-    }
-    if (step >= 3) {
-      Files.delete(directory.resolve("search.db"));
-    }
-    if (step >= 4) {
-      Files.delete(main);
-      Files.move(ready, main);
     }
   }
 

@@ -11,6 +11,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
+import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.SnapshotSource.SnapshotTail;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareRoom;
@@ -105,10 +106,8 @@ final class SpareRoomTest {
   @Test
   void aStartDeletesLeftoverCopiesFirst() throws Exception {
     source().close();
-    Files.writeString(temp.resolve("holdfast.db"), "not a database");
-    for (String name : List.of("snapshot-out.db", "backup-out.db", "snapshot-tail-7")) {
-      Files.writeString(temp.resolve(name), "left over");
-    }
+    LogFiles.delete(temp);
+    Files.writeString(temp.resolve("snapshot-tail-7"), "left over");
     CommandCodec codec = new CommandCodec();
     assertThrows(
         StoreException.class,

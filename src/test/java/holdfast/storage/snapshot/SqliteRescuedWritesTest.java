@@ -201,9 +201,9 @@ final class SqliteRescuedWritesTest {
     loser.reopen();
     assertEquals(4, unreplayable().size());
     assertEquals(0, winner.store.rescue().unreplayableCount());
-    loser.store.beginStep(true);
+    loser.store.begin();
     loser.store.rescue().forget(secret.position());
-    loser.store.endStep();
+    loser.store.commit();
     assertEquals(1, loser.store.rescue().unreplayableCount(), "the operator has seen three");
     loser.reopen();
     assertEquals(1, unreplayable().size());
@@ -281,19 +281,15 @@ final class SqliteRescuedWritesTest {
     loser.moveTo(winner);
     SqliteRescuedWrites rescuedWrites = loser.store.rescue();
     RescuedCommand first = rescuedWrites.next().orElseThrow();
-    loser.store.beginStep(true);
     rescuedWrites.settled(first.position());
     assertEquals(1, rescuedWrites.waiting());
     RescuedCommand second = rescuedWrites.next().orElseThrow();
     rescuedWrites.unreplayable(second.position(), "no");
     assertEquals(1, rescuedWrites.unreplayableCount());
     assertThrows(Check.Broken.class, () -> rescuedWrites.settled(first.position()));
-    loser.store.rollback();
-    assertEquals(2, rescuedWrites.waiting());
-    assertEquals(0, rescuedWrites.unreplayableCount());
-    assertEquals(Optional.of(first), rescuedWrites.next());
     loser.reopen();
-    assertEquals(Optional.of(first), loser.store.rescue().next());
+    assertEquals(Optional.empty(), loser.store.rescue().next());
+    assertEquals(1, loser.store.rescue().unreplayableCount());
   }
 
   @Test
@@ -305,9 +301,9 @@ final class SqliteRescuedWritesTest {
     // The room is created in the first winner's timeline and used there; its first message waits.
     long again = loser.bringIn(winner, FIRST).map(Outcome::id).orElseThrow();
     winner.write(FIRST, send(ALICE, ConversationId.room(again), "two"));
-    loser.store.beginStep(true);
+    loser.store.begin();
     loser.follow(winner);
-    loser.store.endStep();
+    loser.store.commit();
     try (TimelineServer second = new TimelineServer(temp.resolve("second"))) {
       second.write(TERM, FOUND, TimelineServer.register("alice", "r"));
       second.write(SECOND, ALONE);

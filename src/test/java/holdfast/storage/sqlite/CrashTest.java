@@ -27,12 +27,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,13 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class CrashTest {
   private static final int KILLS = Cases.of(4);
   private static final int TRANSACTIONS = 60;
-  private static final List<String> FILES =
-      List.of("holdfast.db", "holdfast.db-wal", "search.db", "search.db-wal", "redo-1", "redo-2");
 
   @TempDir Path temp;
 
   /// A process that writes until it is killed. Step n votes in term n, appends entry n and applies
-  /// it as a message. The process prints n once the step is committed; a database transaction has
+  /// it as a message. The process prints n once the step is saved; a database transaction has
   /// several steps. With 0 it only opens the store.
   static final class Writer {
     static final ConversationId TALK = ConversationId.direct(1, 2);
@@ -54,8 +54,8 @@ final class CrashTest {
     private Writer() {}
 
     public static void main(String[] arguments) throws Exception {
-      // Small enough to reuse the redo log's files many times.
-      StoreSettings settings = new StoreSettings(64, 10, 4 << 10).settling(Duration.ofMillis(2));
+      // Small enough to begin many log files.
+      StoreSettings settings = new StoreSettings(64, 10, 12 << 10).settling(Duration.ofMillis(2));
       SqliteStore store =
           SqliteStore.open(
               Path.of(arguments[0]), settings, StoreBench.MEMBERSHIPS, StoreBench.WRITES);
@@ -63,9 +63,8 @@ final class CrashTest {
       long last = Long.parseLong(arguments[1]);
       applyRest(store);
       for (long n = store.appliedIndex() + 1; n <= last; n++) {
-        store.beginStep(true);
+        store.begin();
         writeNext(store, n);
-        store.endStep();
         System.out.println(n);
         if (store.commitDueNanos().orElse(1) == 0) {
           store.commit();
@@ -76,18 +75,17 @@ final class CrashTest {
     }
 
     static void writeNext(SqliteStore store, long n) {
-      store.saveHardState(new HardState(n, Optional.of(new ServerId((int) (1 + n % 5)))));
-      store.append(List.of(StoreBench.entry(n, n, "command " + n)));
+      HardState voted = new HardState(n, Optional.of(new ServerId((int) (1 + n % 5))));
+      store.save(Optional.of(voted), List.of(StoreBench.entry(n, n, "command " + n)), n);
       apply(store, n);
     }
 
     /// The log still has the chat commands that a crash undid.
     static void applyRest(SqliteStore store) {
-      store.beginStep(false);
+      store.begin();
       for (long n = store.appliedIndex() + 1; n <= store.lastIndex(); n++) {
         apply(store, n);
       }
-      store.endStep();
       store.commit();
     }
 
@@ -186,97 +184,22 @@ final class CrashTest {
     }
   }
 
-  /// A power failure loses what was not synced: any part of the database's write-ahead log since
-  /// the last sync. The redo log still has it.
+  /// A power failure leaves any first part of the database's write-ahead log. The server's log has
+  /// the rest.
   @Test
-  void theRedoLogRecoversWhatAPowerFailureTakesFromTheDatabase() throws IOException {
-    Path data = temp.resolve("data");
-    Path wal = data.resolve("holdfast.db-wal");
-    RandomGenerator random = new SplittableRandom(6);
-    StoreSettings settings = new StoreSettings(16, 10, 1 << 20).settling(Duration.ofHours(1));
-    try (SqliteStore store = StoreBench.open(data, settings)) {
-      store.writeAheadLog.sync();
-      long synced = Files.size(wal);
-      for (long n = 1; n <= TRANSACTIONS; n++) {
-        store.beginStep(true);
-        Writer.writeNext(store, n);
-        store.endStep();
-        if (random.nextInt(3) == 0) {
-          store.commit();
-        }
-        if (random.nextInt(12) == 0) {
-          store.writeAheadLog.sync();
-          synced = Files.size(wal);
-        }
-        if (random.nextInt(3) == 0) {
-          Path copy = temp.resolve("copy" + n);
-          copyOf(data, copy);
-          long kept = random.nextLong(synced, Files.size(wal) + 1);
-          try (RandomAccessFile cut =
-              new RandomAccessFile(copy.resolve("holdfast.db-wal").toFile(), "rw")) {
-            cut.setLength(kept);
-          }
-          checkHasAll(copy, n);
-        }
-      }
-    }
-  }
-
-  private static void checkHasAll(Path copy, long n) {
-    try (SqliteStore store = StoreBench.open(copy, StoreSettings.defaults())) {
-      StoredLog log = store.storedLog(StoreBench.membership(0, 1));
-      assertEquals(n, log.last().index());
-      assertEquals(n, log.hardState().term());
-      Writer.applyRest(store);
-      assertWrittenUpTo(store, n);
-    }
-  }
-
-  @Test
-  void aLostWriteAheadLogIsRecoveredOrReported() throws IOException {
-    Path data = temp.resolve("data");
-    StoreSettings settings = new StoreSettings(16, 10, 512).settling(Duration.ofHours(1));
-    int madeGood = 0;
-    try (SqliteStore store = StoreBench.open(data, settings)) {
-      for (long n = 1; n <= TRANSACTIONS; n++) {
-        store.beginStep(true);
-        Writer.writeNext(store, n);
-        store.endStep();
-        store.commit();
-        Path copy = temp.resolve("copy" + n);
-        copyOf(data, copy);
-        Files.delete(copy.resolve("holdfast.db-wal"));
-        try (SqliteStore opened =
-            SqliteStore.open(
-                copy, StoreSettings.defaults(), StoreBench.MEMBERSHIPS, StoreBench.WRITES)) {
-          assertEquals(n, opened.lastIndex());
-          Writer.applyRest(opened);
-          assertWrittenUpTo(opened, n);
-          madeGood++;
-        } catch (StoreException e) {
-          assertEquals(StoreException.Kind.REFUSED, e.kind());
-          assertTrue(e.getMessage().contains("replace this server"), e.getMessage());
-        }
-      }
-    }
-    assertTrue(madeGood > 5, "made good " + madeGood);
-  }
-
-  /// A power failure during a write to the write-ahead log leaves its first part. The other files
-  /// are as the last checkpoint left them.
-  @Test
-  void aTruncatedWriteAheadLogLeavesWholeTransactions() throws IOException {
+  void theLogCompletesWhatAPowerFailureTakesFromTheDatabase() throws IOException {
     Path data = temp.resolve("data");
     RandomGenerator random = new SplittableRandom(5);
     List<Long> walBytesAfter = new ArrayList<>();
     // No checkpoint may copy a part of the log that is cut off: it would have synced that first.
     try (SqliteStore store =
-        StoreBench.open(data, new StoreSettings(16, 10, 0).withoutBackground())) {
+        StoreBench.open(
+            data, new StoreSettings(16, 10, 16 << 10).running(InstantSource.system(), false))) {
       walBytesAfter.add(Files.size(data.resolve("holdfast.db-wal")));
       for (long n = 1; n <= TRANSACTIONS; n++) {
-        store.beginStep(true);
+        store.begin();
         Writer.writeNext(store, n);
-        store.endStep();
+        store.commit();
         walBytesAfter.add(Files.size(data.resolve("holdfast.db-wal")));
       }
       for (int i = 0; i < 25; i++) {
@@ -307,9 +230,9 @@ final class CrashTest {
     }
     try (SqliteStore store = StoreBench.open(copy, StoreSettings.defaults())) {
       assertTrue(store.appliedIndex() >= whole, store.appliedIndex() + " of " + whole);
-      if (store.appliedIndex() > 0) {
-        assertWrittenUpTo(store, store.appliedIndex());
-      }
+      assertEquals(TRANSACTIONS, store.savedCommitIndex());
+      Writer.applyRest(store);
+      assertWrittenUpTo(store, TRANSACTIONS);
     }
   }
 
@@ -353,12 +276,13 @@ final class CrashTest {
     }
   }
 
-  /// Copies what a crash leaves: everything except the shared memory and the lock.
+  /// Copies what a start needs after a crash.
   private static void copyOf(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    for (String name : FILES) {
-      if (Files.exists(from.resolve(name))) {
-        Files.copy(from.resolve(name), to.resolve(name));
+    Files.createDirectories(to.resolve("log"));
+    try (Stream<Path> logFiles = Files.list(from.resolve("log"))) {
+      Stream<Path> database = Stream.of("holdfast.db", "holdfast.db-wal").map(from::resolve);
+      for (Path file : Stream.concat(logFiles, database).toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
       }
     }
   }

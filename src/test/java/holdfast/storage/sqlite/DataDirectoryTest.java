@@ -1,11 +1,14 @@
 package holdfast.storage.sqlite;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.Command;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.StoredLog;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
@@ -15,6 +18,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
@@ -22,9 +26,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Directories that a store must refuse.
 final class DataDirectoryTest {
+  private static final Membership NOBODY = new Membership(0, List.of());
+
   @TempDir Path temp;
 
   private Path data() {
@@ -83,9 +91,7 @@ final class DataDirectoryTest {
     for (int start = 1; start <= 2; start++) {
       try (SqliteStore store = StoreBench.open(odd, StoreSettings.defaults())) {
         assertEquals(start - 1, store.storedLog(new Membership(0, List.of())).hardState().term());
-        store.beginStep(true);
-        store.saveHardState(new HardState(start, Optional.empty()));
-        store.endStep();
+        StoreBench.save(store, new HardState(start, Optional.empty()));
       }
     }
     try (Stream<Path> made = Files.list(temp)) {
@@ -96,13 +102,11 @@ final class DataDirectoryTest {
   @Test
   void filesAreForTheirOwnerOnly() throws IOException {
     try (SqliteStore store = open()) {
-      store.beginStep(true);
-      store.saveHardState(HardState.INITIAL);
-      store.endStep();
+      StoreBench.save(store, HardState.INITIAL);
       assertEquals(
           "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data())));
-      try (Stream<Path> files = Files.list(data())) {
-        List<Path> all = files.toList();
+      try (Stream<Path> files = Files.walk(data())) {
+        List<Path> all = files.filter(Files::isRegularFile).toList();
         assertTrue(all.size() >= 5, () -> "with the write-ahead logs: " + all);
         for (Path file : all) {
           String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
@@ -144,7 +148,8 @@ final class DataDirectoryTest {
         refused
             .getMessage()
             .contains(
-                "schema version %d, but this program supports 1 to %d".formatted(known + 1, known)),
+                "schema version %d, but this program supports up to %d"
+                    .formatted(known + 1, known)),
         refused.getMessage());
     assertTrue(Arrays.equals(before, Files.readAllBytes(main())));
   }
@@ -168,37 +173,95 @@ final class DataDirectoryTest {
     assertEquals("my diary, do not delete", Files.readString(main()));
   }
 
-  @Test
-  void aDamagedDatabaseIsRefused() throws IOException {
-    open().close();
-    byte[] noise = "noise".repeat(1000).getBytes(StandardCharsets.US_ASCII);
-    overwrite(main(), 100, noise);
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("may have lost a vote"), refused.getMessage());
-  }
-
-  @Test
-  void aDamagedUnappliedEntryIsRefused() throws IOException {
-    try (SqliteStore store = open()) {
-      store.beginStep(true);
-      store.append(List.of(StoreBench.entry(1, 1, "the first command of all")));
-      store.endStep();
+  private void writeThreeFiles(boolean compacts) {
+    try (StoreBench bench = new StoreBench(data(), new StoreSettings(64, 10, 0))) {
+      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
+      bench.write(new Command.Noop());
+      bench.write(new Command.Noop());
+      bench.store.compact(compacts ? 2 : 0, 0);
     }
-    int at = new String(Files.readAllBytes(main()), StandardCharsets.ISO_8859_1).indexOf("of all");
-    overwrite(main(), at, new byte[] {'i'});
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("log entries 1 to 1"), refused.getMessage());
+  }
+
+  private List<Path> putAside() throws IOException {
+    try (Stream<Path> files = Files.list(data())) {
+      return files.filter(file -> file.getFileName().toString().matches("damaged-.*db")).toList();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"deleted", "torn", "noise at the start", "noise in a table"})
+  void aLostDatabaseCostsNeitherIdentityNorLog(String how) throws IOException {
+    writeThreeFiles(true);
+    String key;
+    StoredLog before;
+    try (SqliteStore store = open()) {
+      key = store.memberKey();
+      before = store.storedLog(NOBODY);
+    }
+    byte[] noise = "noise".repeat(1000).getBytes(StandardCharsets.US_ASCII);
+    switch (how) {
+      case "deleted" -> Files.delete(main());
+      case "torn" -> Files.write(main(), Arrays.copyOf(Files.readAllBytes(main()), 10_000));
+      default -> overwrite(main(), how.endsWith("start") ? 0 : 9L * Schema.PAGE_BYTES, noise);
+    }
+    for (int start = 1; start <= 2; start++) {
+      try (SqliteStore store = open()) {
+        assertFalse(store.hasState());
+        assertEquals(key, store.memberKey());
+        assertEquals(Optional.of("c0ffee"), store.clusterId());
+        assertEquals(before.last(), store.storedLog(NOBODY).last());
+        assertEquals(how.equals("deleted") ? 0 : 1, putAside().size());
+      }
+    }
   }
 
   @Test
-  void rowsBeyondTheAppliedIdAreRefused() {
+  void aLogWithAllEntriesReplacesTheDatabase() throws IOException {
+    writeThreeFiles(false);
+    Files.delete(main());
+    try (SqliteStore store = open()) {
+      assertTrue(store.hasState());
+      assertEquals(0, store.appliedIndex());
+      assertEquals(3, store.storedLog(NOBODY).commitIndex());
+    }
+  }
+
+  @Test
+  void aBackupReplacesTheDatabaseIfTheLogReachesBackToIt() throws Exception {
+    try (StoreBench bench = new StoreBench(data(), new StoreSettings(64, 10, 0))) {
+      bench.write(new Command.Found(1, "c0ffee", new byte[32]));
+      for (int index = 1; index <= 3; index++) {
+        bench.store.snapshots().copyTo(temp.resolve("backup-" + index));
+        bench.write(new Command.Noop());
+      }
+      bench.store.compact(2, 0);
+    }
+    for (int index = 1; index <= 3; index++) {
+      Files.copy(temp.resolve("backup-" + index), main(), StandardCopyOption.REPLACE_EXISTING);
+      try (SqliteStore store = open()) {
+        assertEquals(index >= 2, store.hasState());
+        assertEquals(4, store.savedCommitIndex());
+      }
+    }
+  }
+
+  @Test
+  void aDatabaseOfABuildBeforeVersion1IsRefusedWithTheWayToUpgrade() throws IOException {
+    Files.createDirectories(data());
+    change(main(), "CREATE TABLE log(x)", "PRAGMA application_id=" + 0x484F4C44);
+    assertTrue(refusal().getMessage().contains("backup --last"));
+  }
+
+  @Test
+  void aLogThatIsMissingOrOlderThanTheDatabaseIsRefused() throws IOException {
     open().close();
-    change(main(), "INSERT INTO mark VALUES (7, 1, 1, 1, 1)");
-    StoreException refused = refusal();
-    assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("row 7 is stored"), refused.getMessage());
+    Path older = Files.move(data().resolve("log"), temp.resolve("older"));
+    assertTrue(refusal().getMessage().contains("may have lost a vote"));
+    DataDirectory.deleteFolder(data());
+    writeThreeFiles(false);
+    DataDirectory.deleteFolder(data().resolve("log"));
+    Files.move(older, data().resolve("log"));
+    assertTrue(refusal().getMessage().contains("may have lost a vote"));
   }
 
   @Test
@@ -207,7 +270,7 @@ final class DataDirectoryTest {
     Files.writeString(data().resolve("holdfast.db-wal"), "rest");
     StoreException refused = refusal();
     assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(refused.getMessage().contains("has lost its data"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("may have lost a vote"), refused.getMessage());
   }
 
   @Test

@@ -55,11 +55,7 @@ final class RequestsAfterRestartTest {
     long end = model.lastId() + commands;
     while (model.lastId() < end) {
       if (random.nextInt(10) == 0) {
-        int before = bench.appended();
-        bench.store.beginStep(true);
-        bench.appendCommands(List.of(chat.next(), chat.next(), chat.next()));
-        bench.applyUpTo(bench.appended());
-        bench.rollback(before);
+        bench.applyAndRollBack(List.of(chat.next(), chat.next(), chat.next()));
       }
       List<Command> batch = new ArrayList<>();
       List<ApplyResult> expected = new ArrayList<>();

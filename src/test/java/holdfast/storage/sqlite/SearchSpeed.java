@@ -69,14 +69,14 @@ public final class SearchSpeed {
     long begun = System.nanoTime();
     long first = index;
     while (index < upTo) {
-      store.beginStep(true);
+      store.begin();
       long from = index + 1;
       List<LogEntry> entries = new ArrayList<>();
       for (int i = 0; i < BATCH; i++) {
         index++;
         entries.add(new LogEntry(index, 1, command));
       }
-      store.append(entries);
+      StoreBench.append(store, entries);
       for (long id = from; id <= index; id++) {
         if (id <= ACCOUNTS) {
           store.chat().addAccount(new Account(id, "user" + id, "hash", 0, 1, 1));
@@ -85,8 +85,8 @@ public final class SearchSpeed {
         }
       }
       store.setApplied(index, index, new byte[RunningDigest.BYTES]);
-      store.compact(index, LOG_KEPT_BYTES, Long.MAX_VALUE);
-      store.endStep();
+      store.compact(index, LOG_KEPT_BYTES);
+      store.commit();
     }
     System.out.printf(
         "%,d messages written, %,.0f/s%n",

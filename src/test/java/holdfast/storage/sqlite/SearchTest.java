@@ -255,13 +255,13 @@ final class SearchTest {
 
   /// Creates a room with alice in it, although these tests have lower limits.
   private long room(String name) {
-    bench.store.beginStep(true);
+    bench.store.begin();
     bench.appendCommands(List.of(new Command.Noop()));
     long id = bench.appended();
     bench.applyUpTo(id);
     bench.store.chat().addRoom(new Room(id, name, "", false, false));
     bench.store.chat().addMember(new RoomMember(id, ALICE, RoomRole.OWNER, id));
-    bench.store.endStep();
+    bench.store.commit();
     return id;
   }
 

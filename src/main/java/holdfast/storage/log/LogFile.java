@@ -1,0 +1,442 @@
+package holdfast.storage.log;
+
+import holdfast.check.OwnerOnly;
+import holdfast.replication.log.HardState;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskCondition;
+import holdfast.storage.sqlite.DiskFailedException;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/// One file of the log.
+///
+/// - Its first page is zero until the next file has begun. Then it holds the *seal*: a record with
+///   this file's length and first index.
+/// - The second page begins with the *head*, a record that `LogFiles` defines.
+/// - Each further record is one `Step`. After the last one there are zeros, or a torn record.
+///
+/// A record has a tag (8 bytes), the length of its content (4), a CRC-32C of tag and content (4),
+/// and the content, padded to 8 bytes. The tag is the file's random salt plus the record's offset,
+/// so no message can imitate a record.
+///
+/// One thread writes; any thread may read entries.
+final class LogFile {
+  static final int PAGE_BYTES = 4_096;
+
+  private static final int FRAME_BYTES = 16;
+  private static final int STEP_BYTES = 32;
+  private static final int ENTRY_BYTES = 12;
+
+  /// The distance between two offsets that are remembered, and so the most that a read skips.
+  private static final int MARK_BYTES = 16 << 10;
+
+  /// A file is allocated in advance only if that takes at most one part in eight of the free space.
+  private static final int FREE_SHARE_MAX = 8;
+
+  /// Zeros are synced in pieces of this size, so that the syncs of writes do not wait long.
+  private static final int FILL_SYNC_BYTES = 1 << 20;
+
+  final Path path;
+  final long number;
+
+  private long salt;
+
+  /// The offset after the last record.
+  private volatile long end = PAGE_BYTES;
+
+  /// The offset of the last record.
+  private long lastAt = PAGE_BYTES;
+
+  /// The lowest index that was written here. Later files may have replaced its entries.
+  private volatile long firstIndex;
+
+  /// The size of the records that have entries.
+  private volatile long bytes;
+
+  /// The offsets of some records by their first index. From each, entries are consecutive up to the
+  /// index of the next one. Those of a sealed file are found when it is first read.
+  private final NavigableMap<Long, Long> marks = new ConcurrentSkipListMap<>();
+
+  private volatile boolean isScanned = true;
+  private long nextIndex;
+
+  /// Open while records are appended. With O_DSYNC a write returns when it is on disk. Not a
+  /// FileChannel, which an interrupt would close.
+  private Optional<RandomAccessFile> writer = Optional.empty();
+
+  /// What one synced step of the replica thread saved.
+  ///
+  /// @param entries consecutive; they replace all entries from their first index on
+  record Step(HardState hardState, long commitIndex, List<LogEntry> entries) {
+    private int bytes() {
+      int sum = STEP_BYTES;
+      for (LogEntry entry : entries) {
+        sum += ENTRY_BYTES + entry.command().length;
+      }
+      return sum;
+    }
+
+    private void put(ByteBuffer out) {
+      out.putLong(hardState.term()).putInt(hardState.vote().map(ServerId::value).orElse(0));
+      out.putLong(commitIndex).putLong(entries.isEmpty() ? 0 : entries.getFirst().index());
+      out.putInt(entries.size());
+      for (LogEntry entry : entries) {
+        out.putLong(entry.term()).putInt(entry.command().length).put(entry.command());
+      }
+    }
+
+    private static Step take(ByteBuffer in) {
+      long term = in.getLong();
+      Optional<ServerId> vote = Optional.of(in.getInt()).filter(id -> id > 0).map(ServerId::new);
+      long commitIndex = in.getLong();
+      long index = in.getLong();
+      List<LogEntry> entries = new ArrayList<>();
+      for (int left = in.getInt(); left > 0; left--) {
+        long entryTerm = in.getLong();
+        byte[] command = new byte[in.getInt()];
+        in.get(command);
+        entries.add(new LogEntry(index++, entryTerm, command));
+      }
+      return new Step(new HardState(term, vote), commitIndex, entries);
+    }
+  }
+
+  LogFile(Path folder, long number) {
+    this.path = folder.resolve(String.format(Locale.ROOT, "%010d", number));
+    this.number = number;
+  }
+
+  long firstIndex() {
+    return firstIndex;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /// The size of the records after the entry at `index`; up to `MARK_BYTES` less.
+  long bytesAfter(long index) throws IOException {
+    return Optional.ofNullable(marks().higherEntry(index))
+        .map(mark -> Math.min(bytes, end - mark.getValue()))
+        .orElse(0L);
+  }
+
+  /// Whether a step follows the head.
+  boolean hasGrown() {
+    return lastAt > PAGE_BYTES;
+  }
+
+  /// Whether `step` would make the file longer than `fileBytes`.
+  boolean overflows(Step step, long fileBytes) {
+    return end + FRAME_BYTES + step.bytes() > fileBytes;
+  }
+
+  // ---- writing
+
+  /// Creates the file and fills it with zeros, because a sync that does not lengthen a file is
+  /// cheaper. Leaves it empty if the disk has little room.
+  void allocate(int fileBytes) throws IOException {
+    OwnerOnly.createFile(path);
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.setLength(0);
+      if (Files.getFileStore(path).getUsableSpace() / FREE_SHARE_MAX >= fileBytes) {
+        fill(file, fileBytes);
+      }
+      file.getFD().sync();
+    }
+    DataDirectory.sync(path.getParent());
+  }
+
+  /// Writes page by page: larger writes would be cached as larger units, and changing one byte
+  /// would then write the whole unit back.
+  private void fill(RandomAccessFile file, int fileBytes) throws IOException {
+    byte[] zeros = new byte[PAGE_BYTES];
+    try {
+      for (int filled = PAGE_BYTES; filled <= fileBytes; filled += PAGE_BYTES) {
+        file.write(zeros);
+        if (filled % FILL_SYNC_BYTES == 0) {
+          file.getFD().sync();
+        }
+      }
+    } catch (IOException e) {
+      if (!DiskCondition.isFull(path, e)) {
+        throw e;
+      }
+      file.setLength(0);
+    }
+  }
+
+  /// Writes the head of a file that is empty or zero.
+  void begin(byte[] head, long next) throws IOException {
+    salt = new SecureRandom().nextLong();
+    end = PAGE_BYTES + write(PAGE_BYTES, head.length, out -> out.put(head));
+    firstIndex = next;
+    nextIndex = next;
+  }
+
+  /// Appends a record and waits until it is on disk.
+  void append(Step step) throws IOException {
+    onRecord(step, write(end, step.bytes(), step::put));
+  }
+
+  private void onRecord(Step step, long length) {
+    if (!step.entries().isEmpty()) {
+      long first = step.entries().getFirst().index();
+      if (marks.isEmpty() || first != nextIndex || end - marks.get(marks.lastKey()) > MARK_BYTES) {
+        marks.tailMap(first, true).clear();
+        marks.put(first, end);
+      }
+      firstIndex = Math.min(firstIndex(), first);
+      nextIndex = first + step.entries().size();
+      bytes = bytes() + length;
+    }
+    lastAt = end;
+    end = lastAt + length;
+  }
+
+  /// Declares that the log continues in the next file.
+  void seal() throws IOException {
+    write(0, 3 * Long.BYTES, out -> out.putLong(end).putLong(firstIndex).putLong(bytes));
+  }
+
+  /// Closes a sealed file, and frees the space that it has not used.
+  void trim() throws IOException {
+    writerAt(0).setLength(end);
+    close();
+  }
+
+  /// Returns the length of the record.
+  private long write(long offset, int length, Consumer<ByteBuffer> content) throws IOException {
+    ByteBuffer out = ByteBuffer.allocate(padded(length));
+    content.accept(out.putLong(salt + offset).putInt(length).putInt(0));
+    out.putInt(FRAME_BYTES - Integer.BYTES, crc(salt + offset, out.slice(FRAME_BYTES, length)));
+    writerAt(offset).write(out.array());
+    return out.capacity();
+  }
+
+  /// Writes the last record again. If its sync failed, the page cache has it and the disk does not.
+  void rewriteLast() throws IOException {
+    byte[] last = new byte[Math.toIntExact(end - lastAt)];
+    writerAt(lastAt).readFully(last);
+    writerAt(lastAt).write(last);
+  }
+
+  private RandomAccessFile writerAt(long offset) throws IOException {
+    if (writer.isEmpty()) {
+      writer = Optional.of(new RandomAccessFile(path.toFile(), "rwd"));
+    }
+    writer.get().seek(offset);
+    return writer.get();
+  }
+
+  void close() throws IOException {
+    Optional<RandomAccessFile> open = writer;
+    writer = Optional.empty();
+    if (open.isPresent()) {
+      open.get().close();
+    }
+  }
+
+  private static int padded(int length) {
+    return FRAME_BYTES + Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
+  }
+
+  private static int crc(long tag, ByteBuffer content) {
+    CRC32C crc = new CRC32C();
+    crc.update(ByteBuffer.allocate(Long.BYTES).putLong(tag).flip());
+    crc.update(content);
+    return (int) crc.getValue();
+  }
+
+  // ---- reading
+
+  /// Reads the seal. Returns false if there is none.
+  boolean readSeal() throws IOException {
+    try (Records records = new Records(0)) {
+      Optional<ByteBuffer> seal = records.first();
+      seal.ifPresent(in -> {
+        end = in.getLong();
+        firstIndex = in.getLong();
+        bytes = in.getLong();
+        isScanned = false;
+      });
+      return seal.isPresent();
+    }
+  }
+
+  /// Reads the head. Empty if the file has not begun.
+  Optional<byte[]> readHead() throws IOException {
+    try (Records records = new Records(PAGE_BYTES)) {
+      Optional<byte[]> head = records.first().map(ByteBuffer::array);
+      end = records.offset;
+      return head;
+    }
+  }
+
+  /// Passes on the steps that follow the head of the newest file. Only the last one may be torn,
+  /// because each is on disk before the next one is written.
+  ///
+  /// @param next the index that follows the previous file
+  /// @throws DiskFailedException if an earlier one is damaged
+  void replay(long next, Consumer<Step> into) throws IOException {
+    firstIndex = next;
+    nextIndex = next;
+    scan(into);
+    try (Records rest = new Records(end + Long.BYTES)) {
+      if (rest.findTag()) {
+        throw damagedAt(end);
+      }
+    }
+  }
+
+  /// Whether a step follows the head, which was just read.
+  boolean hasSteps() throws IOException {
+    try (Records records = new Records(end)) {
+      return records.next().isPresent();
+    }
+  }
+
+  private void scan(Consumer<Step> into) throws IOException {
+    try (Records records = new Records(end)) {
+      for (Optional<ByteBuffer> in = records.next(); in.isPresent(); in = records.next()) {
+        Step step = Step.take(in.get());
+        onRecord(step, records.offset - end);
+        into.accept(step);
+      }
+    }
+  }
+
+  private synchronized NavigableMap<Long, Long> marks() throws IOException {
+    if (!isScanned) {
+      marks.putAll(verify().marks);
+      isScanned = true;
+    }
+    return marks;
+  }
+
+  /// Reads all records again.
+  ///
+  /// @throws DiskFailedException if one is damaged
+  LogFile verify() throws IOException {
+    long known = end;
+    LogFile again = new LogFile(path.getParent(), number);
+    if (again.readHead().isEmpty()) {
+      throw damagedAt(PAGE_BYTES);
+    }
+    again.scan(_ -> {});
+    if (again.end < known) {
+      throw damagedAt(again.end);
+    }
+    return again;
+  }
+
+  /// Passes on entries from `fromIndex`, at least one and none after `toIndex`. Returns false once
+  /// `taker` does.
+  boolean read(long fromIndex, long toIndex, Predicate<LogEntry> taker) throws IOException {
+    Map.Entry<Long, Long> mark = marks().floorEntry(fromIndex);
+    long last =
+        Math.min(
+                toIndex + 1, Optional.ofNullable(marks.higherKey(fromIndex)).orElse(Long.MAX_VALUE))
+            - 1;
+    try (Records records = new Records(mark.getValue())) {
+      while (true) {
+        ByteBuffer in = records.next().orElseThrow(() -> damagedAt(records.offset));
+        for (LogEntry entry : Step.take(in).entries()) {
+          if (entry.index() >= fromIndex && !taker.test(entry)) {
+            return false;
+          }
+          if (entry.index() == last) {
+            return true;
+          }
+        }
+      }
+    }
+  }
+
+  private DiskFailedException damagedAt(long offset) {
+    return new DiskFailedException(path, "the record at byte %d is damaged".formatted(offset));
+  }
+
+  /// Reads consecutive records.
+  private final class Records implements AutoCloseable {
+    private final DataInputStream in;
+    private final long size = Files.size(path);
+    long offset;
+
+    Records(long offset) throws IOException {
+      this.offset = offset;
+      FileInputStream file = new FileInputStream(path.toFile());
+      in = new DataInputStream(new BufferedInputStream(file, MARK_BYTES));
+      long _ = file.skip(offset);
+    }
+
+    /// The seal or the head, whose tag tells the salt.
+    Optional<ByteBuffer> first() throws IOException {
+      return next(true);
+    }
+
+    /// The content of the next record, if it is intact.
+    Optional<ByteBuffer> next() throws IOException {
+      return next(false);
+    }
+
+    private Optional<ByteBuffer> next(boolean tellsSalt) throws IOException {
+      try {
+        long tag = in.readLong();
+        int length = in.readInt();
+        int crc = in.readInt();
+        if ((!tellsSalt && tag != salt + offset) || length <= 0 || length > size - offset) {
+          return Optional.empty();
+        }
+        byte[] content = in.readNBytes(length);
+        in.skipNBytes(padded(length) - FRAME_BYTES - length);
+        if (crc != crc(tag, ByteBuffer.wrap(content))) {
+          return Optional.empty();
+        }
+        if (tellsSalt) {
+          salt = tag - offset;
+        }
+        offset += padded(length);
+        return Optional.of(ByteBuffer.wrap(content));
+      } catch (EOFException e) {
+        return Optional.empty();
+      }
+    }
+
+    /// Whether a record begins anywhere in the rest of the file.
+    boolean findTag() throws IOException {
+      ByteBuffer rest = ByteBuffer.wrap(in.readAllBytes());
+      for (; rest.remaining() >= Long.BYTES; offset += Long.BYTES) {
+        if (rest.getLong() == salt + offset) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
+    }
+  }
+}

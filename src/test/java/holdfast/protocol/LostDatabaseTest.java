@@ -1,0 +1,112 @@
+package holdfast.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
+import holdfast.server.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Servers that lose their database after older log files were deleted.
+final class LostDatabaseTest {
+  private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
+
+  @TempDir private Path folder;
+  private TestServers servers;
+  private Person alice;
+  private int sent;
+
+  /// Writes until no server has its first log file.
+  @BeforeEach
+  void start() throws Exception {
+    servers = TestServers.start(folder, 3, "log.keep=1MiB");
+    alice = servers.person("alice");
+    while (Stream.of(1, 2, 3).anyMatch(n -> Files.exists(directory(n).resolve("log/0000000001")))) {
+      send(LONG_TEXT, 1);
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    servers.close();
+  }
+
+  private Path directory(int number) {
+    return servers.config().directory(new ServerId(number));
+  }
+
+  /// Returns once `through` and every other server in sync has the message.
+  private void send(String text, int through) throws IOException {
+    String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
+    Asking.Ask ask =
+        Asking.Ask.of(alice, "SEND", payload, "'ack':'all','request_id':'%d'".formatted(++sent));
+    assertEquals(
+        List.of("OK"),
+        List.copyOf(Asking.codes(Asking.lastReplies(servers, through, List.of(ask))).values()));
+  }
+
+  private void assertHasAllMessages(int number) throws Exception {
+    String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
+    Asking.Ask ask = Asking.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    assertEquals(
+        sent,
+        Asking.lastReplies(servers, number, List.of(ask))
+            .get(ask.name())
+            .at("/payload/messages/0/seq")
+            .asInt());
+  }
+
+  private void restartWithNoise(int number) throws Exception {
+    Files.writeString(directory(number).resolve("holdfast.db"), "noise".repeat(9_000));
+    servers.restart(number);
+  }
+
+  private boolean hasPutAside(int number) throws IOException {
+    try (Stream<Path> files = Files.list(directory(number))) {
+      return files.anyMatch(file -> file.getFileName().toString().startsWith("damaged-"));
+    }
+  }
+
+  /// Only server 1 has the last message, and only server 3 a database.
+  @Test
+  void aServerWithoutADatabaseBringsOneWithADatabaseUpToDateAndGetsACopy() throws Exception {
+    send("on all", 3);
+    servers.server(3).close();
+    send("not on server 3", 1);
+    servers.endAll();
+    restartWithNoise(1);
+    try (RawClient client = servers.client(1)) {
+      client.error("SHUTTING_DOWN", "LOGIN", TestServers.credentials(alice.name()));
+    }
+    assertTrue(hasPutAside(1));
+    servers.restart(3);
+    assertEquals(Server.RESTART, servers.server(1).awaitExit());
+    servers.server(1).close();
+    servers.restart(1);
+    assertFalse(hasPutAside(1));
+    assertHasAllMessages(1);
+    assertHasAllMessages(3);
+  }
+
+  @Test
+  void serversStopIfNoneHasADatabase() throws Exception {
+    servers.endAll();
+    for (int number = 1; number <= 3; number++) {
+      restartWithNoise(number);
+    }
+    for (int number = 1; number <= 3; number++) {
+      assertEquals(Server.REMOVED, servers.server(number).awaitExit());
+      assertTrue(hasPutAside(number));
+    }
+  }
+}
