@@ -26,8 +26,12 @@ import java.util.function.Predicate;
 /// Elections: this server's hard state and role, and every event that changes them (thesis §3.4,
 /// §4.2.3, §6.2, §9.6).
 final class Elections {
-  /// A server without a database leaves the others this many of the longest election time-outs.
-  private static final int STATELESS_TIMEOUTS = 2;
+  /// A server without a database leaves the others this many of the longest election time-outs
+  /// after it has refused a candidate for its log,
+  private static final int REFUSED_TIMEOUTS = 2;
+
+  /// and this many if nobody asks for its vote: the only database may be that of a learner.
+  private static final int SILENT_TIMEOUTS = 20;
 
   private final ServerId self;
   private final ReplicaSettings settings;
@@ -56,8 +60,8 @@ final class Elections {
 
   private PrimaryPreference preference = PrimaryPreference.NONE;
 
-  /// The tick when this server first refused a candidate for its log since it last knew a primary.
-  private Optional<Long> refusedTick = Optional.empty();
+  /// Without a database, this server stands for election only from this tick on.
+  private long lastResortTick;
 
   /// Whether this server must not stand for election, as of the last tick.
   private boolean heldBack;
@@ -82,6 +86,7 @@ final class Elections {
     this.timer = timer;
     this.timeout = timer.timeout();
     this.filter = filter;
+    this.lastResortTick = afterTimeouts(SILENT_TIMEOUTS);
     this.hardState = new HardStateTracker(hardState);
     this.state =
         hardState.equals(HardState.INITIAL)
@@ -191,12 +196,13 @@ final class Elections {
     }
   }
 
-  /// Whether this server has entries that a candidate lacked, and no other has won since. Only then
-  /// does a server without a database stand for election.
+  /// Whether servers with a database have had their chance to win.
   private boolean isLastResort() {
-    return refusedTick
-        .filter(tick -> timer.now() - tick >= (long) STATELESS_TIMEOUTS * timeout.max())
-        .isPresent();
+    return timer.now() >= lastResortTick;
+  }
+
+  private long afterTimeouts(int count) {
+    return timer.now() + (long) count * timeout.max();
   }
 
   /// Records that the process of `peer` died. If it was primary, this server soon stands for
@@ -253,8 +259,8 @@ final class Elections {
   void onRequestVote(ServerId from, PeerMessage.RequestVote request) {
     Optional<VoteDenial> denial = voteRules().denialOf(from, request);
     boolean granted = denial.isEmpty();
-    if (refusedTick.isEmpty() && denial.equals(Optional.of(VoteDenial.LOG_BEHIND))) {
-      refusedTick = Optional.of(timer.now());
+    if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND))) {
+      lastResortTick = Math.min(lastResortTick, afterTimeouts(REFUSED_TIMEOUTS));
     }
     if (request.preVote()) {
       long term = granted ? request.term() : hardState.term();
@@ -454,7 +460,7 @@ final class Elections {
     timer.restart();
     timer.onPrimary();
     followed = Optional.of(from);
-    refusedTick = Optional.empty();
+    lastResortTick = afterTimeouts(SILENT_TIMEOUTS);
     return true;
   }
 

@@ -4,6 +4,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.Sqlite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,14 @@ public final class SnapshotCourier {
       }
     }
     start.accept(done);
+    if (Files.exists(done.resolve("rescued.db"))) {
+      // Only a start that gets further forgets the move.
+      try (Sqlite main = Sqlite.openUntouched(done.resolve("holdfast.db"), 100);
+          Sqlite rescued = Sqlite.open(done.resolve("rescued.db"), 100)) {
+        rescued.run(
+            "INSERT INTO move VALUES (%d)".formatted(main.number("SELECT applied_id FROM state")));
+      }
+    }
     for (String name :
         List.of("rescued.db", "log", "snapshot.installed", "holdfast.db").subList(0, steps)) {
       if (Files.exists(done.resolve(name))) {

@@ -2,11 +2,14 @@ package holdfast.server.cluster;
 
 import holdfast.replication.Replica;
 import holdfast.storage.Store;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Deletes log files beyond `log.keep`, and old ones, as `LogCut` decides. Owned by the replica
 /// thread.
@@ -20,6 +23,8 @@ final class LogCompaction {
   /// Older entries are deleted from a short log, too, in command time. The log has the text of
   /// messages that were deleted since (docs/OPERATING.md).
   static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
+
+  private static final Logger log = LoggerFactory.getLogger(LogCompaction.class);
 
   private final Store store;
   private final long keepBytes;
@@ -109,15 +114,24 @@ final class LogCompaction {
     return old;
   }
 
-  /// An entry without a time counts as the one after it.
+  /// An entry without a time counts as the one after it. A damaged one counts as old: it is
+  /// applied, and of no use to any member.
   private boolean isOld(long index, long last) {
-    for (long next = index; next <= last; next++) {
-      OptionalLong time = CommandCodec.timeOf(store.read(next, 1, 0).getFirst().command());
-      if (time.isPresent()) {
-        return time.getAsLong() <= store.chat().time() - AGE_MS_MAX;
+    try {
+      for (long next = index; next <= last; next++) {
+        OptionalLong time = CommandCodec.timeOf(store.read(next, 1, 0).getFirst().command());
+        if (time.isPresent()) {
+          return time.getAsLong() <= store.chat().time() - AGE_MS_MAX;
+        }
       }
+      return false;
+    } catch (DiskFailedException e) {
+      if (e.damagedFile().isEmpty()) {
+        throw e;
+      }
+      log.warn("{}; the database has these entries, but check the disk", e.getMessage());
+      return true;
     }
-    return false;
   }
 
   /// Finds the log entries that members which were away had time to fetch. Only time counts in

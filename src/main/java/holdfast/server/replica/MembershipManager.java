@@ -360,7 +360,7 @@ public final class MembershipManager {
         .or(replica::ownChange)
         .or(() ->
             Optional.of(replica.appliedMembership())
-                .filter(same -> same.equals(replica.membership()))
+                .filter(same -> same.equals(replica.membership()) && !replica.handingOver())
                 .filter(same ->
                     mustFreeze(same) != frozen.getAsBoolean()
                         || versions.common(same) > versions.inUse())

@@ -271,8 +271,9 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
         peers,
         statusTable::reportedMembers,
         clock,
-        () -> store.chat().dedupFreeze().outside(),
-        this::mayRescue,
+        // Without a database neither is known, and keeping requests is the safe side.
+        () -> !store.hasState() || store.chat().dedupFreeze().outside(),
+        () -> !store.hasState() || mayRescue(),
         () -> survives() && !snapshots.logIsFull() && !applier.machine().isMemoryFull(),
         new CommandVersions(
             self,

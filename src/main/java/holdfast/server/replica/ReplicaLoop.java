@@ -1,5 +1,6 @@
 package holdfast.server.replica;
 
+import holdfast.check.Check;
 import holdfast.check.Durations;
 import holdfast.check.LatencyHistogram;
 import holdfast.replication.Answer;
@@ -170,6 +171,7 @@ public final class ReplicaLoop {
 
   /// Commits the store's open transaction, if there is one.
   public void commitStore() {
+    Check.that(unsaved.isEmpty() || diskFull, "a commit before the entries of the step are saved");
     try {
       store.commit();
     } catch (DiskFullException e) {

@@ -57,7 +57,7 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
   /// How the log is written.
   ///
   /// @param fileBytes the size of a file; only a single larger step exceeds it
-  /// @param background whether a thread of the log allocates and deletes files
+  /// @param background whether files are allocated and deleted by threads of the log, one for each
   public record Settings(int fileBytes, InstantSource clock, boolean background) {
     /// For a log that is only read or created.
     public static final Settings OFFLINE = new Settings(0, InstantSource.system(), false);
@@ -141,7 +141,7 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
   /// The next file was begun but the disk was full, so the newest one may be sealed.
   private boolean isRolling;
 
-  /// The work of the background thread: on the next file, and on files that are to be deleted.
+  /// The background work: on the next file, and on files that are to be deleted.
   private CompletableFuture<Void> allocation = CompletableFuture.completedFuture(null);
 
   private CompletableFuture<Void> deletion = CompletableFuture.completedFuture(null);
@@ -245,7 +245,7 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
     background =
         settings.background()
             ? Optional.of(
-                Executors.newSingleThreadExecutor(ProcessEnd.vitalThread("log").daemon().factory()))
+                Executors.newFixedThreadPool(2, ProcessEnd.vitalThread("log").daemon().factory()))
             : Optional.empty();
   }
 
@@ -563,7 +563,7 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
   /// remain. Returns the new start of the log, if it has moved.
   ///
   /// @param syncDatabase makes everything up to `upToIndex` durable there; runs before a file is
-  ///   deleted, on the background thread
+  ///   deleted, in the background
   public Optional<LogPosition> compact(long upToIndex, long keepBytes, Runnable syncDatabase) {
     List<LogFile> gone = new ArrayList<>();
     long left = bytes();
@@ -637,7 +637,7 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
     }
   }
 
-  /// Waits until the background thread has nothing left to do.
+  /// Waits until the background work is done.
   public void awaitBackground() {
     CompletableFuture.allOf(allocation, deletion).exceptionally(_ -> null).join();
   }

@@ -78,17 +78,13 @@ final class SnapshotFiles {
   }
 
   /// Deletes files of the last process that are no longer useful. An arriving snapshot is kept if
-  /// the disk has room for it. Must run before anything is written to the directory: the files may
-  /// have filled the disk.
+  /// the disk has room for it; a complete one always, since the log may already follow it. Must run
+  /// before anything is written to the directory: the files may have filled the disk.
   static void tidy(DataDirectory data, SpareRoom room) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
     files.deleteAll(TAIL);
     if (room.bytes() < 0) {
       DataDirectory.delete(files.arriving());
-    }
-    if (room.bytes() < -SpareRoom.RESERVE_BYTES / 2) {
-      // The start itself needs some room, also to install a snapshot.
-      DataDirectory.delete(files.ready());
     }
   }
 

@@ -103,6 +103,9 @@ public final class Snapshots implements SnapshotStore {
       throw StoreException.refused("the snapshot is of another cluster, " + state.clusterId());
     }
     Optional<LogPosition> _ = SnapshotInstall.checkUseful(log, SnapshotInstall.summaryOf(copy));
+    room.require(
+        "the log of an arriving snapshot",
+        copy.number("SELECT coalesce(sum(length(command)), 0) FROM copied_log"));
     ConversationIndex.build(
         copy,
         () -> {

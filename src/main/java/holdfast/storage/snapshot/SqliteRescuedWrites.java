@@ -57,6 +57,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     this.timelines = timelines;
     file = Files.exists(data.file(FILE)) ? Optional.of(open(data)) : Optional.empty();
     if (file.isPresent()) {
+      // If the move has failed, this server goes on in its old timeline, and must rescue again.
+      rows().run("DELETE FROM move");
       waiting = rows().number("SELECT count(*) FROM rescued WHERE done = 0");
       unreplayableCount = rows().number("SELECT count(*) FROM unreplayable");
     }
@@ -94,7 +96,7 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// Adds writes after those that wait, in one transaction, and returns their number. Writes that
   /// were submitted to the timeline that is left wait again.
   ///
-  /// @param move names this call, so that it has no effect when repeated
+  /// @param move names this call, so that it has no effect when a start repeats it after a crash
   /// @param since see `RescuedCommand.since`
   /// @param source passes on the id and the command of each write
   static long add(

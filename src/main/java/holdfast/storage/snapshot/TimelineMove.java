@@ -13,6 +13,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.storage.chat.FileRows;
 import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
@@ -62,7 +63,11 @@ final class TimelineMove {
     try (Sqlite old = Sqlite.openToRead(data.main(), CACHE_KIB)) {
       TimelineMove move = new TimelineMove(old, entries, writes);
       if (common.index() < entries.start().index()) {
-        putAside(data.main(), entries.start());
+        if (SnapshotState.of(old).position().index() > 0) {
+          putAside(data.main(), entries.start());
+        } else {
+          log.warn("writes of the split from before this log are only in the damaged database");
+        }
       }
       long count =
           SqliteRescuedWrites.add(

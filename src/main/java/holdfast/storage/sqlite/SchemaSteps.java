@@ -148,7 +148,7 @@ final class SchemaSteps {
       CREATE INDEX rescued_by_id ON rescued(old_id, position);
       CREATE TABLE unreplayable(position INTEGER PRIMARY KEY, old_id INTEGER NOT NULL,
         command BLOB NOT NULL, reason TEXT NOT NULL) STRICT;
-      -- The snapshots for which writes were rescued, by the id of their last command.
+      -- The snapshot that is being installed, by the id of its last command.
       CREATE TABLE move(id INTEGER PRIMARY KEY) STRICT;
       """;
 

@@ -15,6 +15,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.wire.CommandCodec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -119,6 +120,12 @@ final class LogCompactionTest {
     assertTrue(store.logBytes() > keepBytes);
     makeFiveOld();
     assertEquals(5, check());
+  }
+
+  @Test
+  void aDamagedFileOfAppliedEntriesIsDeleted() throws Exception {
+    Files.write(temp.resolve("data/log/0000000002"), new byte[9_000]);
+    assertEquals(1, check());
   }
 
   @Test

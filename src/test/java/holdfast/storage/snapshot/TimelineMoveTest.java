@@ -21,6 +21,7 @@ import holdfast.storage.TimelineServer;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -426,6 +427,28 @@ final class TimelineMoveTest {
   }
 
   // ---- crashes
+
+  /// The first snapshot is dropped after the writes were rescued, as on a full disk.
+  @Test
+  void aMoveThatFailedRescuesAgain() throws Exception {
+    Path directory = temp.resolve("loser");
+    try (TimelineServer winner = server("winner")) {
+      try (TimelineServer loser = new TimelineServer(directory)) {
+        found(winner, loser);
+        loser.write(TERM, note("a"));
+        winner.write(FIRST, ALONE);
+        loser.receive(winner);
+      }
+      SnapshotCourier.interruptInstall(directory, 1, done -> new TimelineServer(done).close());
+      Files.delete(directory.resolve("snapshot-ready.db"));
+      try (TimelineServer loser = new TimelineServer(directory)) {
+        loser.store.rescue().settled(1);
+        loser.write(TERM, note("b"));
+        loser.moveTo(winner);
+        assertEquals(List.of("a", "b"), texts(loser.waiting()));
+      }
+    }
+  }
 
   /// Every state of the directory that a crash during a move can leave.
   @Test
