@@ -30,12 +30,13 @@ final class PrintedCommand {
     return program(spec) + " " + words + options(spec);
   }
 
-  /// Completes the commands in backquotes, for example `found`.
+  /// Completes the commands in backquotes, for example `found`. They may be complete already.
   public static String in(CommandSpec spec, String text) {
     return QUOTED
         .matcher(text)
-        .replaceAll(
-            (MatchResult found) -> Matcher.quoteReplacement("`" + of(spec, found.group(1)) + "`"));
+        .replaceAll((MatchResult found) ->
+            Matcher.quoteReplacement(
+                "`" + of(spec, found.group(1).replace(options(spec), "")) + "`"));
   }
 
   /// Who runs this by sudo needs it for the next command, too.

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// Says why servers do not answer: those with another secret or version, and those of this machine.
 /// A server opens its client port when its data is ready, which takes minutes after a restore.
 public final class SilentServers {
-  /// After an error that ends a server come two lines about its end.
+  /// After an error that ends a server come two lines about its end, and some about its links.
   private static final int LAST_LINES = 3;
 
   /// Lines of systemd's journal in which the error is looked for: it may have a stack trace.
@@ -165,6 +165,7 @@ public final class SilentServers {
               : journal(member.id());
       return lines.reversed().stream()
           .filter(line -> LINE.matcher(line).matches())
+          .filter(line -> !line.contains("-dialer] "))
           .limit(LAST_LINES)
           .map(FATAL::matcher)
           .filter(Matcher::matches)

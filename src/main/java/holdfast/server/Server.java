@@ -508,6 +508,7 @@ public final class Server implements AutoCloseable {
     replicaExecutor.start();
     awaitRecovery(committed);
     watchdog.start();
+    store.reads().onFailure(this::onReadFailure);
     if (store.hasState()) {
       backups.start(
           views,
@@ -548,6 +549,14 @@ public final class Server implements AutoCloseable {
                 dispatcher.logins(),
                 encryption.certificates()),
             this::onClosedPort);
+  }
+
+  /// Gives up a damaged database if the cluster can spare this server. Otherwise the rest of it is
+  /// better than none.
+  private void onReadFailure(DiskFailedException failure) {
+    if (views.current().failuresTolerated() > 0 && DatabaseFile.condemnIfDamaged(failure)) {
+      exit.complete(RESTART);
+    }
   }
 
   /// Waits until the database has what was committed before this start, or the replica thread makes
@@ -792,7 +801,7 @@ public final class Server implements AutoCloseable {
     public void onDatabaseLost() {
       if (exit.complete(REMOVED)) {
         log.error(
-            "this server must stop: it has lost its database, and no other server has one that fits the log. Use the newest backup{} as OPERATING.md describes under \"A database is lost\"; what is left of the database is in {}",
+            "this server must stop: it has lost its database, and no other server has one that fits the log. Put the newest backup{} in the place of holdfast.db in {}; if you just did, it is older than the log: run `restore` with it",
             config.backups().map(schedule -> " in " + schedule.folder()).orElse(""),
             config.directory(self));
       }

@@ -54,6 +54,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Reads of applied and committed data, for any thread. A small pool of threads does the work; the
@@ -86,6 +87,8 @@ public final class Reads {
   /// called.
   private volatile Runnable hurry = () -> {};
 
+  private volatile Consumer<DiskFailedException> onFailure = _ -> {};
+
   Reads(
       ReaderPool pool,
       ConversationIndex index,
@@ -100,6 +103,11 @@ public final class Reads {
     this.appliedId = appliedId;
     this.announcedId = appliedId;
     this.timelines = timelines;
+  }
+
+  /// Sets who is told when a read fails on the disk.
+  public void onFailure(Consumer<DiskFailedException> listener) {
+    onFailure = listener;
   }
 
   /// Sets how a waiting read asks for the open transaction to be committed. `hurry` must return at
@@ -131,7 +139,12 @@ public final class Reads {
   /// Runs `work`, each of whose statements has a snapshot of its own.
   private <T> T read(Function<Sqlite, T> work) {
     awaitAnnounced();
-    return pool.read(reader -> work.apply(reader.main));
+    try {
+      return pool.read(reader -> work.apply(reader.main));
+    } catch (DiskFailedException e) {
+      onFailure.accept(e);
+      throw e;
+    }
   }
 
   /// Runs `work` in one snapshot of the messages and their index.

@@ -4,6 +4,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -113,11 +114,18 @@ final class Rounds {
 
   private long rows(String query) throws SQLException {
     long rows = 0;
-    for (Path file : drill.cluster().databases().values()) {
+    for (Path main : drill.cluster().databases().values()) {
+      Path file = main.resolveSibling("rescued.db");
+      // It is created, and then given its tables, when a server leaves a timeline.
+      if (!Files.exists(file)) {
+        continue;
+      }
       try (Connection database = LossCheck.open(file);
           Statement statement = database.createStatement();
           ResultSet row = statement.executeQuery(query)) {
         rows += row.next() ? row.getLong(1) : 0;
+      } catch (SQLException e) {
+        rows++;
       }
     }
     return rows;

@@ -44,7 +44,7 @@ class IrcFailoverTest {
         assertEquals(List.of(), reader.all());
         assertEquals(
             texts,
-            json.ok("HISTORY", "{'conversation':'#town','limit':200}")
+            json.ok("HISTORY", "{'conversation':'#town','limit':200}", "'read':'linearizable'")
                 .path("messages")
                 .valueStream()
                 .map(message -> message.path("text").asString())

@@ -12,6 +12,7 @@ import holdfast.server.Server;
 import holdfast.server.cluster.Scrubber;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -40,7 +41,7 @@ final class ScrubTest {
       new Scrubber.Settings(Duration.ofDays(1), Duration.ofDays(1), 0);
 
   /// These fill more than one slice.
-  private static final int MESSAGES = 40;
+  private static final int MESSAGES = 48;
 
   private static final String FILLER = "\ud83d\ude00".repeat(8_000);
 
@@ -48,8 +49,8 @@ final class ScrubTest {
   private TestServers servers;
   private Person alice;
 
-  private void start(Scrubber.Settings scrub) throws Exception {
-    servers = TestServers.startWithScrub(folder, 3, scrub);
+  private void start(Scrubber.Settings scrub, String... sets) throws Exception {
+    servers = TestServers.startWithScrub(folder, 3, scrub, sets);
     alice = servers.person("alice");
     try (RawClient client = servers.as(alice, 1)) {
       for (int seq = 1; seq <= MESSAGES; seq++) {
@@ -126,6 +127,22 @@ final class ScrubTest {
     assertFalse(exits.stream().anyMatch(CompletableFuture::isDone), "nothing is replaced");
     assertEquals(1, texts(1).stream().filter("forged"::equals).count());
     assertEquals(1, texts(MESSAGES).stream().filter("forged"::equals).count());
+  }
+
+  @Test
+  void aDamagedPrimarySendsNoCopyThatWouldMakeItTheMajority() throws Exception {
+    start(ON_CHECK, "log.keep=1MiB");
+    int primary = servers.primary();
+    int lost = primary % 3 + 1;
+    Path first = database(lost).resolveSibling("log/0000000001");
+    await("a compaction", () -> !Files.exists(first));
+    forge(primary, 1);
+    servers.server(lost).close();
+    Files.delete(database(lost));
+    servers.restart(lost);
+    CompletableFuture<Integer> exit = exit(lost);
+    await("the warning", () -> warning().contains("no majority shows"));
+    assertFalse(exit.isDone());
   }
 
   @Test

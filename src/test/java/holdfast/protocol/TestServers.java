@@ -121,7 +121,7 @@ public final class TestServers implements AutoCloseable {
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
   }
 
-  static TestServers startWithScrub(Path folder, int count, Scrubber.Settings scrub)
+  static TestServers startWithScrub(Path folder, int count, Scrubber.Settings scrub, String... sets)
       throws Exception {
     var surroundings =
         new Server.Surroundings(
@@ -130,7 +130,7 @@ public final class TestServers implements AutoCloseable {
             HASH_KIB,
             PushSender.Settings.USUAL,
             scrub);
-    return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
+    return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings), sets);
   }
 
   /// Starts servers at these ports: for each its client port, then its peer port.

@@ -21,11 +21,9 @@ class SizeTest {
 
   @ParameterizedTest
   @CsvSource({
-    // Raised for the scrubber, as was the limit for tests.
-    "src/main/.*[.]java, 66_900",
-    // These two were raised for files, push, profiles and webhooks.
+    "src/main/.*[.]java, 64_900",
     "src/main/.*[.]js, 6_600",
-    "src/test.*[.](java|js), 62_200",
+    "src/test.*[.](java|js), 60_800",
     "test-scripts/.*[.](java|sh|py), 3_850"
   })
   void linesOfCode(String files, long max) throws IOException {
@@ -52,7 +50,7 @@ class SizeTest {
   @Test
   void filesAndPackages() throws IOException {
     List<Path> files = files("src/main/.*[.]java");
-    assertAtMost(535, files.size());
+    assertAtMost(530, files.size());
     assertAtMost(35, files.stream().map(Path::getParent).distinct().count());
   }
 

@@ -40,6 +40,7 @@ public final class ClusterViews {
   private volatile Versions commandVersions;
   private volatile Registration registration = Registration.OPEN;
   private volatile long lastIndex;
+  private volatile boolean hasRescuedWrites = true;
   private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
   private final LongSupplier nanoTime;
   private final ElectionHistory elections;
@@ -196,6 +197,7 @@ public final class ClusterViews {
             host.stats());
     time.onApplied(store.chat().time());
     lastIndex = own.lastIndex();
+    hasRescuedWrites = rescue.waiting() > 0;
     registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
     if (commandVersions.min() < store.chat().commandVersion()) {
       commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
@@ -270,6 +272,11 @@ public final class ClusterViews {
       primaryTerm = replica.term();
       primaryChanges.incrementAndGet();
     }
+  }
+
+  /// Whether this server may have writes of a lost timeline left to log again.
+  public boolean hasRescuedWrites() {
+    return hasRescuedWrites;
   }
 
   /// How often a primary was elected, as far as this server has noticed since its start.

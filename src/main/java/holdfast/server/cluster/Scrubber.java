@@ -23,9 +23,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +75,7 @@ public final class Scrubber {
   private Optional<Round> round = Optional.empty();
   private long dueNanos;
 
-  /// Whether an operator has asked for the next round.
+  /// Whether an operator or a snapshot waits for the next round.
   private boolean isWanted;
 
   /// The number of the last question.
@@ -186,6 +186,11 @@ public final class Scrubber {
     }
   }
 
+  /// Whether a round is under way or about to begin.
+  boolean isBusy() {
+    return isWanted || round.isPresent();
+  }
+
   /// For any thread.
   public Counts counts() {
     return counts;
@@ -250,7 +255,7 @@ public final class Scrubber {
   private final class Round {
     /// The servers that have answered for every slice so far. Those with the same number were equal
     /// in all of them.
-    private final SortedMap<ServerId, Integer> groups = new TreeMap<>();
+    private final NavigableMap<ServerId, Integer> groups = new TreeMap<>();
 
     /// The answers to the last question.
     private final Map<ServerId, ScrubReply> replies = new HashMap<>();
@@ -290,6 +295,9 @@ public final class Scrubber {
       if (attempts == ATTEMPTS_MAX && isLate) {
         groups.keySet().retainAll(replies.keySet());
       }
+      // They cannot reach the index that is asked for.
+      replica.lacking().forEach(groups::remove);
+      groups.keySet().removeIf(replica::lacksState);
       if (!hasEnoughServers()) {
         return false;
       }

@@ -36,6 +36,10 @@ public final class SnapshotManager {
   /// A receiver that is ahead waits for so long while nothing is applied.
   private static final long STANDSTILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
+  /// A snapshot waits this long for the comparison of the sender's rows, which then goes on beside
+  /// it.
+  private static final long COMPARISON_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
   private static final int PERCENT = 100;
 
   private final ServerId self;
@@ -52,6 +56,10 @@ public final class SnapshotManager {
   private final SnapshotBackoff backoff = new SnapshotBackoff();
   private final SnapshotReceiver receiver;
   private Optional<Sending> sending = Optional.empty();
+  private Optional<Scrubber> scrubber = Optional.empty();
+
+  /// Since when the next snapshot waits for a comparison.
+  private Optional<Long> comparingNanos = Optional.empty();
 
   /// Why the last transfer has failed on this server, until one begins to succeed.
   private Optional<Condition.SnapshotFailed> failure = Optional.empty();
@@ -119,7 +127,10 @@ public final class SnapshotManager {
 
   /// Creates the scrubber, whose results lead to snapshots.
   public Scrubber newScrubber(Scrubber.Settings settings, Scrubber.Database database) {
-    return new Scrubber(settings, self, replica, applier, digests, statusTable, peers, database);
+    scrubber =
+        Optional.of(
+            new Scrubber(settings, self, replica, applier, digests, statusTable, peers, database));
+    return scrubber.get();
   }
 
   /// Any thread: the servers whose rows may be wrong, as of the last round of the scrubber.
@@ -166,6 +177,7 @@ public final class SnapshotManager {
       backoff.clear();
       catchingUp = Optional.empty();
       standstill = Optional.empty();
+      comparingNanos = Optional.empty();
       failure = Optional.empty();
       digests.clear();
       compaction.pin(Long.MAX_VALUE);
@@ -175,7 +187,9 @@ public final class SnapshotManager {
     failure = failure.filter(failed -> replica.membership().member(failed.server()).isPresent());
     updateProgress(nowNanos);
     if (sending.isEmpty() && last.map(Workers.Worker::hasEnded).orElse(true)) {
-      backoff.next(candidates(), nowNanos).ifPresent(peer -> begin(peer, nowNanos));
+      Optional<ServerId> next = backoff.next(candidates(), nowNanos);
+      comparingNanos = comparingNanos.filter(_ -> next.isPresent());
+      next.filter(peer -> isCompared(peer, nowNanos)).ifPresent(peer -> begin(peer, nowNanos));
     }
     compaction.pin(
         Math.min(
@@ -221,7 +235,21 @@ public final class SnapshotManager {
     return replica.isUp(peer) || (replica.strayed(peer) && statusTable.isLinked(peer));
   }
 
+  /// Has this server's rows compared with the others' first: a copy of damaged rows would make them
+  /// the majority. Returns false while that is under way.
+  private boolean isCompared(ServerId peer, long nowNanos) {
+    if (scrubber.isEmpty() || digests.divergent().contains(peer)) {
+      return true;
+    }
+    if (comparingNanos.isEmpty()) {
+      comparingNanos = Optional.of(nowNanos);
+      scrubber.get().hurry();
+    }
+    return !scrubber.get().isBusy() || nowNanos - comparingNanos.get() > COMPARISON_NANOS_MAX;
+  }
+
   private void begin(ServerId peer, long nowNanos) {
+    comparingNanos = Optional.empty();
     backoff.begun(peer, nowNanos);
     boolean replaces = !replica.lacking().contains(peer);
     long logIndex =

@@ -401,7 +401,7 @@ final class FileKeeper implements Workers.Work {
       log.debug("unsent files are kept: {}", e.getMessage());
       return;
     }
-    if (reads.files(rows -> rows.mayReplay(views.time()))) {
+    if (views.hasRescuedWrites() || reads.files(rows -> rows.mayReplay(views.time()))) {
       return;
     }
     for (StoredFile file : expired) {

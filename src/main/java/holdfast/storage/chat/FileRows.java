@@ -116,14 +116,7 @@ public final class FileRows {
   /// Whether writes of another timeline may still be logged again at the time `now`, or were only
   /// recently (survivor rule 8). Their files have no row yet.
   public boolean mayReplay(long now) {
-    return main.query(
-                """
-                SELECT held_id <> 0 OR held_until > ? OR EXISTS (SELECT 1 FROM rescued WHERE done = 0)
-                  FROM state
-                """)
-            .with(now)
-            .number()
-        != 0;
+    return main.query("SELECT held_id <> 0 OR held_until > ? FROM state").with(now).number() != 0;
   }
 
   /// The value of the column `message.files`.

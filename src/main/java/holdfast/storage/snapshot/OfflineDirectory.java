@@ -48,7 +48,7 @@ public record OfflineDirectory(
     // A snapshot that is complete will be installed when the copy is opened.
     Path file = SnapshotFiles.waitingIn(directory).orElse(directory.resolve(DataDirectory.MAIN));
     if (!Files.isRegularFile(file)) {
-      throw StoreException.refused(directory + " has no database: give the other directories only");
+      throw withoutDatabase(directory);
     }
     DirectorySeeder.checkAtRest(directory);
     try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
@@ -57,8 +57,7 @@ public record OfflineDirectory(
       LogFiles log = logOf(directory, memberships);
       StoredLog stored = log.storedLog(new Membership(0, List.of()), state.position().index());
       if (!stored.hasState()) {
-        throw StoreException.refused(
-            directory + " has lost its database: give the other directories only, or a backup");
+        throw withoutDatabase(directory);
       }
       if (state.clusterId().isEmpty() || stored.memberships().isEmpty()) {
         throw StoreException.refused(
@@ -76,6 +75,14 @@ public record OfflineDirectory(
       throw new StoreException(
           Kind.REFUSED, "%s cannot be read: %s".formatted(directory, e.getMessage()), e);
     }
+  }
+
+  private static StoreException withoutDatabase(Path directory) {
+    return StoreException.refused(
+        LogFiles.existsIn(directory)
+            ? directory
+                + " has a log but no database. If it and the others are a majority, just start them: nothing is lost. Otherwise give it a copy of another directory's holdfast.db*, or leave it out"
+            : directory + " is not a server's data directory");
   }
 
   private static LogFiles logOf(Path directory, MembershipReader memberships)

@@ -39,6 +39,11 @@ public final class SnapshotInstall {
           "CREATE TABLE copied_log(log_index INTEGER PRIMARY KEY, term INTEGER NOT NULL, command BLOB NOT NULL) STRICT");
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotInstall.class);
+
+  /// The last database that was replaced although it was not behind: it differed from the others,
+  /// and may yet prove to be the right one.
+  private static final String REPLACED = "replaced.db";
+
   private static final int CACHE_KIB = 8 * 1024;
 
   /// Copied entries are appended to the log in steps of this size.
@@ -60,8 +65,10 @@ public final class SnapshotInstall {
     }
     try {
       LogPosition position;
+      boolean differs;
       try (LogFiles own = LogFiles.open(data.directory(), settings, memberships);
           Sqlite copy = Sqlite.open(ready, CACHE_KIB, "synchronous=FULL")) {
+        differs = own.has(SnapshotState.of(copy).position()) && hasRows(data.main());
         position = fitLog(own, copy, data, writes);
       }
       for (String companion : List.of("-wal", "-shm", "-journal")) {
@@ -71,6 +78,9 @@ public final class SnapshotInstall {
       }
       files.noteInstalled(position.index());
       DataDirectory.delete(data.search());
+      if (differs) {
+        files.rename(data.main(), data.file(REPLACED));
+      }
       files.rename(ready, data.main());
       // After a split, a damaged database may have messages that no other server has.
       if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
@@ -84,6 +94,12 @@ public final class SnapshotInstall {
       }
       log.error("the snapshot is not installed: {}", e.getMessage());
       DataDirectory.delete(ready);
+    }
+  }
+
+  private static boolean hasRows(Path database) {
+    try (Sqlite old = Sqlite.openToRead(database, CACHE_KIB)) {
+      return SnapshotState.of(old).position().index() > 0;
     }
   }
 
