@@ -45,6 +45,9 @@ final class TimelineLaws extends Laws {
 
   private final Map<Place, LogEntry> committed = new HashMap<>();
 
+  /// After a forced founding, two entries of one place can be committed.
+  private final Set<LogPosition> committedPositions = new HashSet<>();
+
   /// The last entry that a primary has committed, by its term.
   private final TreeMap<Long, LogPosition> committedBy = new TreeMap<>();
 
@@ -194,8 +197,7 @@ final class TimelineLaws extends Laws {
   }
 
   private boolean isCommitted(Membership stated) {
-    LogEntry entry = committed.get(new Place(Timeline.of(stated.term()), stated.index()));
-    return entry != null && entry.term() == stated.term();
+    return committedPositions.contains(new LogPosition(stated.term(), stated.index()));
   }
 
   @Override
@@ -225,6 +227,7 @@ final class TimelineLaws extends Laws {
     for (long index = before + 1; index <= now; index++) {
       LogEntry entry = process.entry(index);
       LogEntry known = committed.putIfAbsent(Place.of(entry), entry);
+      committedPositions.add(entry.position());
       Violation.unless(
           known == null || known.equals(entry) || world.plan().forced(),
           "server %s commits %s where %s was committed in the same timeline",
