@@ -496,8 +496,15 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
   private void roll() throws IOException {
     isRolling = true;
     LogFile old = newest();
-    LogFile next = beginNext(head.firstFile());
-    old.seal();
+    Head before = head;
+    LogFile next;
+    try {
+      next = beginNext(head.firstFile());
+      old.seal();
+    } catch (IOException e) {
+      head = before;
+      throw e;
+    }
     isRolling = false;
     sealedBytes += old.bytes();
     synchronized (this) {
@@ -581,7 +588,7 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
       if (deletion.isDone()) {
         deletion.join();
       }
-      if (isRolling || !head.cluster().equals(cluster)) {
+      if (!head.cluster().equals(cluster)) {
         roll();
       }
     } catch (CompletionException e) {

@@ -346,4 +346,24 @@ final class LogFilesTest {
     reopen();
     assertEquals(cluster, log.cluster());
   }
+
+  @Test
+  void oldFilesAreDeletedWhileTheNextCannotBeBegun() throws IOException {
+    create(1 << 20);
+    for (int index = 1; index <= 3; index++) {
+      log.append(hardState, List.of(entry(index, 1, "of a quiet day")), index);
+      now = now.plus(Duration.ofDays(1));
+    }
+    Path next = temp.resolve("log/0000000004");
+    Path aside = Files.move(next, temp.resolve("aside"));
+    Files.createDirectory(next);
+    List<LogEntry> fourth = List.of(entry(4, 1, "on a full disk"));
+    assertThrows(DiskFailedException.class, () -> log.append(hardState, fourth, 4));
+    assertEquals(Optional.of(new LogPosition(1, 2)), log.compact(2, 0, () -> {}));
+    Files.delete(next);
+    Files.move(aside, next);
+    log.append(hardState, fourth, 4);
+    reopen();
+    assertEquals(fourth, log.read(4, 1, Long.MAX_VALUE));
+  }
 }
