@@ -140,6 +140,7 @@ final class ConsoleIT {
       first.await("don't tell");
       first.line("I won't");
       second.await("I won't");
+      first.await(one + ": I won't");
       first.press("M-/");
       first.await("> The sea is");
       first.line(" fine");
