@@ -72,7 +72,10 @@ final class Checkpointer implements AutoCloseable {
     boolean isCopied = false;
     while (!closing) {
       boolean isBusy = isWritten;
-      isWritten = false;
+      if (isBusy) {
+        // Clearing it unconditionally could lose a commit since the line above.
+        isWritten = false;
+      }
       try {
         isCopied = (isCopied && !isBusy) || round();
       } catch (DiskFullException e) {

@@ -1,5 +1,6 @@
 package holdfast.storage;
 
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.StoredFile;
 import holdfast.check.FileOwner;
 import holdfast.check.OwnerOnly;
@@ -18,7 +19,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class FileDirectory {
 
   /// Whether there is a copy with the right SHA-256. Reads all of it.
   public boolean isIntact(StoredFile file) throws IOException {
-    MessageDigest sha = sha256();
+    MessageDigest sha = Digest.sha256();
     try (InputStream in = Files.newInputStream(path(file))) {
       in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha));
     } catch (NoSuchFileException e) {
@@ -219,7 +219,7 @@ public final class FileDirectory {
   /// must be discarded. Not thread-safe.
   public final class Draft {
     private final Path path;
-    private final MessageDigest sha = sha256();
+    private final MessageDigest sha = Digest.sha256();
     private Optional<String> digest = Optional.empty();
     private long length;
 
@@ -271,14 +271,6 @@ public final class FileDirectory {
     /// Deletes the draft, unless it is complete. If that fails, the next start does it.
     public void discard() {
       boolean _ = path.toFile().delete();
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
 }

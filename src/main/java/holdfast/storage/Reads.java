@@ -139,8 +139,13 @@ public final class Reads {
   /// Runs `work`, each of whose statements has a snapshot of its own.
   private <T> T read(Function<Sqlite, T> work) {
     awaitAnnounced();
+    return onReader(reader -> work.apply(reader.main));
+  }
+
+  /// Runs `work` on a reading thread. Reports a failure of the disk to `onFailure`.
+  private <T> T onReader(Function<Connections, T> work) {
     try {
-      return pool.read(reader -> work.apply(reader.main));
+      return pool.read(work);
     } catch (DiskFailedException e) {
       onFailure.accept(e);
       throw e;
@@ -262,12 +267,12 @@ public final class Reads {
 
   /// See `PushReads.after`. `upToId` is at most `appliedId`, so this hurries no transaction.
   public PushReads.Slice pushReceivers(long afterId, long upToId) {
-    return pool.read(reader -> new PushReads(reader.main).after(afterId, upToId));
+    return onReader(reader -> new PushReads(reader.main).after(afterId, upToId));
   }
 
   /// See `PushReads.lastBefore`.
   public long lastIdBefore(long time, long upToId) {
-    return pool.read(reader -> new PushReads(reader.main).lastBefore(time, upToId));
+    return onReader(reader -> new PushReads(reader.main).lastBefore(time, upToId));
   }
 
   /// The account's preferences, ordered by name.
@@ -343,7 +348,7 @@ public final class Reads {
       int limit) {
     checkLimit(limit);
     awaitAnnounced();
-    return pool.read(reader -> {
+    return onReader(reader -> {
       SearchReads search = new SearchReads(reader.main, reader.search);
       try {
         return reader.search.inSnapshot(() ->

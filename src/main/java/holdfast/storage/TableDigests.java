@@ -1,10 +1,10 @@
 package holdfast.storage;
 
+import holdfast.chat.model.Digest;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ public final class TableDigests implements AutoCloseable {
     Slice then(Slice after) {
       byte[] both = HexFormat.of().parseHex(digest + after.digest);
       return new Slice(
-          rows + after.rows, HexFormat.of().formatHex(sha256().digest(both)), after.next);
+          rows + after.rows, HexFormat.of().formatHex(Digest.sha256().digest(both)), after.next);
     }
   }
 
@@ -87,14 +87,6 @@ public final class TableDigests implements AutoCloseable {
         .list(row -> row.getString(1));
   }
 
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
-  }
-
   @Override
   public void close() {
     sqlite.close();
@@ -102,7 +94,7 @@ public final class TableDigests implements AutoCloseable {
 
   /// The digest of one slice while it is read.
   private static final class Hasher {
-    private final MessageDigest sha = sha256();
+    private final MessageDigest sha = Digest.sha256();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private long bytesLeft;
     private long rows;

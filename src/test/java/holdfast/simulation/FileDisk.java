@@ -110,7 +110,7 @@ final class FileDisk extends Disk {
     delete(before);
   }
 
-  /// The search index is built anew from the database; the rest belongs to the process.
+  /// Whether `file` survives a crash. A start rebuilds the search index and the runtime files.
   private static boolean survives(Path file) {
     String name = file.getFileName().toString();
     return Files.isRegularFile(file)

@@ -34,7 +34,7 @@ public final class SnapshotCourier {
     return parts;
   }
 
-  /// Leaves `directory` as a crash after so many `steps` of installing its snapshot would, 0 to 4.
+  /// Simulates a crash during a snapshot install. `steps` is the number of completed steps, 0 to 4.
   ///
   /// @param start opens and closes a copy of the directory, from which the results are taken
   public static void interruptInstall(Path directory, int steps, Consumer<Path> start)

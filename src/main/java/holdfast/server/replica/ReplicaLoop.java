@@ -250,8 +250,7 @@ public final class ReplicaLoop {
       return false;
     }
     // A membership must be saved as committed before removed members are disconnected, and a
-    // rescued
-    // write before it is marked as done.
+    // rescued write before it is marked as done.
     boolean hasRows = driver.hasRows();
     boolean savesCommit =
         hasRows || replica.committedMembership().index() > store.savedCommitIndex();

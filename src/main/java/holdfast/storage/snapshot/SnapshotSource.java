@@ -219,8 +219,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     return cut[0] ? last[0] : upTo;
   }
 
-  /// Adds the log entries after the index `copied`. If this server has deleted the next ones, the
-  /// copy's log begins anew. Returns as `append`.
+  /// Adds the log entries after the index `copied`. Clears the copy's log first if the next entries
+  /// were compacted. Returns the id of the last added entry, or `upTo` if there is none.
   private long appendLog(RowBatch rows, long copied, long upTo) {
     long last = EntryId.indexOf(upTo);
     long after = copied;
