@@ -20,8 +20,10 @@ import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.StoreException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +120,11 @@ final class BackupCommand extends ConfiguredCommand {
                   copy.position().index(),
                   HumanUnits.utc(copy.time()),
                   copy.clusterId()));
+    } catch (EOFException | SocketException e) {
+      say(
+          "no backup was written: lost the connection to server %s; repeat the command"
+              .formatted(sources.getFirst().id()));
+      return ExitStatus.FAILED;
     }
     return downloadFiles(config, sources, file);
   }

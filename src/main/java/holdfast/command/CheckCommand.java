@@ -68,11 +68,12 @@ final class CheckCommand extends ConfiguredCommand {
       say("no server answers");
       return ExitStatus.FAILED;
     }
-    // All of them have applied this index.
+    // All that have a database have applied this index. The others fail the check.
     long logIndex =
         status.answers().stream()
             .flatMap(answer -> answer.own().stream())
             .mapToLong(own -> own.appliedIndex())
+            .filter(index -> index > 0)
             .min()
             .orElse(0);
     say("checking everything up to log index " + logIndex);

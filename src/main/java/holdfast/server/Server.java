@@ -59,6 +59,7 @@ import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
+import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
@@ -218,7 +219,12 @@ public final class Server implements AutoCloseable {
     this.encryption = ServerEncryption.start(config, own, keys, this::browserHosts, wallClock);
     this.replicaExecutor =
         new ReplicaExecutor(
-            replica, sessionRegistry, flushQueue, reads, () -> exit.complete(RESTART));
+            replica,
+            sessionRegistry,
+            flushQueue,
+            reads,
+            store::discardDamaged,
+            () -> exit.complete(RESTART));
     this.consistency = new ReadConsistency(replicaExecutor, reads);
     this.messagePurge = messagePurge(limits);
     this.scrubber = replica.addScrubber(surroundings.scrub(), scrubbedDatabase());
@@ -266,7 +272,10 @@ public final class Server implements AutoCloseable {
 
   private Scrubber.Database scrubbedDatabase() {
     return new Scrubber.Database(
-        store.check()::digests, replicaExecutor.loop()::commitStore, replicaExecutor::postFromPeer);
+        store.check()::digests,
+        replicaExecutor.loop()::commitStore,
+        replicaExecutor::postFromPeer,
+        new SnapshotInstall.UnverifiedMark(config.directory(self)));
   }
 
   private FileService files(Surroundings surroundings) {

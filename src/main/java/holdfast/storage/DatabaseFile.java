@@ -9,8 +9,11 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,13 @@ public final class DatabaseFile {
 
   /// A file with this suffix says that a running server found its database damaged.
   private static final String CONDEMNED = "-damaged";
+
+  // The database header: sqlite.org/fileformat.html, §1.3.
+  private static final int HEADER_BYTES = 100;
+  private static final int WRITE_VERSION_AT = 18;
+  private static final int WRITE_VERSION_MAX = 2;
+  private static final int SCHEMA_FORMAT_AT = 44;
+  private static final int SCHEMA_FORMAT_MAX = 4;
 
   private DatabaseFile() {}
 
@@ -81,6 +91,7 @@ public final class DatabaseFile {
   }
 
   private static void createOrCheck(DataDirectory data) throws IOException, StoreException {
+    checkHeader(data.main());
     try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
       if (Schema.isEmpty(main)) {
         main.run("PRAGMA page_size=" + Schema.PAGE_BYTES);
@@ -97,6 +108,17 @@ public final class DatabaseFile {
       }
       SnapshotState _ = SnapshotState.of(main);
       main.run("PRAGMA journal_mode=WAL");
+    }
+  }
+
+  /// SQLite reports damage to these fields as a read-only file or an unsupported format.
+  private static void checkHeader(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
+      if (Byte.toUnsignedInt(header.get(WRITE_VERSION_AT)) > WRITE_VERSION_MAX
+          || Integer.toUnsignedLong(header.getInt(SCHEMA_FORMAT_AT)) > SCHEMA_FORMAT_MAX) {
+        throw new DiskFailedException(file, "its header is invalid");
+      }
     }
   }
 

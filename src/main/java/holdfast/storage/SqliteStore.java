@@ -240,6 +240,19 @@ public final class SqliteStore implements Store, AutoCloseable {
         : logFiles.compact(upToIndex, keepBytes, writeAheadLog::sync);
   }
 
+  /// Discards the file that `failure` reports as damaged, if a restart can recover without it: the
+  /// database, or a log file whose entries are all in the database. Returns whether it did.
+  public boolean discardDamaged(DiskFailedException failure) {
+    Optional<Long> last =
+        failure.damagedFile().flatMap(logFiles::lastIndexOf).filter(at -> at <= committedIndex());
+    if (last.flatMap(index -> compact(index, 0)).isPresent()) {
+      log.warn(
+          "{}: deleted, since the database has its entries; check the disk", failure.getMessage());
+      return true;
+    }
+    return DatabaseFile.condemnIfDamaged(failure);
+  }
+
   @Override
   public long lastIndex() {
     return logFiles.last().index();

@@ -8,6 +8,7 @@ import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,6 +97,50 @@ final class LostDatabaseTest {
     assertFalse(hasPutAside(1));
     assertHasAllMessages(1);
     assertHasAllMessages(3);
+  }
+
+  @Test
+  void aPrimaryDiscardsADamagedOldLogFileAndSendsACopyInstead() throws Exception {
+    send("on all", 3);
+    servers.server(3).close();
+    for (int i = 0; i < 20; i++) {
+      send(LONG_TEXT, 1);
+    }
+    servers.endAll();
+    List<Path> logFiles;
+    try (Stream<Path> files = Files.list(directory(1).resolve("log"))) {
+      logFiles = files.sorted().toList();
+    }
+    // The last file is allocated but unused, and the one before it is the newest.
+    Path sealed = logFiles.get(logFiles.size() - 3);
+    overwrite(sealed, Files.size(sealed) / 2, 0xff);
+    servers.restart(1);
+    servers.restart(3);
+    for (int number : List.of(1, 3)) {
+      assertEquals(Server.RESTART, servers.server(number).awaitExit());
+      servers.server(number).close();
+      servers.restart(number);
+    }
+    assertFalse(Files.exists(sealed));
+    assertHasAllMessages(3);
+  }
+
+  @Test
+  void anInvalidHeaderIsDamage() throws Exception {
+    servers.endAll();
+    overwrite(directory(1).resolve("holdfast.db"), 18, 7);
+    overwrite(directory(2).resolve("holdfast.db"), 47, 9);
+    for (int number : List.of(1, 2)) {
+      servers.restart(number);
+      assertTrue(hasPutAside(number));
+    }
+  }
+
+  private static void overwrite(Path path, long offset, int value) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.seek(offset);
+      file.write(value);
+    }
   }
 
   @Test

@@ -146,6 +146,22 @@ final class ScrubTest {
   }
 
   @Test
+  void aCopyThatWasNeverComparedDoesNotOutvoteAServerThatWasAway() throws Exception {
+    start(ON_CHECK, "log.keep=1MiB");
+    await("a compaction", () -> !Files.exists(database(3).resolveSibling("log/0000000001")));
+    assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
+    forge(1, 1);
+    servers.endAll();
+    Files.delete(database(3));
+    servers.restart(1);
+    servers.restart(3);
+    install(3, exit(3));
+    servers.restart(2);
+    checkUntil("the warning", () -> warning().contains("no majority shows"));
+    assertEquals(List.of("forged", "original", "forged"), texts(1));
+  }
+
+  @Test
   void roundsEndWithoutAlarmUnderConstantChanges() throws Exception {
     start(OFTEN);
     AtomicBoolean isOver = new AtomicBoolean();

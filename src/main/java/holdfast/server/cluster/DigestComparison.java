@@ -39,6 +39,9 @@ final class DigestComparison {
   /// snapshot since.
   private final SortedMap<ServerId, Integer> groups = new TreeMap<>();
 
+  /// The servers of that round that were `ScrubGroup.unverified`.
+  private final Set<ServerId> copies = new TreeSet<>();
+
   /// The log index at which that round began; 0: no round is known.
   private long scrubIndex;
 
@@ -77,7 +80,9 @@ final class DigestComparison {
     if (index >= scrubIndex) {
       scrubIndex = index;
       groups.clear();
+      copies.clear();
       result.forEach(server -> groups.put(server.serverId(), server.group()));
+      result.stream().filter(ScrubGroup::unverified).map(ScrubGroup::serverId).forEach(copies::add);
     }
   }
 
@@ -91,7 +96,8 @@ final class DigestComparison {
       return Optional.empty();
     }
     List<ScrubGroup> result = new ArrayList<>();
-    groups.forEach((server, group) -> result.add(new ScrubGroup(server, group)));
+    groups.forEach(
+        (server, group) -> result.add(new ScrubGroup(server, group, copies.contains(server))));
     return Optional.of(new PeerFrame.ScrubResult(term, scrubIndex, result));
   }
 
@@ -100,9 +106,19 @@ final class DigestComparison {
     return groups.values().stream()
         .filter(group -> group != ScrubGroup.UNREADABLE)
         .map(this::inGroup)
-        .filter(servers -> isMajority(servers.stream().filter(membership::isVoter).count()))
+        .filter(servers -> isMajority(servers.stream().filter(this::isWitness).count()))
         .findFirst()
         .orElse(List.of());
+  }
+
+  private boolean isWitness(ServerId server) {
+    return membership.isVoter(server) && !copies.contains(server);
+  }
+
+  /// Whether the last round has confirmed this server's rows: by a majority, or by all voters.
+  boolean isSelfConfirmed() {
+    boolean isUnanimous = suspects().isEmpty() && groups.keySet().containsAll(membership.voters());
+    return groups.containsKey(self) && (isUnanimous || agreeing().contains(self));
   }
 
   private List<ServerId> inGroup(int group) {

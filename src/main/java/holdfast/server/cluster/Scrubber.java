@@ -8,6 +8,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.TableDigests;
+import holdfast.storage.snapshot.SnapshotInstall.UnverifiedMark;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -100,7 +101,8 @@ public final class Scrubber {
   ///
   /// @param open opens a connection to the database
   /// @param commit commits what is applied; called between two steps
-  public record Database(Supplier<TableDigests> open, Runnable commit, Executor replicaThread) {}
+  public record Database(
+      Supplier<TableDigests> open, Runnable commit, Executor replicaThread, UnverifiedMark mark) {}
 
   /// The rounds that this server has completed as primary, by result.
   public record Counts(long equal, long differing) {}
@@ -163,9 +165,17 @@ public final class Scrubber {
       case ScrubResult result -> {
         if (result.term() >= replica.term()
             && Timeline.of(result.term()).equals(Timeline.of(replica.term()))) {
-          digests.onScrubbed(result.index(), result.groups());
+          onResult(result.index(), result.groups());
         }
       }
+    }
+  }
+
+  private void onResult(long index, List<ScrubGroup> result) {
+    digests.onScrubbed(index, result);
+    // A result from before this start may be about another database.
+    if (reader.connection.isPresent() && digests.isSelfConfirmed()) {
+      reader.database.mark().clear();
     }
   }
 
@@ -387,8 +397,9 @@ public final class Scrubber {
 
     private void finish(long nowNanos) {
       List<ScrubGroup> result = new ArrayList<>();
-      groups.forEach((server, group) -> result.add(new ScrubGroup(server, group)));
-      digests.onScrubbed(firstIndex, result);
+      groups.forEach((server, group) ->
+          result.add(new ScrubGroup(server, group, replies.get(server).unverified())));
+      onResult(firstIndex, result);
       if (Set.copyOf(groups.values()).equals(Set.of(1))) {
         counts = new Counts(counts.equal() + 1, counts.differing());
         log.info(
@@ -468,7 +479,8 @@ public final class Scrubber {
                 ask.number(),
                 Optional.of(slice.digest()),
                 slice.next().stream().mapToObj(Long::toString).findFirst(),
-                TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos)));
+                TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos),
+                database.mark().isSet()));
       } catch (DiskFailedException | DiskFullException e) {
         return onFailure(ask, e);
       }
@@ -479,7 +491,8 @@ public final class Scrubber {
       log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
       return cause instanceof DiskFailedException failed && failed.damagedFile().isPresent()
           ? Optional.of(
-              new ScrubReply(ask.term(), ask.number(), Optional.empty(), Optional.empty(), 0))
+              new ScrubReply(
+                  ask.term(), ask.number(), Optional.empty(), Optional.empty(), 0, false))
           : Optional.empty();
     }
 

@@ -12,7 +12,6 @@ import holdfast.server.session.RequestRefused;
 import holdfast.server.session.SessionRegistry;
 import holdfast.server.session.WriteReply;
 import holdfast.server.session.WriteSession;
-import holdfast.storage.DatabaseFile;
 import holdfast.storage.Reads;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerInbox;
@@ -31,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The replica thread, and the only way for other threads to reach what it owns: the
@@ -51,12 +51,14 @@ public final class ReplicaExecutor {
   /// A read waits for the store's open transaction to be committed.
   private volatile boolean commitRequested;
 
-  /// @param restart called when the thread has ended because the database is damaged
+  /// @param discard discards a damaged file; returns whether a restart can recover without it
+  /// @param restart called when the thread has ended after that
   public ReplicaExecutor(
       ReplicaDriver driver,
       SessionRegistry sessions,
       FlushQueue flushQueue,
       Reads reads,
+      Predicate<DiskFailedException> discard,
       Runnable restart) {
     this.driver = driver;
     this.sessions = sessions;
@@ -64,7 +66,7 @@ public final class ReplicaExecutor {
     this.loop = driver.newLoop(deadlineNanos -> tasks.runUntil(deadlineNanos));
     this.thread =
         ProcessEnd.vitalThread("replica")
-            .unstarted(() -> runUntilDamage(flushQueue, reads, restart));
+            .unstarted(() -> runUntilDamage(flushQueue, reads, discard, restart));
   }
 
   // ---- tasks
@@ -180,11 +182,15 @@ public final class ReplicaExecutor {
     return !thread.isAlive() || thread.join(within);
   }
 
-  private void runUntilDamage(FlushQueue flushQueue, Reads reads, Runnable restart) {
+  private void runUntilDamage(
+      FlushQueue flushQueue,
+      Reads reads,
+      Predicate<DiskFailedException> discard,
+      Runnable restart) {
     try {
       runLoop(flushQueue, reads);
     } catch (DiskFailedException e) {
-      if (!DatabaseFile.condemnIfDamaged(e)) {
+      if (!discard.test(e)) {
         throw e;
       }
       tasks.close();

@@ -313,6 +313,14 @@ public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
     return files.stream().skip(dropped).mapToLong(LogFile::firstIndex).min().orElseThrow() - 1;
   }
 
+  /// The index up to which `compact` must go to delete the sealed file `path`; empty for any other.
+  public synchronized Optional<Long> lastIndexOf(Path path) {
+    int dropped = files.stream().map(file -> file.path).toList().indexOf(path) + 1;
+    return dropped > 0 && dropped < files.size()
+        ? Optional.of(startIndex(dropped))
+        : Optional.empty();
+  }
+
   public synchronized LogPosition last() {
     return summary.last();
   }

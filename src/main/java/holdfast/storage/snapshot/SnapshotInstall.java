@@ -49,6 +49,26 @@ public final class SnapshotInstall {
   /// Copied entries are appended to the log in steps of this size.
   private static final int STEP_BYTES = 64 << 10;
 
+  /// A file that exists from the install of a snapshot until other servers confirm its rows.
+  public record UnverifiedMark(Path directory) {
+    private Path file() {
+      return directory.resolve("snapshot.unverified");
+    }
+
+    public boolean isSet() {
+      return Files.exists(file());
+    }
+
+    /// A failure leaves the mark, and the next confirmation tries again.
+    public void clear() {
+      try {
+        Files.deleteIfExists(file());
+      } catch (IOException e) {
+        log.warn("cannot delete {}: {}", file(), e.getMessage());
+      }
+    }
+  }
+
   private SnapshotInstall() {}
 
   /// Installs the waiting snapshot, if there is one and it is useful. Otherwise deletes it.
@@ -77,6 +97,7 @@ public final class SnapshotInstall {
         }
       }
       files.noteInstalled(position.index());
+      DataDirectory.create(new UnverifiedMark(data.directory()).file());
       DataDirectory.delete(data.search());
       if (differs) {
         files.rename(data.main(), data.file(REPLACED));

@@ -210,8 +210,14 @@ public sealed interface PeerFrame {
   /// @param digest absent: SQLite reports the slice as corrupt
   /// @param next the key at which the next slice begins; absent at the end of the table
   /// @param tookUs how long hashing took
+  /// @param unverified see `ScrubGroup`
   record ScrubReply(
-      long term, long number, Optional<String> digest, Optional<String> next, long tookUs)
+      long term,
+      long number,
+      Optional<String> digest,
+      Optional<String> next,
+      long tookUs,
+      @As(UNLESS_ZERO) boolean unverified)
       implements ScrubFrame {
     public ScrubReply {
       next = next.map(key -> Long.toString(Long.parseLong(key)));
@@ -222,7 +228,10 @@ public sealed interface PeerFrame {
   record ScrubResult(long term, long index, List<ScrubGroup> groups) implements ScrubFrame {}
 
   /// Servers with the same `group` have equal rows, unless it is `UNREADABLE`.
-  record ScrubGroup(ServerId serverId, int group) {
+  ///
+  /// @param unverified its rows came from a snapshot that no round has confirmed. They would repeat
+  ///   the sender's damage, so they do not count towards a majority
+  record ScrubGroup(ServerId serverId, int group, @As(UNLESS_ZERO) boolean unverified) {
     public static final int UNREADABLE = 0;
   }
 

@@ -42,7 +42,7 @@ final class DigestComparisonTest {
     digests.onMembership(members(voters));
     List<PeerFrame.ScrubGroup> result = new ArrayList<>();
     for (int i = 0; i < groups.length; i++) {
-      result.add(new PeerFrame.ScrubGroup(id(i + 1), groups[i]));
+      result.add(new PeerFrame.ScrubGroup(id(i + 1), groups[i], false));
     }
     digests.onScrubbed(500, result);
   }

@@ -177,9 +177,10 @@ public class PeerCodecTest {
         new PeerFrame.Probe(0, 3, 12, List.of(new PeerFrame.MeasuredTrip(new ServerId(1), 90_123))),
         new PeerFrame.ProbeReply(0, 3),
         new PeerFrame.ScrubAsk(7, 3, "1.0", 77, "message", Long.toString(Long.MIN_VALUE)),
-        new PeerFrame.ScrubReply(7, 3, Optional.of("ab"), Optional.of("-5"), 900),
-        new PeerFrame.ScrubReply(7, 3, Optional.empty(), Optional.empty(), 0),
-        new PeerFrame.ScrubResult(7, 77, List.of(new PeerFrame.ScrubGroup(new ServerId(1), 2))),
+        new PeerFrame.ScrubReply(7, 3, Optional.of("ab"), Optional.of("-5"), 900, false),
+        new PeerFrame.ScrubReply(7, 3, Optional.empty(), Optional.empty(), 0, false),
+        new PeerFrame.ScrubResult(
+            7, 77, List.of(new PeerFrame.ScrubGroup(new ServerId(1), 2, false))),
         new PeerFrame.FileOffer(FILE),
         new PeerFrame.FileHeld(FILE),
         new PeerFrame.FileAsk(FILE, 4, 4_096),
