@@ -30,9 +30,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rows that change on a disk are found and repaired from the majority, and nothing else is.
+@Timeout(300)
 final class ScrubTest {
   private static final Scrubber.Settings OFTEN =
       new Scrubber.Settings(Duration.ZERO, Duration.ofMillis(300), 0);
@@ -133,7 +135,8 @@ final class ScrubTest {
   void aDamagedPrimarySendsNoCopyThatWouldMakeItTheMajority() throws Exception {
     start(ON_CHECK, "log.keep=1MiB");
     int primary = servers.primary();
-    int lost = primary % 3 + 1;
+    // Not server 1: `servers.primary()` asks it, and without a database it names none.
+    int lost = primary == 3 ? 2 : 3;
     Path first = database(lost).resolveSibling("log/0000000001");
     await("a compaction", () -> !Files.exists(first));
     forge(primary, 1);

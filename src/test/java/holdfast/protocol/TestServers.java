@@ -196,7 +196,11 @@ public final class TestServers implements AutoCloseable {
   /// Waits until the client's server knows the primary, which it returns.
   private static String awaitPrimary(RawClient client) throws IOException {
     String primary = primaryOf(client);
+    long deadline = System.nanoTime() + 2_000_000L * RawClient.PATIENCE_MS;
     while (primary.isEmpty()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the server names no primary");
+      }
       // Any account will do: the read is answered once there is a primary.
       client.ask("LOGIN", "{'username':'nobody','password':'none'}");
       primary = primaryOf(client);

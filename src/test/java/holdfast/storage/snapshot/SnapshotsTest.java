@@ -110,7 +110,14 @@ final class SnapshotsTest {
         assertEquals(log.compacted(), log.last());
         assertEquals(400, installed.snapshots().installed());
         assertEquals(
-            List.of("ballast", "holdfast.db", "lock", "log", "search.db", "snapshot.installed"),
+            List.of(
+                "ballast",
+                "holdfast.db",
+                "lock",
+                "log",
+                "search.db",
+                "snapshot.installed",
+                "snapshot.unverified"),
             mainFiles());
       }
     }
