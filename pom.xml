@@ -39,6 +39,7 @@
     <htm.version>3.1.1</htm.version>
     <junit.version>6.1.3</junit.version>
     <mockito.version>5.24.0</mockito.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <diffutils.version>4.18</diffutils.version>
     <typescript.version>6.0.3</typescript.version>
@@ -154,6 +155,12 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -6,12 +6,12 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder class="holdfast.check.LogEncoder">
+    <encoder class="holdfast.util.LogEncoder">
       <!-- A line break inside a text could pass for an event of its own. -->
       <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level [%thread] %logger{0}: %replace(%msg){'[\r\n]+', ' | '}%n</pattern>
     </encoder>
   </appender>
-  <appender name="queue" class="holdfast.check.LogQueue">
+  <appender name="queue" class="holdfast.util.LogQueue">
     <appender-ref ref="stderr"/>
   </appender>
   <logger name="org.jline" level="OFF"/>

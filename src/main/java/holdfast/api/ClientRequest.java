@@ -1,9 +1,9 @@
 package holdfast.api;
 
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.InviteCode;
-import holdfast.check.As;
+import holdfast.util.As;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package holdfast.api;
 
-import static holdfast.check.As.Form.FLAT;
-import static holdfast.check.As.Form.NULLABLE;
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.FLAT;
+import static holdfast.util.As.Form.NULLABLE;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.StoredFile;
-import holdfast.check.As;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.util.As;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package holdfast.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.chat.model.Digest;
-import holdfast.check.As;
-import holdfast.check.RecordShape;
+import holdfast.util.As;
+import holdfast.util.RecordShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

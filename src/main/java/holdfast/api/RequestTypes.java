@@ -1,6 +1,6 @@
 package holdfast.api;
 
-import holdfast.check.RecordShape;
+import holdfast.util.RecordShape;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;

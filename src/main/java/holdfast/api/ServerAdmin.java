@@ -1,11 +1,11 @@
 package holdfast.api;
 
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.StoredFile;
-import holdfast.check.As;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import holdfast.util.As;
 import java.util.Optional;
 
 /// An operator's request about servers: one of them, or which the cluster has.

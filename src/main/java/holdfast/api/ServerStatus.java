@@ -1,10 +1,10 @@
 package holdfast.api;
 
-import static holdfast.check.As.Form.FLAT;
+import static holdfast.util.As.Form.FLAT;
 
-import holdfast.check.As;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.As;
 import java.util.Optional;
 
 /// A row of STATUS: what is known of one member, its own figures or the last ones heard.

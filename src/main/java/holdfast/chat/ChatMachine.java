@@ -11,7 +11,7 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Timelines;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 

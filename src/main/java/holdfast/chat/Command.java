@@ -1,6 +1,6 @@
 package holdfast.chat;
 
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -9,7 +9,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
-import holdfast.check.As;
+import holdfast.util.As;
 import java.util.List;
 import java.util.Optional;
 

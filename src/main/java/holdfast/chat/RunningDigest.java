@@ -5,7 +5,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.Digest.DigestInput;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.security.MessageDigest;
 
 /// A chained digest over the index, command and outcome of everything applied. If the states of two

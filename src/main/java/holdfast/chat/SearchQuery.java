@@ -1,6 +1,6 @@
 package holdfast.chat;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package holdfast.client;
 
-import holdfast.check.Check;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.util.Check;
 import java.util.List;
 
 /// Settings of a client.

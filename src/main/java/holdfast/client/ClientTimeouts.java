@@ -1,7 +1,7 @@
 package holdfast.client;
 
 import holdfast.api.ClientRequest;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.time.Duration;
 
 /// Timeouts of a client, on the monotonic clock. Where a round trip to the server takes long, the

@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import holdfast.check.FileOwner;
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.LocalAddresses;
@@ -10,6 +9,7 @@ import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package holdfast.command;
 
-import holdfast.check.StandardOutput;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalSanitizer;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.ChatDump;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.StandardOutput;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package holdfast.command;
 
-import holdfast.check.ProcessEnd;
+import holdfast.util.ProcessEnd;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jline.utils.Signals;
 

@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.api.ServerStatus;
 import holdfast.config.ServerConfig;
+import holdfast.node.status.ServerHealth;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
@@ -10,7 +11,6 @@ import holdfast.operate.RestartOrder;
 import holdfast.operate.SilentServers;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.ServerHealth;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import holdfast.check.StandardOutput;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
 import holdfast.config.Enrollment;
@@ -15,6 +14,7 @@ import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.StandardOutput;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import holdfast.check.ProcessEnd;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
@@ -15,6 +14,7 @@ import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

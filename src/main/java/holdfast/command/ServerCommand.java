@@ -1,7 +1,5 @@
 package holdfast.command;
 
-import holdfast.check.LogEncoder;
-import holdfast.check.LogQueue;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.LocalAddresses;
@@ -11,6 +9,8 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import holdfast.util.LogEncoder;
+import holdfast.util.LogQueue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

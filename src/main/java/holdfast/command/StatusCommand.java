@@ -1,12 +1,12 @@
 package holdfast.command;
 
 import holdfast.api.ServerStatus;
-import holdfast.check.StandardOutput;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalSanitizer;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.SilentServers;
 import holdfast.replication.log.Timeline;
+import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package holdfast.command;
 
-import holdfast.check.LogQueue;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.Supervisor;
 import holdfast.replication.log.ServerId;
+import holdfast.util.LogQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

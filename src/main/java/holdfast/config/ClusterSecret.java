@@ -1,8 +1,8 @@
 package holdfast.config;
 
-import holdfast.check.Check;
-import holdfast.check.TextFile;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Check;
+import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.config;
 
-import holdfast.check.TextFile;
+import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package holdfast.config;
 
-import holdfast.check.TextFile;
 import holdfast.replication.log.ServerId;
+import holdfast.util.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package holdfast.config;
 
-import holdfast.check.FileOwner;
-import holdfast.check.OwnerOnly;
-import holdfast.check.TextFile;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
+import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;

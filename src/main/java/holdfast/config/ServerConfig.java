@@ -1,10 +1,10 @@
 package holdfast.config;
 
-import holdfast.check.FileOwner;
-import holdfast.check.TextFile;
 import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.FileOwner;
+import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,8 +1,8 @@
 package holdfast.console;
 
-import holdfast.check.StandardOutput;
-import holdfast.check.TextFile;
 import holdfast.client.ClientSettings;
+import holdfast.util.StandardOutput;
+import holdfast.util.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

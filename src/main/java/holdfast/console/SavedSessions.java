@@ -2,11 +2,11 @@ package holdfast.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.check.OwnerOnly;
-import holdfast.check.TextFile;
 import holdfast.client.HostPort;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.util.OwnerOnly;
+import holdfast.util.TextFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

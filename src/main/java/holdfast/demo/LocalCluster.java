@@ -1,11 +1,11 @@
 package holdfast.demo;
 
-import holdfast.check.ProcessEnd;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.JavaCommand;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package holdfast.demo;
 
-import holdfast.check.StandardOutput;
+import holdfast.util.StandardOutput;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;

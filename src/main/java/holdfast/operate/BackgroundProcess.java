@@ -1,7 +1,5 @@
 package holdfast.operate;
 
-import holdfast.check.FileOwner;
-import holdfast.check.OwnerOnly;
 import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
@@ -9,6 +7,8 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.transport.Listener;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

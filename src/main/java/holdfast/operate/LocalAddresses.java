@@ -1,10 +1,10 @@
 package holdfast.operate;
 
-import holdfast.check.OwnHost;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.OwnHost;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;

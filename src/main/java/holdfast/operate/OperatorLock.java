@@ -1,7 +1,7 @@
 package holdfast.operate;
 
-import holdfast.check.FileOwner;
-import holdfast.check.OwnerOnly;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,13 +1,13 @@
 package holdfast.operate;
 
 import holdfast.api.ServerStatus;
-import holdfast.check.OwnHost;
 import holdfast.client.HostPort;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
 import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.util.OwnHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

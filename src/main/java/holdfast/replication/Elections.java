@@ -1,6 +1,5 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.RoleState.Backup;
@@ -17,6 +16,7 @@ import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.Quorum;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package holdfast.replication;
 
-import holdfast.check.As;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.util.As;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -13,6 +12,7 @@ import holdfast.replication.member.MemberRules;
 import holdfast.replication.member.MemberRules.ChangeDenial;
 import holdfast.replication.member.MemberRules.ChangeStep;
 import holdfast.replication.member.Quorum;
+import holdfast.util.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

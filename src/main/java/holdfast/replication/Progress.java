@@ -1,8 +1,8 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Check;
 
 /// The replication progress of one other member, as the primary sees it, after etcd's
 /// `tracker.Progress`.

@@ -1,6 +1,5 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -17,6 +16,7 @@ import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
 import holdfast.replication.member.MemberRules.ChangeDenial;
 import holdfast.replication.member.MemberRules.ChangeStep;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

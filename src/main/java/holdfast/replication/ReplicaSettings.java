@@ -1,7 +1,7 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Set;
 

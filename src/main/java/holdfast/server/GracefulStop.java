@@ -1,15 +1,15 @@
 package holdfast.server;
 
 import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.node.ReplicaExecutor;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
 import holdfast.replication.Event;
 import holdfast.replication.Role;
-import holdfast.server.cluster.ClusterView;
-import holdfast.server.cluster.ClusterViews;
-import holdfast.server.replica.ReplicaExecutor;
-import holdfast.server.request.RequestGate;
-import holdfast.server.session.ClientConnection;
-import holdfast.server.session.ClientConnections;
-import holdfast.server.session.RequestRefused;
+import holdfast.service.request.RequestGate;
+import holdfast.session.ClientConnection;
+import holdfast.session.ClientConnections;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -2,11 +2,11 @@ package holdfast.server;
 
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
+import holdfast.gateway.metrics.HttpPort;
+import holdfast.gateway.metrics.ServerMetrics;
+import holdfast.gateway.web.HostCheck;
+import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
-import holdfast.server.cluster.ServerHealth;
-import holdfast.server.web.HostCheck;
-import holdfast.server.web.HttpPort;
-import holdfast.server.web.ServerMetrics;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -2,8 +2,8 @@ package holdfast.server;
 
 import holdfast.api.service.ChatService;
 import holdfast.config.ServerConfig;
+import holdfast.gateway.irc.IrcConnection;
 import holdfast.replication.log.Member;
-import holdfast.server.irc.IrcConnection;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;

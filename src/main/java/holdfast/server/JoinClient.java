@@ -9,6 +9,7 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.server.keys.ServerKeys;
 import holdfast.storage.SqliteStore;
 import holdfast.transport.PeerJoin;
 import holdfast.transport.PeerLinks;

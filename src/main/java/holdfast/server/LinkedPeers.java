@@ -3,10 +3,10 @@ package holdfast.server;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.Peers;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package holdfast.server;
 
 import holdfast.chat.model.ChatLimits;
-import holdfast.server.cluster.Applier;
+import holdfast.node.log.Applier;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.snapshot.StateFile;

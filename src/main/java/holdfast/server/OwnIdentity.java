@@ -1,7 +1,7 @@
 package holdfast.server;
 
+import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.Member;
-import holdfast.server.cluster.ClusterViews;
 import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;

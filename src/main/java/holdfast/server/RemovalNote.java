@@ -1,7 +1,7 @@
 package holdfast.server;
 
-import holdfast.check.OwnerOnly;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package holdfast.server;
 
-import holdfast.check.OwnHost;
 import holdfast.config.ConfigException;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.replication.member.MemberChange;
-import holdfast.server.cluster.ChangeResult;
 import holdfast.transport.PeerLinks;
+import holdfast.util.OwnHost;
 import holdfast.wire.peer.PeerIdentity;
 import java.util.Map;
 import java.util.Optional;

@@ -5,6 +5,8 @@ import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.server.keys.ServerEncryption;
+import holdfast.server.keys.ServerKeys;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.transport.PeerInbox;

@@ -1,17 +1,17 @@
 package holdfast.server;
 
-import holdfast.check.FileOwner;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ServerConfig;
+import holdfast.node.members.ClusterFounding;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.ClusterFounding;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.FileOwner;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Path;

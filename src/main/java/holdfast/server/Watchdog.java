@@ -1,11 +1,11 @@
 package holdfast.server;
 
 import holdfast.api.ErrorCode;
-import holdfast.check.Durations;
-import holdfast.server.cluster.ClusterViews;
-import holdfast.server.cluster.ClusterViews.ReplicaHeartbeat;
-import holdfast.server.request.RequestGate;
-import holdfast.server.session.ClientConnections;
+import holdfast.node.status.ClusterViews;
+import holdfast.node.status.ClusterViews.ReplicaHeartbeat;
+import holdfast.service.request.RequestGate;
+import holdfast.session.ClientConnections;
+import holdfast.util.Durations;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

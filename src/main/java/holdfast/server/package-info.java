@@ -1,8 +1,7 @@
-/// A running server. [Server] creates the parts, connects them and closes them; `docs/DESIGN.md`
-/// lists the threads.
+/// Starts and stops a server. [Server] opens the data directory and the ports, creates the parts
+/// and connects them; `docs/DESIGN.md` lists the threads.
 ///
-/// The sub-packages, lowest first: `cluster` (shared state, snapshots, founding, backups),
-/// `session` (client connections and their events), `replica` (the replica thread), `files` (the
-/// files of messages), `request` (login, and the handlers of requests), `irc` and `web` (the
-/// protocols). Each uses only those before it.
+/// A request travels from `gateway` (a protocol becomes requests) through `service` (requests
+/// become commands and answers) to `node` (the replica thread). `session` knows who is connected.
+/// None of them imports this package.
 package holdfast.server;

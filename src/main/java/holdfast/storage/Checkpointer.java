@@ -1,12 +1,12 @@
 package holdfast.storage;
 
-import holdfast.check.LogThrottle;
-import holdfast.check.ProcessEnd;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.SyncedFile;
 import holdfast.storage.sqlite.Threads;
+import holdfast.util.LogThrottle;
+import holdfast.util.ProcessEnd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package holdfast.storage;
 
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.StoredFile;
-import holdfast.check.FileOwner;
-import holdfast.check.OwnerOnly;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package holdfast.storage;
 
-import holdfast.check.Check;
 import holdfast.storage.log.LogFiles;
+import holdfast.util.Check;
 import java.time.Duration;
 import java.time.InstantSource;
 

@@ -1,7 +1,7 @@
 package holdfast.transport;
 
-import holdfast.check.ProcessEnd;
 import holdfast.transport.tls.SocketStream;
+import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

@@ -1,6 +1,6 @@
 package holdfast.transport;
 
-import holdfast.check.ProcessEnd;
+import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,12 +1,12 @@
 package holdfast.transport;
 
 import holdfast.api.ServerStatus;
-import holdfast.check.Durations;
-import holdfast.check.ProcessEnd;
 import holdfast.transport.Handshake.HandshakeException;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SocketStream;
 import holdfast.transport.tls.SocketStream.PlainStream;
+import holdfast.util.Durations;
+import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.ConnectException;

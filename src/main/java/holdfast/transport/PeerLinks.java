@@ -132,6 +132,9 @@ public final class PeerLinks implements AutoCloseable {
     /// The code of a second process with the data directory of a server that runs elsewhere.
     public static final String COPY = "COPY";
 
+    /// The code of a server that has never been a member.
+    public static final String NOT_A_MEMBER = "NOT_A_MEMBER";
+
     /// The code of a server that was removed from the cluster.
     public static final String REMOVED = "REMOVED";
   }

@@ -16,7 +16,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
-import holdfast.check.Cases;
+import holdfast.util.Cases;
 import holdfast.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -11,7 +11,7 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -8,7 +8,7 @@ import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.ServerConfig;
+import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.JoinClient;
 import holdfast.server.Server;
-import holdfast.server.cluster.ChangeResult;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package holdfast.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.check.StandardOutput;
+import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

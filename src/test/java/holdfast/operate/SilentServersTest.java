@@ -46,7 +46,7 @@ final class SilentServersTest {
             """
             2026-12-23T01:40:53.138Z ERROR [last-words] ProcessEnd: thread replica failed, which ends this server: data: removed
             holdfast.storage.sqlite.DiskFailedException: data: removed
-            \tat holdfast.server.cluster.ServerStatsProbe.now(ServerStatsProbe.java:56)
+            \tat holdfast.node.status.ServerStatsProbe.now(ServerStatsProbe.java:56)
             \tat holdfast.server.replica.PeriodicTasks.publish(PeriodicTasks.java:173)
             \tat holdfast.server.replica.PeriodicTasks.run(PeriodicTasks.java:151)
             """));

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.Server;
 import holdfast.server.StartException;
-import holdfast.server.cluster.ChangeResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import holdfast.protocol.PushService.Device;
 import holdfast.protocol.TestServers.Door;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
-import holdfast.server.session.PushSender;
+import holdfast.service.push.PushSender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

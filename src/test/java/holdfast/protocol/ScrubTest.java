@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.node.repair.Scrubber;
 import holdfast.operate.Poll;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
-import holdfast.server.cluster.Scrubber;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.Server;
-import holdfast.server.cluster.ChangeResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.node.members.ChangeResult;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.server.cluster.ChangeResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

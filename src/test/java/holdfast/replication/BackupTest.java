@@ -6,7 +6,6 @@ import static holdfast.replication.TestLog.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import holdfast.check.Check;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage.Commit;
 import holdfast.replication.PeerMessage.ElectionTiming;
@@ -17,6 +16,7 @@ import holdfast.replication.PeerMessage.ReplicateAck;
 import holdfast.replication.PeerMessage.ReplicateConflict;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ReplicatedLog.EntriesLostException;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.check.Check;
 import holdfast.replication.PeerMessage.Heartbeat;
 import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
@@ -18,6 +17,7 @@ import holdfast.replication.PeerMessage.ReplicateConflict;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.member.MemberChange;
 import holdfast.replication.member.MemberRules.ChangeStep;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

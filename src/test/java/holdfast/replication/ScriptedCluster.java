@@ -1,10 +1,10 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

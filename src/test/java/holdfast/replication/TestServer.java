@@ -1,12 +1,12 @@
 package holdfast.replication;
 
-import holdfast.check.Check;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

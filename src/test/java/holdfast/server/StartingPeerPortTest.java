@@ -11,6 +11,7 @@ import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.protocol.FreePorts;
 import holdfast.replication.log.ServerId;
+import holdfast.server.keys.ServerKeys;
 import holdfast.storage.StoreBench;
 import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;

@@ -1,6 +1,6 @@
 package holdfast.simulation;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 

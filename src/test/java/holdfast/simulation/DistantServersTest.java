@@ -3,8 +3,8 @@ package holdfast.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.check.Cases;
 import holdfast.replication.ReplicaSettings;
+import holdfast.util.Cases;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;

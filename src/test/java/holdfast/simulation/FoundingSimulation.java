@@ -1,10 +1,10 @@
 package holdfast.simulation;
 
+import holdfast.node.members.ChangeResult;
+import holdfast.node.members.ClusterFounding;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.ChangeResult;
-import holdfast.server.cluster.ClusterFounding;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -12,7 +12,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.server.cluster.AppliedEntry;
+import holdfast.session.AppliedEntry;
 import holdfast.wire.CommandCodec;
 import java.util.Arrays;
 import java.util.Collection;

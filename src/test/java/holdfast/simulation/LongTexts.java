@@ -1,15 +1,15 @@
 package holdfast.simulation;
 
 import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
-import holdfast.server.session.PendingWrite;
-import holdfast.server.session.RequestRefused;
-import holdfast.server.session.WriteReply;
-import holdfast.server.session.WriteSession;
+import holdfast.session.PendingWrite;
+import holdfast.session.WriteReply;
+import holdfast.session.WriteSession;
 import holdfast.wire.CommandCodec;
 import java.util.Optional;
 import java.util.OptionalInt;

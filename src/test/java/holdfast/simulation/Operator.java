@@ -1,9 +1,9 @@
 package holdfast.simulation;
 
+import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.member.MemberChange;
-import holdfast.server.cluster.ChangeResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package holdfast.simulation;
 
+import holdfast.node.members.PrimaryPlacement;
 import holdfast.replication.Event;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.log.ServerId;
-import holdfast.server.replica.PrimaryPlacement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

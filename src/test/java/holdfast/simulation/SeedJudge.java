@@ -1,6 +1,6 @@
 package holdfast.simulation;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.function.LongFunction;
 
 /// Runs a seed and says what it broke, or "" if nothing. Public and without types of its own in

@@ -1,6 +1,13 @@
 package holdfast.simulation;
 
+import holdfast.api.ServerEvent;
 import holdfast.api.ServerStatus.ServerStats;
+import holdfast.node.PeerLinkHandler;
+import holdfast.node.ReplicaDriver;
+import holdfast.node.ReplicaLoop;
+import holdfast.node.host.Host;
+import holdfast.node.members.ClusterFounding;
+import holdfast.node.status.ClusterView;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
@@ -8,18 +15,12 @@ import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.server.cluster.AppliedEntry;
-import holdfast.server.cluster.ClusterFounding;
-import holdfast.server.cluster.ClusterView;
-import holdfast.server.cluster.Host;
-import holdfast.server.cluster.LocalClients;
-import holdfast.server.cluster.Peers;
-import holdfast.server.replica.PeerLinkHandler;
-import holdfast.server.replica.ReplicaDriver;
-import holdfast.server.replica.ReplicaLoop;
+import holdfast.session.AppliedEntry;
+import holdfast.session.LocalClients;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.Peers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -343,7 +344,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   public void setVisible(long id) {}
 
   @Override
-  public void pushCluster(ClusterView view) {}
+  public void pushCluster(ServerEvent.Cluster event, boolean isPrimary) {}
 
   @Override
   public void onTime(long nowNanos, Predicate<byte[]> propose) {}

@@ -1,6 +1,5 @@
 package holdfast.simulation;
 
-import holdfast.check.Check;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.simulation.Disk.Snapshot;
@@ -8,6 +7,7 @@ import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Schema;
+import holdfast.util.Check;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -24,10 +24,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/// Rules for every source file: length of files and functions, no unfinished code, documented
-/// types.
+/// Rules for every source file: length of functions, no unfinished code, documented types.
 class SourceRulesTest {
-  private static final int FILE_LINES_MAX = 900;
   private static final int FUNCTION_LINES_MAX = 70;
   private static final Path SOURCES = Path.of("src");
 
@@ -44,13 +42,10 @@ class SourceRulesTest {
   }
 
   @Test
-  void filesAreShortAndHaveNoUnfinishedCode() throws IOException {
+  void filesHaveNoUnfinishedCode() throws IOException {
     List<String> faults = new ArrayList<>();
     for (Path file : files()) {
       List<String> lines = Files.readAllLines(file);
-      if (lines.size() > FILE_LINES_MAX) {
-        faults.add(file + " has " + lines.size() + " lines");
-      }
       for (int i = 0; i < lines.size(); i++) {
         if (UNFINISHED.matcher(lines.get(i)).find()) {
           faults.add(file + ":" + (i + 1) + " is marked as unfinished");

@@ -28,51 +28,36 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Architecture rules: which package may use which (docs/DESIGN.md, Packages).
 class TidyTest {
-  /// The packages that each package may import besides itself and `check`.
+  /// The packages that each package may import besides itself and `util`, lowest first.
   private static final Map<String, Set<String>> MAY_IMPORT =
       new TreeMap<>(
           Map.ofEntries(
-              Map.entry("check", Set.of()),
-              Map.entry("replication", Set.of()),
-              Map.entry("chat", Set.of()),
-              Map.entry("api", Set.of("chat", "replication")),
-              Map.entry("wire", Set.of("api", "chat", "replication")),
-              Map.entry("storage", Set.of("chat", "replication")),
-              Map.entry("transport", Set.of("api", "wire")),
-              Map.entry("config", Set.of("replication")),
-              Map.entry(
+              row("util", ""),
+              row("replication", ""),
+              row("chat", ""),
+              row("api", "chat replication"),
+              row("wire", "api chat replication"),
+              row("storage", "chat replication"),
+              row("transport", "api wire"),
+              row("config", "replication"),
+              row("session", "chat replication api wire storage transport"),
+              row("node", "config chat replication api wire storage transport session"),
+              row("service", "config chat replication api wire storage transport session node"),
+              row("gateway", "chat replication api wire storage transport session node service"),
+              row(
                   "server",
-                  Set.of("config", "chat", "replication", "api", "wire", "storage", "transport")),
-              Map.entry("client", Set.of("api", "wire", "transport")),
-              Map.entry("console", Set.of("client", "api", "wire")),
-              Map.entry(
-                  "operate",
-                  Set.of(
-                      "config",
-                      "api",
-                      "wire",
-                      "replication",
-                      "storage",
-                      "server",
-                      "transport",
-                      "client")),
-              Map.entry(
-                  "demo", Set.of("config", "operate", "client", "api", "wire", "replication")),
-              Map.entry(
+                  "config chat replication api wire storage transport session node service gateway"),
+              row("client", "api wire transport"),
+              row("console", "client api wire"),
+              row("operate", "config api wire replication storage server transport client"),
+              row("demo", "config operate client api wire replication"),
+              row(
                   "command",
-                  Set.of(
-                      "config",
-                      "chat",
-                      "replication",
-                      "api",
-                      "wire",
-                      "storage",
-                      "transport",
-                      "server",
-                      "client",
-                      "console",
-                      "operate",
-                      "demo"))));
+                  "config chat replication api wire storage transport server client console operate demo node")));
+
+  private static Map.Entry<String, Set<String>> row(String name, String imports) {
+    return Map.entry(name, Set.of(imports.split(" ", -1)));
+  }
 
   private static JavaClasses classes;
 
@@ -82,7 +67,7 @@ class TidyTest {
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("holdfast");
-    assertTrue(classes.contain("holdfast.check.Check"));
+    assertTrue(classes.contain("holdfast.util.Check"));
   }
 
   @Test
@@ -109,7 +94,7 @@ class TidyTest {
       List<String> forbidden = new ArrayList<>(List.of("holdfast"));
       for (String other : MAY_IMPORT.keySet()) {
         boolean allowed =
-            other.equals(row.getKey()) || other.equals("check") || row.getValue().contains(other);
+            other.equals(row.getKey()) || other.equals("util") || row.getValue().contains(other);
         if (!allowed) {
           forbidden.add("holdfast." + other + "..");
         }
@@ -136,9 +121,9 @@ class TidyTest {
             .and()
             .doNotHaveFullyQualifiedName("holdfast.operate.LogFile")
             .and()
-            .doNotHaveFullyQualifiedName("holdfast.check.ProcessEnd")
+            .doNotHaveFullyQualifiedName("holdfast.util.ProcessEnd")
             .and()
-            .doNotHaveFullyQualifiedName("holdfast.check.StandardOutput")
+            .doNotHaveFullyQualifiedName("holdfast.util.StandardOutput")
             .should()
             .accessField(System.class, "out")
             .orShould()
@@ -190,7 +175,7 @@ class TidyTest {
     check(
         noClasses()
             .that()
-            .resideInAnyPackage("holdfast.server.session..", "holdfast.server.request..")
+            .resideInAnyPackage("holdfast.session..", "holdfast.service..", "holdfast.node..")
             .should()
             .dependOnClassesThat()
             .haveFullyQualifiedName("holdfast.wire.ClientCodec")
@@ -199,7 +184,17 @@ class TidyTest {
             .haveFullyQualifiedName("holdfast.transport.LineChannel")
             .orShould()
             .dependOnClassesThat()
-            .resideInAnyPackage("holdfast.server.web..", "tools.jackson.."));
+            .resideInAnyPackage("holdfast.gateway.."));
+    // The bodies of webhooks are JSON in other people's formats.
+    check(
+        noClasses()
+            .that()
+            .resideInAnyPackage("holdfast.session..", "holdfast.service..")
+            .and()
+            .resideOutsideOfPackage("holdfast.service.webhook")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("tools.jackson.."));
     check(
         noClasses()
             .that()

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import holdfast.api.OkPayload;
-import holdfast.check.Cases;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Cases;
 import holdfast.wire.ClientCodec.RequestFrame;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
 import holdfast.wire.peer.HandshakeCodec;

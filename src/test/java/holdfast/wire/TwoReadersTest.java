@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.chat.Command;
-import holdfast.check.Cases;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Cases;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;

@@ -1,4 +1,4 @@
-/// The chat service as protocols use it. The JSON protocol (`server.web`) is its first user.
+/// The chat service as protocols use it. The JSON protocol (`gateway.json`) is its first user.
 ///
 /// A protocol is a class for one connection. It opens a [ChatSession] on the connection's
 /// [ClientChannel], makes a [holdfast.api.ClientRequest] of what the client sends, and encodes what

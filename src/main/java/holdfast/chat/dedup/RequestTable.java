@@ -4,7 +4,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RequestKey;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,8 +1,8 @@
 package holdfast.chat.model;
 
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
-import holdfast.check.As;
+import holdfast.util.As;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package holdfast.chat.model;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 
 /// The limits that the rules apply. Outcomes depend on them, so they must be the same on every
 /// server of a cluster.

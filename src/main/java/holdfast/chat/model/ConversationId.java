@@ -1,6 +1,6 @@
 package holdfast.chat.model;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 
 /// The id of a conversation. For a direct one: the two accounts, lower id first (equal: notes to
 /// oneself). For a room: `low` is 0 and `high` the room's id. It consists of ids that never change,

@@ -1,6 +1,6 @@
 package holdfast.chat.model;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 
 /// The id of a command, and of the account, room or message that it created. It is the command's
 /// timeline and log index, packed into 63 bits so that it can be a row key: 12 bits timeline

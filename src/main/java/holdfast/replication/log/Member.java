@@ -1,6 +1,6 @@
 package holdfast.replication.log;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.Optional;
 
 /// A member of the cluster. `key` is the random identity of its data directory (128 bits, hex),

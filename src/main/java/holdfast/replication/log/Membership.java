@@ -1,6 +1,6 @@
 package holdfast.replication.log;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

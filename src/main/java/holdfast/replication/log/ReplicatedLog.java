@@ -1,10 +1,10 @@
 package holdfast.replication.log;
 
-import holdfast.check.Check;
-import holdfast.check.ProcessEnd.LostData;
 import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.Membership.MembershipReader;
 import holdfast.replication.log.StoredLog.LogReader;
+import holdfast.util.Check;
+import holdfast.util.ProcessEnd.LostData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package holdfast.replication.log;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 
 /// A server's number, 1 to 4095. It is never assigned twice in a cluster. On the wire it is a
 /// decimal string.

@@ -1,6 +1,6 @@
 package holdfast.replication.log;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.Comparator;
 
 /// A part of the cluster's history that one server founded alone: the upper 24 bits of every term

@@ -3,8 +3,8 @@ package holdfast.storage.chat;
 import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Timelines;
-import holdfast.check.Check;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.util.Check;
 import java.util.List;
 import java.util.Optional;
 

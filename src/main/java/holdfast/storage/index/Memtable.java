@@ -1,7 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableSet;

@@ -1,12 +1,12 @@
 package holdfast.storage.log;
 
-import holdfast.check.OwnerOnly;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.util.OwnerOnly;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

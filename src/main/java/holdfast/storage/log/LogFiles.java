@@ -1,8 +1,5 @@
 package holdfast.storage.log;
 
-import holdfast.check.Check;
-import holdfast.check.OwnerOnly;
-import holdfast.check.ProcessEnd;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -14,6 +11,9 @@ import holdfast.storage.log.LogFile.Step;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.util.Check;
+import holdfast.util.OwnerOnly;
+import holdfast.util.ProcessEnd;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,8 +1,8 @@
 package holdfast.storage.log;
 
-import holdfast.check.Check;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.util.Check;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

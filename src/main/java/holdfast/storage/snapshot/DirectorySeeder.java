@@ -2,7 +2,6 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
 import holdfast.chat.model.EntryId;
-import holdfast.check.OwnerOnly;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
@@ -12,6 +11,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package holdfast.storage.snapshot;
 
-import holdfast.check.FileOwner;
-import holdfast.check.OwnerOnly;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package holdfast.storage.snapshot;
 
-import holdfast.check.OwnerOnly;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.Membership.MembershipReader;
@@ -14,6 +13,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.storage.snapshot;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

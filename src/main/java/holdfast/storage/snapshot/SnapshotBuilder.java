@@ -1,6 +1,5 @@
 package holdfast.storage.snapshot;
 
-import holdfast.check.Check;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -10,6 +9,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Check;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package holdfast.storage.sqlite;
 
-import holdfast.check.FileOwner;
-import holdfast.check.OwnerOnly;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

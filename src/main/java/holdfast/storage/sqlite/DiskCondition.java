@@ -1,6 +1,6 @@
 package holdfast.storage.sqlite;
 
-import holdfast.check.LatencyHistogram;
+import holdfast.util.LatencyHistogram;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

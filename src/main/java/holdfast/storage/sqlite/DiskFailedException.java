@@ -1,6 +1,6 @@
 package holdfast.storage.sqlite;
 
-import holdfast.check.ProcessEnd.LostData;
+import holdfast.util.ProcessEnd.LostData;
 import java.nio.file.Path;
 import java.util.Optional;
 

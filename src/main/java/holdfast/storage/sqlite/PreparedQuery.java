@@ -1,6 +1,6 @@
 package holdfast.storage.sqlite;
 
-import holdfast.check.Check;
+import holdfast.util.Check;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

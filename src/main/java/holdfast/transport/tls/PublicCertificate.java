@@ -1,6 +1,6 @@
 package holdfast.transport.tls;
 
-import holdfast.check.TextFile;
+import holdfast.util.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package holdfast.transport.tls;
 
-import holdfast.check.TextFile;
 import holdfast.transport.tls.ClusterAuthority.ChainCheck;
 import holdfast.transport.tls.SocketStream.PlainStream;
 import holdfast.transport.tls.TlsStream.TlsSettings;
+import holdfast.util.TextFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

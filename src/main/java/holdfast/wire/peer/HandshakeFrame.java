@@ -1,9 +1,9 @@
 package holdfast.wire.peer;
 
-import static holdfast.check.As.Form.FLAT;
+import static holdfast.util.As.Form.FLAT;
 
-import holdfast.check.As;
 import holdfast.replication.log.Member;
+import holdfast.util.As;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package holdfast.wire.peer;
 
 import holdfast.api.ErrorCode;
-import holdfast.check.Check;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.member.MemberChange;
+import holdfast.util.Check;
 import holdfast.wire.FrameException;
 import holdfast.wire.JsonWriter;
 import holdfast.wire.RecordCodec;

@@ -1,18 +1,18 @@
 package holdfast.wire.peer;
 
-import static holdfast.check.As.Form.FLAT;
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.FLAT;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStatus;
 import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
-import holdfast.check.As;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.member.MemberChange;
+import holdfast.util.As;
 import java.util.List;
 import java.util.Optional;
 

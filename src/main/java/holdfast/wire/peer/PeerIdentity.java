@@ -1,10 +1,10 @@
 package holdfast.wire.peer;
 
-import static holdfast.check.As.Form.FLAT;
-import static holdfast.check.As.Form.NULLABLE;
-import static holdfast.check.As.Form.UNLESS_ZERO;
+import static holdfast.util.As.Form.FLAT;
+import static holdfast.util.As.Form.NULLABLE;
+import static holdfast.util.As.Form.UNLESS_ZERO;
 
-import holdfast.check.As;
+import holdfast.util.As;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import java.util.Locale;

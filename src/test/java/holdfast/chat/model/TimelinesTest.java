@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
-import holdfast.check.Check;
 import holdfast.replication.log.Timeline;
+import holdfast.util.Check;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.check.Check;
 import holdfast.replication.TestLog;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package holdfast.replication.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.check.Cases;
 import holdfast.replication.TestLog;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
+import holdfast.util.Cases;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.check.Cases;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.util.Cases;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
 import holdfast.chat.model.EntryId;
-import holdfast.check.Cases;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.DatabaseCheck;
@@ -20,6 +19,7 @@ import holdfast.storage.chat.ChatModel;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Cases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,83 @@
+package holdfast.api.service;
+
+import holdfast.api.ErrorCode;
+import holdfast.chat.model.Outcome;
+import java.util.OptionalLong;
+
+/// Thrown where a request is refused. This is an expected outcome, so it has no stack trace.
+public final class RequestRefused extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final ErrorCode code;
+  private final long retryAfterMs;
+
+  public RequestRefused(ErrorCode code, String message) {
+    this(code, message, -1);
+  }
+
+  public RequestRefused(ErrorCode code, String message, long retryAfterMs) {
+    super(message, null, false, false);
+    this.code = code;
+    this.retryAfterMs = retryAfterMs;
+  }
+
+  /// The refusal of a write by the chat's rules.
+  public static RequestRefused of(Outcome.Refused refused) {
+    return new RequestRefused(ErrorCode.valueOf(refused.code().name()), refused.message());
+  }
+
+  public static RequestRefused shuttingDown() {
+    return new RequestRefused(
+        ErrorCode.SHUTTING_DOWN, "this server is stopping; repeat the request at another server");
+  }
+
+  public ErrorCode code() {
+    return code;
+  }
+
+  /// What the client is told.
+  public Answer.Refused answer() {
+    return new Answer.Refused(
+        code,
+        getMessage(),
+        retryAfterMs < 0 ? OptionalLong.empty() : OptionalLong.of(retryAfterMs));
+  }
+
+  /// Whether the refusal depends on something being absent or outdated. A server that may lag must
+  /// confirm a read index before it sends such a refusal (PROTOCOL, Any server).
+  public boolean restsOnAbsence() {
+    return switch (code) {
+      case NO_SUCH_USER,
+          NO_SUCH_ROOM,
+          NO_SUCH_MESSAGE,
+          FILE_MISSING,
+          NOT_A_MEMBER,
+          BAD_CREDENTIALS ->
+          true;
+      case BAD_FRAME,
+          FRAME_TOO_LARGE,
+          UNKNOWN_TYPE,
+          BAD_REQUEST,
+          NOT_LOGGED_IN,
+          PASSWORD_EXPIRED,
+          USERNAME_TAKEN,
+          INVITE_CODE_NEEDED,
+          ROOM_EXISTS,
+          BLOCKED,
+          FORBIDDEN,
+          LIMIT,
+          INTERNAL,
+          FORGOTTEN,
+          TLS_REQUIRED,
+          RATE_LIMITED,
+          BUSY,
+          NO_PRIMARY,
+          BEHIND,
+          TIMEOUT,
+          DISK_FULL,
+          SLOW_CONSUMER,
+          SHUTTING_DOWN ->
+          false;
+    };
+  }
+}

@@ -1,0 +1,447 @@
+package holdfast.gateway.irc;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.EventCursor;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerEvent;
+import holdfast.api.service.SharedEvent;
+import holdfast.gateway.irc.IrcClient.Capability;
+import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.ServerLine.Numeric;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Decides which events an IRC client sees, and shows them as lines. What the client missed comes
+/// as messages only: rooms are shown as they are now.
+final class EventStream {
+  /// Older messages have their age in hours.
+  private static final int MINUTES_MAX = 120;
+
+  private static final byte[] NOTHING = {};
+
+  private final IrcClient client;
+  private final DevicePlace place;
+
+  /// Events are shown. Before that, the client is still being told of its rooms.
+  private volatile boolean isOpen;
+
+  /// The last user who was shown as gone, and by which command.
+  private volatile String lastQuit = "";
+
+  /// Events up to this cursor happened before the client was told of its rooms.
+  private volatile String missedUntil = "";
+
+  EventStream(IrcClient client) {
+    this.client = client;
+    this.place = new DevicePlace(client);
+  }
+
+  DevicePlace place() {
+    return place;
+  }
+
+  /// From now on events are shown.
+  ///
+  /// @param until the last one that is older than what the client was told of its rooms
+  void open(String until) {
+    missedUntil = until;
+    isOpen = true;
+  }
+
+  /// The lines that show an event. Called on the replica thread, or while the client catches up.
+  byte[] event(SharedEvent event) {
+    if (!isOpen) {
+      return NOTHING;
+    }
+    return switch (event.event()) {
+      case ServerEvent.Message message -> message(event, message);
+      case ServerEvent.Room room -> isMissed(room.cursor()) ? NOTHING : room(event, room);
+      case ServerEvent.Presence presence -> presence(event, presence);
+      case ServerEvent.Announcement _ -> event.in(EventLines.of(client));
+      case ServerEvent.MessageEdited edited -> isMissed(edited.cursor()) ? NOTHING : edited(edited);
+      case ServerEvent.MessageDeleted deleted ->
+          isMissed(deleted.cursor()) ? NOTHING : show(deleted.cursor(), deleted(deleted));
+      case ServerEvent.Reaction reaction ->
+          isMissed(reaction.cursor()) ? NOTHING : show(reaction.cursor(), reaction(reaction));
+      case ServerEvent.Read read -> read(read);
+      case ServerEvent.Typing typing ->
+          client.has(Capability.MESSAGE_TAGS)
+              ? encode(tagmsg(typing.conversation(), typing.username()).with("+typing", "active"))
+              : NOTHING;
+      case ServerEvent.Profile(String username, Optional<String> name, _) ->
+          client.has(Capability.SETNAME)
+              ? encode(
+                  new ServerLine(
+                      client.shared().source(username), "SETNAME", name.orElse(username)))
+              : NOTHING;
+      case ServerEvent.Cluster _ -> NOTHING;
+    };
+  }
+
+  private boolean isMissed(String cursor) {
+    return !missedUntil.isEmpty() && !EventCursor.isAfter(cursor, missedUntil);
+  }
+
+  private byte[] encode(ServerLine line) {
+    return line.encode(client.capabilities());
+  }
+
+  private byte[] presence(SharedEvent event, ServerEvent.Presence presence) {
+    String name = presence.username();
+    if (!client.monitored().contains(name)) {
+      return event.in(EventLines.of(client).forAnybody());
+    }
+    Numeric numeric = presence.online() ? Numeric.MONITOR_ONLINE : Numeric.MONITOR_OFFLINE;
+    String shown = presence.online() ? client.shared().source(name) : name;
+    return encode(new ServerLine(client.server(), numeric.code(), client.nick(), shown));
+  }
+
+  private byte[] message(SharedEvent event, ServerEvent.Message message) {
+    if (message.deleted() || isShownAlready(message)) {
+      return NOTHING;
+    }
+    byte[] lines = show(event, message.cursor(), EventLines.of(client).sharedFor(message));
+    if (client.has(Capability.CHATHISTORY)) {
+      // It keeps its place itself.
+      return lines;
+    }
+    Optional<ServerLine> ping = place.onShown(message.cursor());
+    Optional<Reply> asker = client.askerOf(message.cursor());
+    if (ping.isPresent() && asker.isPresent()) {
+      asker.get().after(ping.get());
+      return lines;
+    }
+    return ping.isEmpty() ? lines : join(lines, encode(ping.get()));
+  }
+
+  /// The lines of an event, or nothing if they belong to an answer.
+  private byte[] show(SharedEvent event, String cursor, EventLines format) {
+    Optional<Reply> asker = client.askerOf(cursor);
+    boolean isToSelf =
+        event.event() instanceof ServerEvent.Message message
+            && message.conversation().equals("@" + client.nick())
+            && message.requestId().map(client::isOwn).orElse(false)
+            && client.has(Capability.ECHO_MESSAGE);
+    if (asker.isPresent()) {
+      List<ServerLine> lines = format.lines(event.event());
+      lines.forEach(asker.get()::line);
+      if (isToSelf) {
+        lines.forEach(asker.get()::after);
+      }
+      return NOTHING;
+    }
+    byte[] lines = event.in(format);
+    return isToSelf ? join(lines, lines) : lines;
+  }
+
+  /// Shows the lines, or adds them to the answer that they belong to.
+  private byte[] show(String cursor, List<ServerLine> lines) {
+    Optional<Reply> asker = client.askerOf(cursor);
+    asker.ifPresent(reply -> lines.forEach(reply::line));
+    return asker.isPresent() ? NOTHING : client.encode(lines);
+  }
+
+  /// A client without echo-message shows its own messages when they are typed. Those to oneself
+  /// arrive all the same.
+  private boolean isShownAlready(ServerEvent.Message message) {
+    if (client.has(Capability.ECHO_MESSAGE) || message.requestId().isEmpty()) {
+      return false;
+    }
+    String request = message.requestId().get();
+    boolean isToSelf = message.conversation().equals("@" + client.nick());
+    return isMissed(message.cursor())
+        ? client.isOfDevice(request)
+        : client.isOwn(request) && !isToSelf;
+  }
+
+  /// Whether the client was told already that this user is gone: IRC says it once, not for each
+  /// room.
+  private boolean isQuitShown(ServerEvent.Room room) {
+    if (!room.gone()) {
+      return false;
+    }
+    String quit =
+        room.username() + " " + room.cursor().substring(0, room.cursor().lastIndexOf('.'));
+    boolean isShown = quit.equals(lastQuit);
+    lastQuit = quit;
+    return isShown;
+  }
+
+  private byte[] room(SharedEvent event, ServerEvent.Room room) {
+    if (isQuitShown(room)) {
+      return NOTHING;
+    }
+    boolean isOwn = room.username().equals(client.nick());
+    Optional<String> away = Optional.empty();
+    switch (room.change()) {
+      case "created", "joined" -> {
+        if (isOwn) {
+          if (!client.rooms().add(room.room())) {
+            return NOTHING;
+          }
+          // The account has entered elsewhere. Topic and names follow the line that says so.
+          client.tell(reply -> {
+            reply.awaitEvents(() -> {});
+            new Rooms(reply).topicAndNames(room.room());
+          });
+        } else if (client.has(Capability.AWAY_NOTIFY)) {
+          away = client.shared().profiles().of(room.username()).away();
+        }
+      }
+      case "left", "kicked" -> {
+        if (isOwn) {
+          client.rooms().remove(room.room());
+        }
+      }
+      case "invited" -> {
+        if (!isOwn && !client.has(Capability.INVITE_NOTIFY)) {
+          return NOTHING;
+        }
+      }
+      default -> {}
+    }
+    byte[] lines = show(event, room.cursor(), EventLines.of(client).forAnybody());
+    String source = client.shared().source(room.username());
+    return away.map(why -> join(lines, encode(new ServerLine(source, "AWAY", why)))).orElse(lines);
+  }
+
+  private static byte[] join(byte[] first, byte[] second) {
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+  }
+
+  /// The account has read on, perhaps on another device.
+  private byte[] read(ServerEvent.Read read) {
+    String conversation = read.conversation();
+    boolean isNews =
+        read.username().equals(client.nick()) && client.markers().learn(conversation, read.seq());
+    if (isNews && client.has(Capability.READ_MARKER)) {
+      client.tell(reply -> client.markers().show(reply, conversation));
+    }
+    return NOTHING;
+  }
+
+  // ---- what happens to messages that the client has
+
+  /// IRC has no form for an edit: it is shown as a notice that refers to the message.
+  private byte[] edited(ServerEvent.MessageEdited event) {
+    String conversation = event.conversation();
+    lookUp(
+        conversation,
+        event.seq(),
+        message -> {
+          Map<String, String> tags =
+              Map.of(
+                  "time",
+                  ServerLine.time(event.edited()),
+                  "+draft/reply",
+                  id(conversation, message));
+          return EventLines.of(client)
+              .plain(conversation, message.sender(), "NOTICE", "(edited) " + event.text())
+              .stream()
+              .map(line -> line.tagged(tags))
+              .toList();
+        });
+    return NOTHING;
+  }
+
+  /// Returns the lines that can be shown now.
+  private List<ServerLine> deleted(ServerEvent.MessageDeleted event) {
+    String source = client.shared().source(event.by());
+    String target = EventLines.of(client).target(event.conversation(), event.by());
+    if (!client.has(Capability.MESSAGE_REDACTION)) {
+      lookUp(
+          event.conversation(),
+          event.seqs().getLast(),
+          last -> List.of(new ServerLine(source, "NOTICE", target, deletion(event, last))));
+      return List.of();
+    }
+    Function<String, ServerLine> redact =
+        id ->
+            event.reason().isEmpty()
+                ? new ServerLine(source, "REDACT", target, id)
+                : new ServerLine(source, "REDACT", target, id, event.reason().get());
+    return event.seqs().stream()
+        .flatMap(seq -> withId(event.conversation(), seq, redact).stream())
+        .toList();
+  }
+
+  /// What clients without redaction are told: they still show the text.
+  private static String deletion(ServerEvent.MessageDeleted event, OkPayload.HistoryMessage last) {
+    int count = event.seqs().size();
+    String whose = last.sender().equals(event.by()) ? "my" : last.sender() + "'s";
+    long minutes = Duration.ofMillis(System.currentTimeMillis() - last.time()).toMinutes();
+    return "(deleted) %s from %s ago%s"
+        .formatted(
+            count == 1 ? whose + " message" : count + " messages, the last",
+            minutes < MINUTES_MAX ? minutes + " min" : minutes / 60 + " h",
+            event.reason().map(": "::concat).orElse(""));
+  }
+
+  /// Returns the line, if it can be shown now. Without echo-message the client has shown its own
+  /// reaction already.
+  private List<ServerLine> reaction(ServerEvent.Reaction event) {
+    boolean isOwn = event.username().equals(client.nick());
+    if (!client.has(Capability.MESSAGE_TAGS) || (isOwn && !client.has(Capability.ECHO_MESSAGE))) {
+      return List.of();
+    }
+    ServerLine line = tagmsg(event.conversation(), event.username());
+    String kind = event.removed() ? "+draft/unreact" : "+draft/react";
+    return withId(
+        event.conversation(),
+        event.seq(),
+        id ->
+            line.tagged(
+                Map.of("account", event.username(), "+draft/reply", id, kind, event.emoji())));
+  }
+
+  private ServerLine tagmsg(String conversation, String sender) {
+    String target = EventLines.of(client).target(conversation, sender);
+    return new ServerLine(client.shared().source(sender), "TAGMSG", target);
+  }
+
+  private String id(String conversation, OkPayload.HistoryMessage message) {
+    return MessageId.of(conversation, client.nick(), message.seq(), message.time()).toString();
+  }
+
+  /// Returns the line about a message. Events name it by its `seq` only, and IRC by its id: if it
+  /// was not shown lately, this returns nothing, and the line is sent a little later.
+  private List<ServerLine> withId(
+      String conversation, long seq, Function<String, ServerLine> line) {
+    Optional<MessageId.Shown> known =
+        client.shared().recent().find(conversation, client.nick(), seq);
+    if (known.isEmpty()) {
+      lookUp(conversation, seq, message -> List.of(line.apply(id(conversation, message))));
+    }
+    return known.map(shown -> List.of(line.apply(shown.id().toString()))).orElse(List.of());
+  }
+
+  /// Sends lines about a message once it is found, perhaps without its text.
+  private void lookUp(
+      String conversation, long seq, Function<OkPayload.HistoryMessage, List<ServerLine>> lines) {
+    client.tell(reply -> {
+      try {
+        new History(reply, conversation)
+            .atOrBefore(seq)
+            .filter(message -> message.seq() == seq)
+            .ifPresent(message -> lines.apply(message).forEach(reply::line));
+      } catch (Refusal _) {
+        // The client has left the room meanwhile.
+      }
+    });
+  }
+
+  /// How far a device has got in the stream of events. What was written to a connection may never
+  /// arrive, so only what the client confirms counts: a PING with the place follows new messages,
+  /// and its PONG confirms them. The place is kept as a preference of the account, for the next
+  /// sign-in at any server.
+  ///
+  /// Thread-safe.
+  static final class DevicePlace {
+    /// The shortest time between two PINGs. irssi sends nothing that its user writes until it has
+    /// sent no other line, not even a PONG, for 2.2 s.
+    private static final long ASK_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /// The shortest time between two writes of the place. What a client had in both times before
+    /// its server died comes again.
+    private static final long STORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final String PREFERENCE = "irc.";
+
+    private final IrcClient client;
+
+    // Guarded by this object's lock.
+    private String shown = "";
+    private String asked = "";
+    private String confirmed = "";
+    private String stored = "";
+    private long askedNanos = System.nanoTime() - ASK_PAUSE_NANOS;
+    private long storedNanos = askedNanos;
+    private boolean isAskPlanned;
+    private boolean isStorePlanned;
+
+    DevicePlace(IrcClient client) {
+      this.client = client;
+    }
+
+    /// The stored place of a device.
+    static Optional<String> of(Map<String, String> preferences, String device) {
+      return Optional.ofNullable(preferences.get(PREFERENCE + device));
+    }
+
+    /// Everything up to `cursor` was written. Returns a PING to follow it, or nothing if one comes
+    /// later.
+    Optional<ServerLine> onShown(String cursor) {
+      if (client.isGuest()) {
+        // There is no next sign-in.
+        return Optional.empty();
+      }
+      synchronized (this) {
+        shown = cursor;
+        long wait = askedNanos + ASK_PAUSE_NANOS - System.nanoTime();
+        if (wait <= 0) {
+          return Optional.of(ping());
+        }
+        if (!isAskPlanned) {
+          isAskPlanned = true;
+          IrcClient.later(
+              TimeUnit.NANOSECONDS.toMillis(wait) + 1, () -> plannedPing().ifPresent(client::send));
+        }
+        return Optional.empty();
+      }
+    }
+
+    private ServerLine ping() {
+      asked = shown;
+      askedNanos = System.nanoTime();
+      return new ServerLine("", "PING", asked);
+    }
+
+    private synchronized Optional<ServerLine> plannedPing() {
+      isAskPlanned = false;
+      return shown.equals(asked) ? Optional.empty() : Optional.of(ping());
+    }
+
+    /// The client has answered a PING.
+    synchronized void onPong(String cursor) {
+      boolean isNews =
+          !asked.isEmpty()
+              && (cursor.equals(asked) || !EventCursor.isAfter(cursor, asked))
+              && (confirmed.isEmpty() || EventCursor.isAfter(cursor, confirmed));
+      if (!isNews) {
+        return;
+      }
+      confirmed = cursor;
+      if (!isStorePlanned) {
+        isStorePlanned = true;
+        long wait = storedNanos + STORE_PAUSE_NANOS - System.nanoTime();
+        IrcClient.later(Math.max(0, TimeUnit.NANOSECONDS.toMillis(wait)), this::store);
+      }
+    }
+
+    /// Runs beside the client's thread, which goes on answering while the cluster has no primary.
+    private void store() {
+      String place;
+      synchronized (this) {
+        isStorePlanned = false;
+        place = confirmed;
+        if (place.equals(stored)) {
+          return;
+        }
+        stored = place;
+        storedNanos = System.nanoTime();
+      }
+      String key = PREFERENCE + client.account().orElseThrow().device();
+      new Reply(client, 0)
+          .run(reply ->
+              reply.tryAsk(
+                  new ClientRequest.SetPreference(RequestHeader.PLAIN, key, Optional.of(place)),
+                  OkPayload.class));
+    }
+  }
+}

@@ -1,0 +1,379 @@
+package holdfast.gateway.irc;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.HistoryMessage;
+import holdfast.api.RequestHeader;
+import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.ServerLine.Numeric;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/// CHATHISTORY and MARKREAD (IRCv3). An instance finds the messages of one conversation by id or
+/// time, always the oldest first and without the deleted ones.
+final class History {
+  /// Messages of one answer, as 005 says.
+  private static final int MESSAGES_MAX = 200;
+
+  /// Characters of the messages that are kept for one answer. It ends early beyond.
+  private static final int TEXT_MAX = 256 << 10;
+
+  private static final String COMMAND = "CHATHISTORY";
+  private static final String ID = "msgid=";
+  private static final String TIME = "timestamp=";
+
+  private final Reply reply;
+  private final String conversation;
+
+  /// A place in a conversation: a message, or a time.
+  ///
+  /// @param seq of the message; empty: the place is a time
+  /// @param time ms since the epoch
+  record Reference(Optional<Long> seq, long time) {
+    /// Before all messages.
+    static final Reference BEGINNING = new Reference(Optional.of(0L), 0);
+
+    static Optional<Reference> parse(String text) {
+      if (text.startsWith(ID)) {
+        return MessageId.parse(text.substring(ID.length()))
+            .map(id -> new Reference(Optional.of(id.seq()), id.time()));
+      }
+      if (text.startsWith(TIME)) {
+        return time(text.substring(TIME.length())).map(t -> new Reference(Optional.empty(), t));
+      }
+      return Optional.empty();
+    }
+
+    /// A time as in `server-time`.
+    static Optional<Long> time(String text) {
+      try {
+        return Optional.of(Instant.parse(text).toEpochMilli()).filter(ms -> ms >= 0);
+      } catch (DateTimeException | ArithmeticException e) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  History(Reply reply, String conversation) {
+    this.reply = reply;
+    this.conversation = conversation;
+  }
+
+  // ---- CHATHISTORY
+
+  static void chathistory(ClientLine line, Reply reply) {
+    String what = line.param(0).orElse("").toUpperCase(Locale.ROOT);
+    if (!List.of("LATEST", "BEFORE", "AFTER", "AROUND", "BETWEEN", "TARGETS").contains(what)) {
+      reply.fail(COMMAND, "INVALID_PARAMS", what.isEmpty() ? "*" : what, "Unknown command");
+      return;
+    }
+    // The references stand between the target, which TARGETS lacks, and the limit.
+    int first = what.equals("TARGETS") ? 1 : 2;
+    int last = what.equals("BETWEEN") ? 4 : 3;
+    if (line.params().size() <= last) {
+      reply.numeric(Numeric.MORE_PARAMS, COMMAND);
+      return;
+    }
+    List<Reference> from = new ArrayList<>();
+    for (String text : line.params().subList(first, last)) {
+      boolean isAll = what.equals("LATEST") && text.equals("*");
+      (isAll ? Optional.of(Reference.BEGINNING) : Reference.parse(text)).ifPresent(from::add);
+    }
+    if (from.size() < last - first || !line.params().get(last).matches("\\d{1,9}")) {
+      reply.fail(COMMAND, "INVALID_PARAMS", what, "Give msgid=… or timestamp=…, and a number");
+      return;
+    }
+    int limit = Math.clamp(Long.parseLong(line.params().get(last)), 1, MESSAGES_MAX);
+    if (what.equals("TARGETS")) {
+      targets(reply, from.get(0).time(), from.get(1).time(), limit);
+      return;
+    }
+    String target = line.params().get(1);
+    Optional<String> conversation = Messages.conversation(target);
+    if (conversation.isEmpty()) {
+      reply.fail(COMMAND, "INVALID_TARGET", what, target, "No such room or account");
+      return;
+    }
+    try {
+      EventLines lines = EventLines.of(reply.client());
+      List<HistoryMessage> found = new History(reply, conversation.get()).find(what, from, limit);
+      batch(
+          reply,
+          List.of("chathistory", target),
+          found.stream().flatMap(message -> lines.message(conversation.get(), message).stream()));
+    } catch (Refusal e) {
+      reply.fail(COMMAND, "INVALID_TARGET", what, target, e.getMessage());
+    }
+  }
+
+  /// @param type the type of the batch, with its parameters
+  private static void batch(Reply reply, List<String> type, Stream<ServerLine> lines) {
+    String name = reply.client().newBatch();
+    reply.line("BATCH", Stream.concat(Stream.of("+" + name), type.stream()).toArray(String[]::new));
+    lines.forEach(line -> reply.line(line.with("batch", name)));
+    reply.line("BATCH", "-" + name);
+  }
+
+  private List<HistoryMessage> find(String what, List<Reference> from, int limit) throws Refusal {
+    Reference first = from.getFirst();
+    return switch (what) {
+      case "BEFORE" -> before(firstFrom(first), 0, limit);
+      case "AFTER" -> since(firstBehind(first), limit);
+      case "LATEST" -> before(Long.MAX_VALUE, firstBehind(first) - 1, limit);
+      case "AROUND" -> {
+        long seq = firstFrom(first);
+        List<HistoryMessage> all = new ArrayList<>(before(seq, 0, limit / 2));
+        all.addAll(since(seq, limit - all.size()));
+        yield all;
+      }
+      // BETWEEN leaves both ends out, and counts from the first reference.
+      default -> {
+        long one = firstFrom(first);
+        long two = firstFrom(from.get(1));
+        yield one <= two
+            ? since(firstBehind(first), limit).stream().filter(m -> m.seq() < two).toList()
+            : before(one, firstBehind(from.get(1)) - 1, limit);
+      }
+    };
+  }
+
+  /// Lists the conversations whose last message is between two times.
+  private static void targets(Reply reply, long one, long two, int limit) {
+    long since = Math.min(one, two);
+    long until = Math.max(one, two);
+    ToLongFunction<OkPayload.Conversation> time =
+        row -> row.last().map(OkPayload.LastMessage::time).orElse(0L);
+    List<OkPayload.Conversation> found = new ArrayList<>();
+    try {
+      conversations(
+          reply,
+          row -> {
+            if (time.applyAsLong(row) > since && time.applyAsLong(row) < until) {
+              found.add(row);
+            }
+            return row.last().isEmpty() || time.applyAsLong(row) > since;
+          });
+    } catch (Refusal _) {
+      // What was found so far is shown.
+    }
+    String server = reply.client().server();
+    batch(
+        reply,
+        List.of("draft/chathistory-targets"),
+        found.stream()
+            .sorted(Comparator.comparingLong(time))
+            .limit(limit)
+            .map(row ->
+                new ServerLine(
+                    server,
+                    COMMAND,
+                    "TARGETS",
+                    row.conversation().replace("@", ""),
+                    ServerLine.time(time.applyAsLong(row)))));
+  }
+
+  /// Passes the account's conversations to `each`, newest first. Ends with the page in which it
+  /// returns false.
+  static void conversations(Reply reply, Predicate<OkPayload.Conversation> each) throws Refusal {
+    Optional<String> after = Optional.empty();
+    do {
+      OkPayload.Conversations page =
+          reply.ask(
+              new ClientRequest.Conversations(RequestHeader.PLAIN, after, Reply.PAGE),
+              OkPayload.Conversations.class);
+      boolean more = page.more();
+      for (OkPayload.Conversation row : page.conversations()) {
+        more &= each.test(row);
+      }
+      after = Reply.nextPage(more, page.conversations(), OkPayload.Conversation::conversation);
+    } while (after.isPresent());
+  }
+
+  // ---- finding messages
+
+  /// The seq of the first message at or behind the place; one more than the last, if there is none.
+  private long firstFrom(Reference place) throws Refusal {
+    return place.seq().isPresent() ? place.seq().get() : firstSince(place.time());
+  }
+
+  /// The seq of the first message behind the place, which is behind all of its millisecond.
+  private long firstBehind(Reference place) throws Refusal {
+    return place.seq().isPresent() ? place.seq().get() + 1 : firstSince(place.time() + 1);
+  }
+
+  /// A binary search: the time never decreases with the seq. The result is in [low, high].
+  private long firstSince(long time) throws Refusal {
+    List<HistoryMessage> newest = page(Optional.empty(), Optional.empty(), 1).messages();
+    long low = 1;
+    long high = newest.isEmpty() ? 1 : newest.getFirst().seq() + 1;
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      Optional<HistoryMessage> message = atOrBefore(middle);
+      if (message.isPresent() && message.get().time() >= time) {
+        high = message.get().seq();
+        low = Math.min(low, high);
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  /// The message with this seq, or else the newest before it. It may be a deleted one.
+  Optional<HistoryMessage> atOrBefore(long seq) throws Refusal {
+    return page(Optional.of(seq + 1), Optional.empty(), 1).messages().stream().findFirst();
+  }
+
+  /// The newest messages with a smaller seq than `before` and a larger one than `after`.
+  private List<HistoryMessage> before(long before, long after, int limit) throws Refusal {
+    List<HistoryMessage> found = new ArrayList<>();
+    long next = before;
+    boolean more = limit > 0;
+    while (more && next > after + 1) {
+      OkPayload.History page =
+          page(Optional.of(next).filter(seq -> seq < Long.MAX_VALUE), Optional.empty(), Reply.PAGE);
+      more = page.more() && !page.messages().isEmpty();
+      for (HistoryMessage message : page.messages().reversed()) {
+        if (message.seq() <= after || !add(found, limit, message)) {
+          return found.reversed();
+        }
+        next = message.seq();
+      }
+    }
+    return found.reversed();
+  }
+
+  /// The oldest messages from `seq` on.
+  private List<HistoryMessage> since(long seq, int limit) throws Refusal {
+    List<HistoryMessage> found = new ArrayList<>();
+    long after = Math.max(0, seq - 1);
+    boolean more = limit > 0;
+    while (more) {
+      OkPayload.History page = page(Optional.empty(), Optional.of(after), Reply.PAGE);
+      more = page.more() && !page.messages().isEmpty();
+      for (HistoryMessage message : page.messages()) {
+        if (!add(found, limit, message)) {
+          return found;
+        }
+        after = message.seq();
+      }
+    }
+    return found;
+  }
+
+  /// Adds a message unless it is deleted. Returns false instead if `found` is full. A client may go
+  /// on by time, so an answer ends with the last message of a millisecond.
+  private static boolean add(List<HistoryMessage> found, int limit, HistoryMessage next) {
+    int text = found.stream().mapToInt(message -> message.text().length()).sum();
+    if ((found.size() >= limit || text >= TEXT_MAX) && found.getLast().time() != next.time()) {
+      return false;
+    }
+    if (!next.deleted()) {
+      found.add(next);
+    }
+    return true;
+  }
+
+  private OkPayload.History page(Optional<Long> before, Optional<Long> after, int limit)
+      throws Refusal {
+    return reply.ask(
+        new ClientRequest.History(RequestHeader.PLAIN, conversation, before, after, limit),
+        OkPayload.History.class);
+  }
+
+  // ---- MARKREAD
+
+  static void markread(ClientLine line, Reply reply) {
+    Optional<String> conversation = line.param(0).flatMap(Messages::conversation);
+    Optional<Reference> until =
+        line.param(1).flatMap(Reference::parse).filter(place -> place.seq().isEmpty());
+    if (line.param(0).isEmpty()) {
+      reply.fail("MARKREAD", "NEED_MORE_PARAMS", "Missing parameters");
+    } else if (conversation.isEmpty()) {
+      reply.fail("MARKREAD", "INVALID_PARAMS", line.param(0).get(), "No such room or account");
+    } else if (line.param(1).isEmpty()) {
+      reply.client().markers().show(reply, conversation.get());
+    } else if (until.isEmpty()) {
+      reply.fail("MARKREAD", "INVALID_PARAMS", line.param(1).get(), "Give timestamp=…");
+    } else {
+      new History(reply, conversation.get()).markRead(until.get());
+    }
+  }
+
+  private void markRead(Reference until) {
+    IrcClient client = reply.client();
+    try {
+      long seq = firstBehind(until) - 1;
+      // A client's clock may be ahead. What comes later is unread all the same.
+      long time = Math.min(until.time(), System.currentTimeMillis());
+      if (client.markers().set(conversation, seq, ServerLine.time(time))) {
+        reply.ask(
+            new ClientRequest.MarkRead(client.newWrite(), conversation, seq), OkPayload.class);
+      }
+      client.markers().show(reply, conversation);
+    } catch (Refusal e) {
+      reply.fail("MARKREAD", "INVALID_PARAMS", conversation.replace("@", ""), e.getMessage());
+    }
+  }
+
+  /// How far the account has read each conversation, as draft/read-marker has it: the cluster keeps
+  /// the last message, IRC names its time. Thread-safe.
+  static final class ReadMarkers {
+    private final Map<String, Marker> markers = new ConcurrentHashMap<>();
+
+    /// @param time as the client gave it; empty: that of the message
+    private record Marker(long seq, Optional<String> time) {}
+
+    private static final Marker NOTHING_READ = new Marker(0, Optional.empty());
+
+    /// Takes over what the cluster knows. Returns false if it is no news.
+    boolean learn(String conversation, long seq) {
+      return moved(conversation, new Marker(seq, Optional.empty()));
+    }
+
+    /// The client has read up to a time. Returns false if it had read more.
+    synchronized boolean set(String conversation, long seq, String time) {
+      Marker old = markers.getOrDefault(conversation, NOTHING_READ);
+      if (seq == old.seq() && (old.time().isEmpty() || time.compareTo(old.time().get()) > 0)) {
+        markers.put(conversation, new Marker(seq, Optional.of(time)));
+        return true;
+      }
+      return moved(conversation, new Marker(seq, Optional.of(time)));
+    }
+
+    private synchronized boolean moved(String conversation, Marker marker) {
+      Marker old = markers.get(conversation);
+      if (old != null && marker.seq() <= old.seq()) {
+        return false;
+      }
+      markers.put(conversation, marker);
+      return true;
+    }
+
+    void show(Reply reply, String conversation) {
+      Marker marker = markers.getOrDefault(conversation, NOTHING_READ);
+      Optional<String> time = marker.time();
+      if (time.isEmpty() && marker.seq() != 0) {
+        try {
+          time =
+              new History(reply, conversation)
+                  .atOrBefore(marker.seq())
+                  .map(m -> ServerLine.time(m.time()));
+        } catch (Refusal _) {
+          return;
+        }
+      }
+      reply.line("MARKREAD", conversation.replace("@", ""), time.map(TIME::concat).orElse("*"));
+    }
+  }
+}

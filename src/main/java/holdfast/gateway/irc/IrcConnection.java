@@ -1,0 +1,283 @@
+package holdfast.gateway.irc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ChatService;
+import holdfast.api.service.ChatSession;
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.SharedEvent;
+import holdfast.gateway.irc.People.Profiles;
+import holdfast.gateway.irc.ServerLine.Numeric;
+import holdfast.transport.LineHandler;
+import holdfast.wire.ErrorSentences;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/// The IRC protocol on one connection. Each line is answered before the next one is read, so that
+/// nothing overtakes anything, not even while a password is hashed.
+public final class IrcConnection implements LineHandler, ClientProtocol {
+  /// A line with more bytes closes the connection; one beyond the protocol's own limits is skipped.
+  public static final int LINE_BYTES_MAX = 64 << 10;
+
+  /// Its objects, and what a client may have said before it has signed in.
+  private static final int OWN_BYTES = 6 << 10;
+
+  /// Methods of HTTP: a web page must not have a browser speak to this port.
+  private static final Set<String> HTTP =
+      Set.of("GET", "POST", "PUT", "HEAD", "OPTIONS", "DELETE", "PATCH", "CONNECT");
+
+  /// IRC clients answer PING by themselves, so that one whose machine has gone is noticed soon.
+  private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+
+  /// The reason for closing is on its way by then.
+  private static final long LEAVE_PAUSE_MS = 100;
+
+  /// Commands that are allowed before the welcome, and may send requests.
+  private static final Set<String> BEFORE_WELCOME =
+      Set.of("CAP", "AUTHENTICATE", "REGISTER", "PASS", "NICK", "USER", "PING", "QUIT");
+
+  /// Commands that are refused without their first parameter.
+  private static final Set<String> WITH_PARAMETER =
+      Set.of("AUTHENTICATE", "PING", "JOIN", "PART", "TOPIC", "MODE", "INVITE", "TAGMSG");
+
+  private final ClientChannel channel;
+  private final ChatSession session;
+  private final IrcClient client;
+  private final EventStream events;
+  private final SignIn signIn;
+  private final Messages.Multiline multiline = new Messages.Multiline();
+
+  /// Asks the client for signs of life; cancelled at the end, since it keeps all that the
+  /// connection held. Owned by the I/O thread.
+  private Optional<ScheduledFuture<?>> keepAlive = Optional.empty();
+
+  /// A line is being answered.
+  private volatile boolean isBusy;
+
+  /// What all connections of a server share.
+  ///
+  /// @param name how clients see the server, the same at every one of the cluster
+  /// @param silenceMax a client that says nothing for so long is disconnected
+  public record Shared(
+      String name,
+      String version,
+      Duration silenceMax,
+      MessageId.Recent recent,
+      Profiles profiles) {
+    /// Returns the state for a port. `idleMax` limits the silence of clients of all protocols.
+    public static Shared of(String name, String version, Duration idleMax) {
+      Duration silenceMax = idleMax.compareTo(SILENCE_MAX) < 0 ? idleMax : SILENCE_MAX;
+      return new Shared(name, version, silenceMax, new MessageId.Recent(), new Profiles());
+    }
+
+    /// How lines name an account as their source.
+    String source(String account) {
+      return account + "!" + account + "@" + name;
+    }
+  }
+
+  public IrcConnection(ChatService service, ClientChannel channel, Shared shared) {
+    this.channel = channel;
+    this.session = service.open(channel, this);
+    this.client = new IrcClient(session, channel, shared);
+    this.events = new EventStream(client);
+    this.signIn = new SignIn(client, events);
+  }
+
+  /// The last line to a client.
+  public static byte[] error(Answer.Refused reason) {
+    return ServerLine.closing(ErrorSentences.of(reason)).encode(Set.of());
+  }
+
+  // ---- what the client sends
+
+  /// Answers on the I/O thread what needs no request, such as PONG and the noise of strangers.
+  @Override
+  public boolean onLine(byte[] bytes) {
+    Optional<ClientLine.Fault> fault = ClientLine.fault(bytes);
+    ClientLine line = ClientLine.parse(fault.isPresent() ? "" : new String(bytes, UTF_8));
+    String command = line.command();
+    Reply reply = new Reply(client, bytes.length);
+    reply.setLabel(line.tag("label"));
+    if (fault.isPresent()) {
+      switch (fault.get()) {
+        case TOO_LONG -> reply.numeric(Numeric.TOO_LONG);
+        case NOT_UTF_8 -> reply.fail("*", "INVALID_UTF8", "Your line was skipped: it is not UTF-8");
+      }
+    } else if (command.isEmpty() || command.equals("PONG")) {
+      if (client.isWelcome() && !command.isEmpty() && !line.params().isEmpty()) {
+        events.place().onPong(line.params().getLast());
+      }
+    } else if (client.isWelcome() || BEFORE_WELCOME.contains(command)) {
+      isBusy = true;
+      client.execute(() -> {
+        reply.run(_ -> run(line, reply));
+        isBusy = false;
+        channel.resume();
+      });
+      return false;
+    } else if (HTTP.contains(command)) {
+      reply.end("this port speaks IRC");
+    } else {
+      reply.numeric(Numeric.NOT_REGISTERED);
+    }
+    reply.finish();
+    channel.flush();
+    return onResume();
+  }
+
+  /// Runs a command on the client's thread.
+  private void run(ClientLine line, Reply reply) {
+    if (line.param(0).isEmpty() && WITH_PARAMETER.contains(line.command())) {
+      reply.numeric(Numeric.MORE_PARAMS, line.command());
+      return;
+    }
+    switch (line.command()) {
+      case "CAP" -> signIn.cap(line, reply);
+      case "AUTHENTICATE" -> signIn.authenticate(line, reply);
+      case "REGISTER" -> signIn.register(line, reply);
+      case "PASS" -> signIn.pass(line, reply);
+      case "NICK" -> signIn.nick(line, reply);
+      case "USER" -> signIn.user(line, reply);
+      case "JOIN" -> new Rooms(reply).join(line);
+      case "PART" -> new Rooms(reply).part(line);
+      case "TOPIC" -> new Rooms(reply).topic(line);
+      case "NAMES" -> new Rooms(reply).names(line);
+      case "LIST" -> new Rooms(reply).list(line);
+      case "KICK" -> new Rooms(reply).kick(line);
+      case "INVITE" -> new Rooms(reply).invite(line);
+      case "MODE" -> new Rooms(reply).mode(line);
+      case "BATCH" -> multiline.batch(line, reply);
+      case "PRIVMSG" -> {
+        if (!multiline.add(line, reply)) {
+          new Messages(reply).privmsg(line);
+        }
+      }
+      case "NOTICE" -> new Messages(reply).notice(line);
+      case "TAGMSG" -> new Messages(reply).tagmsg(line);
+      case "REDACT" -> new Messages(reply).redact(line);
+      case "CHATHISTORY" -> History.chathistory(line, reply);
+      case "MARKREAD" -> History.markread(line, reply);
+      case "WHO" -> new People(reply).who(line);
+      case "WHOIS" -> new People(reply).whois(line);
+      case "WHOWAS" -> new People(reply).whowas(line);
+      case "ISON" -> new People(reply).ison(line);
+      case "USERHOST" -> new People(reply).userhost(line);
+      case "AWAY" -> new People(reply).away(line);
+      case "SETNAME" -> new People(reply).setname(line);
+      case "MONITOR" -> new People(reply).monitor(line);
+      case "PING" -> ServerQueries.ping(line, reply);
+      case "QUIT" -> ServerQueries.quit(reply);
+      case "HELP", "HELPOP" -> ServerQueries.help(line, reply);
+      case "LUSERS" -> ServerQueries.lusers(reply);
+      case "MOTD" -> ServerQueries.motd(reply);
+      case "VERSION" -> ServerQueries.version(reply);
+      case "INFO" -> ServerQueries.info(reply);
+      case "TIME" -> reply.numeric(Numeric.TIME, client.server(), Instant.now().toString());
+      default -> reply.numeric(Numeric.UNKNOWN_COMMAND, line.command());
+    }
+  }
+
+  @Override
+  public boolean onResume() {
+    if (client.isWelcome() && keepAlive.isEmpty() && !channel.isClosed()) {
+      keepAlive = Optional.of(keepAlive());
+    }
+    return session.isReady() && !isBusy;
+  }
+
+  /// Asks for a sign of life now and then: a client that has signed in may listen for hours.
+  private ScheduledFuture<?> keepAlive() {
+    Duration silenceMax = client.shared().silenceMax();
+    channel.closeAfterSilence(silenceMax);
+    long pingEveryMs = silenceMax.toMillis() / 3;
+    return ForkJoinPool.commonPool()
+        .scheduleWithFixedDelay(
+            () -> client.send(new ServerLine("", "PING", "alive")),
+            pingEveryMs,
+            pingEveryMs,
+            TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void onTooLarge() {
+    endWith(ErrorCode.FRAME_TOO_LARGE, "the line is too long");
+  }
+
+  @Override
+  public void onPlainRefused(byte[] begin) {
+    endWith(
+        ErrorCode.TLS_REQUIRED,
+        "this server takes only encrypted connections from other machines: switch TLS on");
+  }
+
+  private void endWith(ErrorCode code, String message) {
+    Answer.Refused last = new Answer.Refused(code, message);
+    session.endWith(last, _ -> error(last));
+  }
+
+  @Override
+  public void onEnd() {
+    session.end();
+  }
+
+  @Override
+  public byte[] onEvicted() {
+    return session.onEvicted();
+  }
+
+  @Override
+  public void onClosed(String why) {
+    keepAlive.ifPresent(timer -> timer.cancel(false));
+    client.onClosed();
+    session.onClosed(why);
+  }
+
+  @Override
+  public int ownBytes() {
+    return OWN_BYTES;
+  }
+
+  // ---- what the client is told
+
+  @Override
+  public byte[] event(SharedEvent event) {
+    return events.event(event);
+  }
+
+  /// An IRC client cannot be asked to leave, or to sign in again: it reconnects when the connection
+  /// ends.
+  @Override
+  public byte[] notice(Answer.Refused notice) {
+    IrcClient.later(LEAVE_PAUSE_MS, session::end);
+    return error(notice);
+  }
+
+  @Override
+  public boolean keepsToken() {
+    return false;
+  }
+
+  @Override
+  public boolean seesPresenceInRooms() {
+    return true;
+  }
+
+  @Override
+  public boolean watches(String username) {
+    return client.monitored().contains(username);
+  }
+
+  @Override
+  public void resume() {
+    channel.resume();
+  }
+}

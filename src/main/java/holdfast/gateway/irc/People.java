@@ -1,0 +1,373 @@
+package holdfast.gateway.irc;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.InvalidRequestException;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.gateway.irc.IrcClient.Capability;
+import holdfast.gateway.irc.ServerLine.Numeric;
+import holdfast.wire.ErrorSentences;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/// WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY, SETNAME and MONITOR.
+final class People {
+  /// What is told of an account without a connection.
+  private static final String OFFLINE = "is not connected, and gets messages later";
+
+  /// Names that one ISON or USERHOST may have.
+  private static final int NAMES_MAX = 32;
+
+  /// The fields of WHOX in the order of the answer.
+  private static final String WHOX_FIELDS = "tcuihsnfdlaor";
+
+  /// Names that one client may watch with MONITOR, as 005 says.
+  private static final int MONITORED_MAX = 100;
+
+  /// Names in one line of the answer to MONITOR.
+  private static final int LINE_NAMES = 5;
+
+  private final Reply reply;
+  private final IrcClient client;
+  private final Profiles profiles;
+
+  /// One account in the answer to WHO.
+  ///
+  /// @param room `*` outside of a room
+  /// @param prefix the sign of the role in that room
+  private record Row(String room, String name, boolean online, String prefix, boolean guest) {}
+
+  People(Reply reply) {
+    this.reply = reply;
+    this.client = reply.client();
+    this.profiles = client.shared().profiles();
+  }
+
+  void who(ClientLine line) {
+    String mask = line.param(0).orElse("*");
+    Optional<String> fields = line.param(1).filter(text -> text.startsWith("%"));
+    Optional<String> room = NameSyntax.room(mask);
+    if (!mask.startsWith("#")) {
+      for (OkPayload.User user : users(mask, Reply.PAGE)) {
+        row(fields, new Row("*", user.username(), user.online(), "", user.guest()));
+      }
+    } else if (room.isPresent()) {
+      new Rooms(reply)
+          .members(
+              room.get(),
+              m ->
+                  row(
+                      fields,
+                      new Row(
+                          room.get(),
+                          m.username(),
+                          m.online(),
+                          Rooms.prefix(m.role()),
+                          m.guest())));
+    }
+    reply.numeric(Numeric.END_OF_WHO, mask);
+  }
+
+  private void row(Optional<String> fields, Row row) {
+    Profiles.Profile profile = profiles.of(row.name());
+    boolean isHere = row.online() && profile.away().isEmpty();
+    String flags = (isHere ? "H" : "G") + row.prefix();
+    if (fields.isEmpty()) {
+      reply.numeric(
+          Numeric.WHO,
+          row.room(),
+          profile.user(),
+          client.server(),
+          client.server(),
+          row.name(),
+          flags,
+          "0 " + profile.realName());
+      return;
+    }
+    String[] asked = fields.get().substring(1).split(",", 2);
+    List<String> values = new ArrayList<>();
+    for (int i = 0; i < WHOX_FIELDS.length(); i++) {
+      char field = WHOX_FIELDS.charAt(i);
+      if (asked[0].indexOf(field) >= 0) {
+        values.add(
+            switch (field) {
+              case 't' -> asked.length > 1 && !asked[1].isEmpty() ? asked[1] : "0";
+              case 'c' -> row.room();
+              case 'i' -> "255.255.255.255";
+              case 'h', 's' -> client.server();
+              case 'f' -> flags;
+              case 'd', 'l' -> "0";
+              case 'o' -> "n/a";
+              case 'a' -> row.guest() ? "0" : row.name();
+              case 'u' -> profile.user();
+              case 'r' -> profile.realName();
+              default -> row.name();
+            });
+      }
+    }
+    reply.numeric(Numeric.WHOX, values.toArray(String[]::new));
+  }
+
+  /// Users by name or pattern; none if it is neither.
+  private List<OkPayload.User> users(String pattern, int limit) {
+    String folded = NameSyntax.fold(pattern);
+    if (!folded.matches("[a-z0-9_.*-]{1,32}") || folded.split("\\*+", -1).length >= 5) {
+      return List.of();
+    }
+    ClientRequest request =
+        new ClientRequest.Users(
+            RequestHeader.PLAIN, folded.replaceAll("\\*+", "*"), Optional.empty(), limit);
+    return reply
+        .tryAsk(request, OkPayload.Users.class)
+        .map(OkPayload.Users::users)
+        .orElse(List.of());
+  }
+
+  void whois(ClientLine line) {
+    if (line.params().isEmpty()) {
+      reply.numeric(Numeric.NO_NICK_GIVEN);
+      return;
+    }
+    String asked = line.params().getLast();
+    List<OkPayload.User> found = asked.contains("*") ? List.of() : users(asked, 1);
+    if (found.isEmpty()) {
+      reply.numeric(Numeric.NO_SUCH_NICK, asked);
+    } else {
+      OkPayload.User user = found.getFirst();
+      String name = user.username();
+      Profiles.Profile profile = profiles.of(name);
+      reply.numeric(
+          Numeric.WHOIS_USER,
+          name,
+          profile.user(),
+          client.server(),
+          "*",
+          user.name().orElse(profile.realName()));
+      reply.numeric(Numeric.WHOIS_SERVER, name, client.server(), "Holdfast");
+      tellIfAway(user);
+      if (!user.guest()) {
+        reply.numeric(Numeric.WHOIS_ACCOUNT, name, name);
+      }
+    }
+    reply.numeric(Numeric.END_OF_WHOIS, asked);
+  }
+
+  /// Says that the account is away or not connected, if it is.
+  void tellIfAway(String account) {
+    users(account, 1).forEach(this::tellIfAway);
+  }
+
+  private void tellIfAway(OkPayload.User user) {
+    (user.online() ? profiles.of(user.username()).away() : Optional.of(OFFLINE))
+        .ifPresent(why -> reply.numeric(Numeric.AWAY, user.username(), why));
+  }
+
+  /// Names are never given up, so there is nobody who was.
+  void whowas(ClientLine line) {
+    Optional<String> name = line.param(0);
+    if (name.isEmpty()) {
+      reply.numeric(Numeric.NO_NICK_GIVEN);
+    } else {
+      reply.numeric(Numeric.WAS_NO_SUCH_NICK, name.get());
+      reply.numeric(Numeric.END_OF_WHOWAS, name.get());
+    }
+  }
+
+  void ison(ClientLine line) {
+    reply.numeric(Numeric.ISON, String.join(" ", online(names(line))));
+  }
+
+  void userhost(ClientLine line) {
+    List<String> found = new ArrayList<>();
+    for (String name : online(names(line))) {
+      Profiles.Profile profile = profiles.of(name);
+      found.add(
+          name
+              + (profile.away().isPresent() ? "=-" : "=+")
+              + profile.user()
+              + "@"
+              + client.server());
+    }
+    reply.numeric(Numeric.USERHOST, String.join(" ", found));
+  }
+
+  private static List<String> names(ClientLine line) {
+    return line.params().stream()
+        .flatMap(text -> List.of(text.split(" ")).stream())
+        .filter(text -> NameSyntax.account(text).isPresent())
+        .limit(NAMES_MAX)
+        .toList();
+  }
+
+  /// Those of the accounts that are connected.
+  private List<String> online(List<String> names) {
+    return names.stream()
+        .flatMap(name -> users(name, 1).stream())
+        .filter(OkPayload.User::online)
+        .map(OkPayload.User::username)
+        .toList();
+  }
+
+  void away(ClientLine line) {
+    Optional<String> why = line.param(0).flatMap(ClientLine::reason);
+    profiles.setAway(client, why);
+    reply.numeric(why.isPresent() ? Numeric.NOW_AWAY : Numeric.NO_LONGER_AWAY);
+  }
+
+  /// Sets the account's real name. The event of the change confirms it.
+  void setname(ClientLine line) {
+    try {
+      reply.ask(
+          new ClientRequest.SetProfile(
+              RequestHeader.PLAIN, Optional.of(line.param(0).orElse("")), Optional.empty()),
+          OkPayload.Written.class);
+    } catch (InvalidRequestException e) {
+      reply.fail("SETNAME", "INVALID_REALNAME", ErrorSentences.of(e));
+    } catch (Reply.Refusal e) {
+      reply.fail("SETNAME", "CANNOT_CHANGE_REALNAME", e.getMessage());
+    }
+  }
+
+  // ---- MONITOR
+
+  /// Changes or shows the accounts whose coming and going the client is told of.
+  void monitor(ClientLine line) {
+    Set<String> monitored = client.monitored();
+    switch (line.param(0).orElse("").toUpperCase(Locale.ROOT)) {
+      case "+" -> watch(line.list(1, 2 * MONITORED_MAX));
+      case "-" ->
+          line.list(1, MONITORED_MAX).forEach(name -> monitored.remove(NameSyntax.fold(name)));
+      case "C" -> monitored.clear();
+      case "L" -> {
+        lines(Numeric.MONITOR_LIST, monitored.stream().sorted().toList());
+        reply.numeric(Numeric.END_OF_MONITOR_LIST);
+      }
+      case "S" -> status(monitored.stream().sorted().toList());
+      default -> reply.numeric(Numeric.MORE_PARAMS, "MONITOR");
+    }
+  }
+
+  private void watch(List<String> names) {
+    Set<String> monitored = client.monitored();
+    List<String> added = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      String name = NameSyntax.fold(names.get(i));
+      if (monitored.size() >= MONITORED_MAX && !monitored.contains(name)) {
+        String rest = String.join(",", names.subList(i, names.size()));
+        reply.numeric(Numeric.MONITOR_LIST_FULL, "" + MONITORED_MAX, rest);
+        break;
+      }
+      if (NameSyntax.account(name).isPresent() && monitored.add(name)) {
+        added.add(name);
+      }
+    }
+    status(added);
+  }
+
+  /// Says which of the accounts are connected, and which are not or do not exist.
+  private void status(List<String> names) {
+    List<String> online = online(names);
+    lines(Numeric.MONITOR_ONLINE, online.stream().map(client.shared()::source).toList());
+    lines(Numeric.MONITOR_OFFLINE, names.stream().filter(name -> !online.contains(name)).toList());
+  }
+
+  private void lines(Numeric numeric, List<String> names) {
+    for (int i = 0; i < names.size(); i += LINE_NAMES) {
+      reply.numeric(
+          numeric, String.join(",", names.subList(i, Math.min(i + LINE_NAMES, names.size()))));
+    }
+  }
+
+  /// What the IRC clients of this server say about their users: names, and that they are away.
+  /// Other servers do not know it. Thread-safe.
+  static final class Profiles {
+    /// Others are told a new reason for being away once in this time, and in between only the fact:
+    /// it is a text that they did not ask for.
+    private static final long REASON_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Map<String, Set<IrcClient>> clients = new ConcurrentHashMap<>();
+
+    /// What one client says, without control characters: some clients print them to a terminal.
+    ///
+    /// @param away why the user is away; empty: they are not
+    record Profile(String user, String realName, Optional<String> away) {
+      private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x{80}-\\x{9F}]");
+
+      Profile {
+        user = printable(user);
+        realName = printable(realName);
+        away = away.map(Profile::printable);
+      }
+
+      private static String printable(String text) {
+        return CONTROL.matcher(text).replaceAll("");
+      }
+    }
+
+    /// What is said about an account. One with several clients is away if all of them say so.
+    Profile of(String account) {
+      return clients.getOrDefault(account, Set.of()).stream()
+          .map(IrcClient::profile)
+          .min(Comparator.comparing(profile -> profile.away().isPresent()))
+          .orElse(new Profile(account, account, Optional.empty()));
+    }
+
+    /// The client was welcomed.
+    void add(IrcClient client) {
+      clients.compute(
+          client.nick(),
+          (_, present) -> {
+            Set<IrcClient> all = present == null ? ConcurrentHashMap.newKeySet() : present;
+            all.add(client);
+            return all;
+          });
+    }
+
+    /// The client's connection has ended.
+    void remove(IrcClient client) {
+      clients.computeIfPresent(
+          client.nick(),
+          (_, present) -> {
+            present.remove(client);
+            return present.isEmpty() ? null : present;
+          });
+    }
+
+    /// Sets why the client's user is away, or that they are not, and tells the others.
+    void setAway(IrcClient client, Optional<String> why) {
+      Profile old = of(client.nick());
+      Profile own = client.profile();
+      client.setProfile(new Profile(own.user(), own.realName(), why));
+      if (!of(client.nick()).away().equals(old.away())) {
+        ServerLine line =
+            of(client.nick())
+                .away()
+                .map(text -> client.maySayWhy(REASON_EVERY_NANOS) ? text : "away")
+                .map(text -> new ServerLine(client.source(), "AWAY", text))
+                .orElse(new ServerLine(client.source(), "AWAY"));
+        clients.values().stream()
+            .flatMap(Set::stream)
+            .filter(other -> isToldOf(client, other))
+            .forEach(other -> other.send(line));
+      }
+    }
+
+    private static boolean isToldOf(IrcClient client, IrcClient other) {
+      boolean isWatching =
+          other.has(Capability.EXTENDED_MONITOR) && other.monitored().contains(client.nick());
+      return other.has(Capability.AWAY_NOTIFY)
+          && !other.nick().equals(client.nick())
+          && (isWatching || !Collections.disjoint(other.rooms(), client.rooms()));
+    }
+  }
+}

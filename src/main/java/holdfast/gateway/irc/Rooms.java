@@ -1,0 +1,448 @@
+package holdfast.gateway.irc;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.gateway.irc.IrcClient.Capability;
+import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.ServerLine.Numeric;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// JOIN, PART, TOPIC, NAMES, LIST, KICK, INVITE and MODE. What changes a room is seen in its event,
+/// which all members get.
+final class Rooms {
+  /// Rooms of one JOIN or PART.
+  private static final int ROOMS_MAX = 100;
+
+  /// A condition of LIST on the number of members (ELIST=U).
+  private static final Pattern USERS = Pattern.compile("([<>])(\\d{1,5})");
+
+  /// Characters of names in one line, which leaves room for the line's beginning.
+  private static final int NAMES_CHARACTERS_MAX = 380;
+
+  /// Changes of one MODE, as 005 says.
+  private static final int CHANGES_MAX = 4;
+
+  private static final String MODES_WITH_NAME = "ohb";
+
+  private final Reply reply;
+  private final IrcClient client;
+
+  Rooms(Reply reply) {
+    this.reply = reply;
+    this.client = reply.client();
+  }
+
+  /// The room of this name. If no room can have it, tells the client so.
+  private Optional<String> room(String name) {
+    Optional<String> room = NameSyntax.room(name);
+    if (room.isEmpty()) {
+      reply.numeric(Numeric.NO_SUCH_CHANNEL, name);
+    }
+    return room;
+  }
+
+  /// The account of this name. If no account can have it, tells the client so.
+  private Optional<String> account(String name) {
+    Optional<String> account = NameSyntax.account(name);
+    if (account.isEmpty()) {
+      reply.numeric(Numeric.NO_SUCH_NICK, name);
+    }
+    return account;
+  }
+
+  /// Sends a write about a room. Returns false if it was refused, and tells the client why.
+  ///
+  /// @param about whom it concerns; the client itself, if nobody else
+  private boolean write(ClientRequest.RoomWrite write, String room, String about) {
+    try {
+      reply.ask(write, OkPayload.class);
+      return true;
+    } catch (Refusal e) {
+      refused(room, about, e);
+      return false;
+    }
+  }
+
+  /// Tells a refusal as a numeric, which clients show in the window that it concerns.
+  private void refused(String room, String about, Refusal refusal) {
+    boolean isIn = client.rooms().contains(room);
+    switch (refusal.code()) {
+      case NO_SUCH_USER ->
+          reply.numeric(isIn ? Numeric.NO_SUCH_NICK : Numeric.NOT_ON_CHANNEL, isIn ? about : room);
+      case NO_SUCH_ROOM -> reply.numeric(Numeric.NO_SUCH_CHANNEL, room);
+      case NOT_A_MEMBER -> {
+        if (about.equals(client.nick()) || !isIn) {
+          reply.numeric(Numeric.NOT_ON_CHANNEL, room);
+        } else {
+          reply.numeric(Numeric.NOT_IN_CHANNEL, about, room);
+        }
+      }
+      case FORBIDDEN -> reply.numeric(Numeric.NOT_OPERATOR, room, refusal.getMessage());
+      default -> reply.numeric(Numeric.CANNOT_SEND, room, "Not done. " + refusal.getMessage());
+    }
+  }
+
+  // ---- JOIN and PART
+
+  /// Clients join their rooms again after each reconnection. They are in them already, and have
+  /// been told so.
+  void join(ClientLine line) {
+    for (String name : line.list(0, ROOMS_MAX)) {
+      room(name).filter(room -> !client.rooms().contains(room)).ifPresent(this::join);
+    }
+  }
+
+  /// Joins a room, or creates it. One that cannot be created although it is missing is private.
+  private void join(String room) {
+    try {
+      if (enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)
+          || enter(new ClientRequest.CreateRoom(client.newWrite(), room, "", false), room)
+          || enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)) {
+        topicAndNames(room);
+      } else {
+        reply.numeric(Numeric.INVITE_ONLY, room);
+      }
+    } catch (Refusal e) {
+      switch (e.code()) {
+        // Strangers do not see private rooms.
+        case FORBIDDEN ->
+            reply.numeric(about(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
+        case LIMIT -> reply.numeric(Numeric.TOO_MANY_CHANNELS, room, e.getMessage());
+        default -> refused(room, client.nick(), e);
+      }
+    }
+  }
+
+  /// Returns false if the room to join is missing, or the one to create exists.
+  private boolean enter(ClientRequest.RoomWrite write, String room) throws Refusal {
+    try {
+      // The OK comes before the event, which finds the room known and is not shown.
+      reply.ask(
+          write,
+          () -> {
+            client.rooms().add(room);
+            reply.line(EventLines.of(client).join(client.nick(), client.isGuest(), room));
+            reply.queuePart();
+          });
+      return true;
+    } catch (Refusal e) {
+      if (e.code() != ErrorCode.NO_SUCH_ROOM && e.code() != ErrorCode.ROOM_EXISTS) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /// Tells the client of a room that it has entered.
+  void topicAndNames(String room) {
+    Optional<OkPayload.RoomInfo> info = about(room);
+    info.map(OkPayload.RoomInfo::topic)
+        .filter(topic -> !topic.isEmpty())
+        .ifPresent(topic -> reply.numeric(Numeric.TOPIC, room, topic));
+    if (client.has(Capability.READ_MARKER)) {
+      client.markers().show(reply, room);
+    }
+    if (!client.has(Capability.NO_IMPLICIT_NAMES)) {
+      names(room, info);
+    }
+  }
+
+  void part(ClientLine line) {
+    Optional<String> reason = line.param(1).flatMap(ClientLine::reason);
+    for (String name : line.list(0, ROOMS_MAX)) {
+      room(name)
+          .ifPresent(room ->
+              write(
+                  new ClientRequest.LeaveRoom(client.newWrite(), room, reason),
+                  room,
+                  client.nick()));
+    }
+  }
+
+  // ---- what is known of rooms
+
+  /// What the client may know of a room; empty if it is not there, or private and not the client's.
+  private Optional<OkPayload.RoomInfo> about(String room) {
+    return reply
+        .tryAsk(
+            new ClientRequest.Rooms(RequestHeader.PLAIN, room, Optional.empty(), 1),
+            OkPayload.Rooms.class)
+        .flatMap(page -> page.rooms().stream().findFirst());
+  }
+
+  /// Passes the members of a room to `each`. A room that the client may not see has none.
+  void members(String room, Consumer<OkPayload.MemberInfo> each) {
+    Optional<String> after = Optional.empty();
+    do {
+      Optional<OkPayload.Members> found =
+          reply.tryAsk(
+              new ClientRequest.Members(RequestHeader.PLAIN, room, after, Reply.PAGE),
+              OkPayload.Members.class);
+      found.ifPresent(page -> page.members().forEach(each));
+      after =
+          found.flatMap(
+              page -> Reply.nextPage(page.more(), page.members(), OkPayload.MemberInfo::username));
+    } while (after.isPresent());
+  }
+
+  /// The sign of a role: `@`, `%` or none.
+  static String prefix(String role) {
+    return switch (role) {
+      case "owner" -> "@";
+      case "moderator" -> "%";
+      default -> "";
+    };
+  }
+
+  void topic(ClientLine line) {
+    Optional<String> named = room(line.params().getFirst());
+    if (named.isEmpty()) {
+      return;
+    }
+    String room = named.get();
+    if (line.params().size() > 1) {
+      String topic = ClientLine.text(line.params().get(1)).orElse("");
+      write(new ClientRequest.SetTopic(client.newWrite(), room, topic), room, client.nick());
+      return;
+    }
+    Optional<OkPayload.RoomInfo> info = about(room);
+    if (info.isEmpty()) {
+      reply.numeric(Numeric.NO_SUCH_CHANNEL, room);
+    } else if (info.get().topic().isEmpty()) {
+      reply.numeric(Numeric.NO_TOPIC, room);
+    } else {
+      reply.numeric(Numeric.TOPIC, room, info.get().topic());
+    }
+  }
+
+  /// Strangers see the members of a public room.
+  void names(ClientLine line) {
+    Optional<String> room = line.list(0, 1).stream().findFirst().flatMap(NameSyntax::room);
+    if (room.isEmpty()) {
+      reply.numeric(Numeric.END_OF_NAMES, line.param(0).orElse("*"));
+    } else {
+      names(room.get(), about(room.get()));
+    }
+  }
+
+  private void names(String room, Optional<OkPayload.RoomInfo> info) {
+    String kind = info.filter(OkPayload.RoomInfo::isPrivate).isPresent() ? "@" : "=";
+    boolean withHost = client.has(Capability.USERHOST_IN_NAMES);
+    StringBuilder names = new StringBuilder();
+    members(
+        room,
+        member -> {
+          String name =
+              prefix(member.role())
+                  + (withHost ? client.shared().source(member.username()) : member.username());
+          if (!names.isEmpty() && names.length() + name.length() >= NAMES_CHARACTERS_MAX) {
+            reply.numeric(Numeric.NAMES, kind, room, names.toString());
+            names.setLength(0);
+          }
+          names.append(names.isEmpty() ? "" : " ").append(name);
+        });
+    if (!names.isEmpty()) {
+      reply.numeric(Numeric.NAMES, kind, room, names.toString());
+    }
+    reply.numeric(Numeric.END_OF_NAMES, room);
+  }
+
+  /// What LIST asks for: names, a pattern, or bounds of the number of members.
+  private record Wanted(List<String> names, String pattern, long above, long below) {
+    static Wanted of(List<String> words) {
+      long above = -1;
+      long below = Long.MAX_VALUE;
+      String pattern = "*";
+      for (String word : words) {
+        Matcher users = USERS.matcher(word);
+        if (users.matches()) {
+          long count = Long.parseLong(users.group(2));
+          above = users.group(1).equals(">") ? count : above;
+          below = users.group(1).equals("<") ? count : below;
+        } else if (word.contains("*") && word.matches("#?[A-Za-z0-9_.*-]{1,32}")) {
+          pattern = word;
+        }
+      }
+      List<String> names = words.stream().flatMap(word -> NameSyntax.room(word).stream()).toList();
+      return new Wanted(names, pattern, above, below);
+    }
+
+    boolean fits(OkPayload.RoomInfo room) {
+      return room.members() > above
+          && room.members() < below
+          && (names.isEmpty() || names.contains(room.room()));
+    }
+  }
+
+  void list(ClientLine line) {
+    reply.numeric(Numeric.LIST_START, "Channel");
+    Wanted wanted = Wanted.of(line.list(0, ROOMS_MAX));
+    String pattern = wanted.names().size() == 1 ? wanted.names().getFirst() : wanted.pattern();
+    Optional<String> after = Optional.empty();
+    do {
+      Optional<OkPayload.Rooms> found =
+          reply.tryAsk(
+              new ClientRequest.Rooms(RequestHeader.PLAIN, pattern, after, Reply.PAGE),
+              OkPayload.Rooms.class);
+      for (OkPayload.RoomInfo room : found.map(OkPayload.Rooms::rooms).orElse(List.of())) {
+        if ((!room.isPrivate() || room.member()) && wanted.fits(room)) {
+          reply.numeric(Numeric.LIST, room.room(), "" + room.members(), room.topic());
+        }
+      }
+      after =
+          found.flatMap(
+              page -> Reply.nextPage(page.more(), page.rooms(), OkPayload.RoomInfo::room));
+    } while (after.isPresent());
+    reply.numeric(Numeric.END_OF_LIST);
+  }
+
+  // ---- members
+
+  /// One room for all names, or one for each.
+  void kick(ClientLine line) {
+    List<String> rooms = line.list(0, Messages.TARGETS_MAX);
+    List<String> names = line.list(1, Messages.TARGETS_MAX);
+    if (rooms.isEmpty() || names.isEmpty()) {
+      reply.numeric(Numeric.MORE_PARAMS, "KICK");
+      return;
+    }
+    Optional<String> reason = line.param(2).flatMap(ClientLine::reason);
+    for (int i = 0; i < names.size(); i++) {
+      Optional<String> room = room(rooms.get(Math.min(i, rooms.size() - 1)));
+      Optional<String> who = room.isEmpty() ? Optional.empty() : account(names.get(i));
+      if (who.isPresent()) {
+        write(
+            new ClientRequest.Kick(client.newWrite(), room.get(), who.get(), reason),
+            room.get(),
+            who.get());
+      }
+    }
+  }
+
+  void invite(ClientLine line) {
+    if (line.param(1).isEmpty()) {
+      reply.numeric(Numeric.MORE_PARAMS, "INVITE");
+      return;
+    }
+    account(line.params().get(0))
+        .ifPresent(who -> room(line.params().get(1)).ifPresent(room -> invite(room, who)));
+  }
+
+  private void invite(String room, String who) {
+    if (write(new ClientRequest.Invite(client.newWrite(), room, who), room, who)) {
+      // Inviting a member is no error here, and one on IRC.
+      List<String> members = new ArrayList<>();
+      members(room, member -> members.add(member.username()));
+      reply.numeric(
+          members.contains(who) ? Numeric.ALREADY_ON_CHANNEL : Numeric.INVITING, who, room);
+    }
+  }
+
+  // ---- MODE
+
+  /// Nobody is listed to strangers, so every user is `+i`.
+  void mode(ClientLine line) {
+    String target = line.params().getFirst();
+    if (target.startsWith("#")) {
+      room(target).ifPresent(room -> mode(line, room));
+    } else if (!NameSyntax.fold(target).equals(client.nick())) {
+      reply.numeric(Numeric.OTHER_USER);
+    } else if (line.param(1).isEmpty()) {
+      reply.numeric(Numeric.USER_MODE, "+i");
+    } else if (!line.param(1).get().matches("[+-]*i*")) {
+      reply.numeric(Numeric.UNKNOWN_USER_MODE);
+    }
+  }
+
+  private void mode(ClientLine line, String room) {
+    if (line.param(1).isEmpty()) {
+      about(room)
+          .ifPresentOrElse(
+              info -> reply.numeric(Numeric.CHANNEL_MODE, room, info.isPrivate() ? "+int" : "+nt"),
+              () -> reply.numeric(Numeric.NO_SUCH_CHANNEL, room));
+      return;
+    }
+    String modes = line.params().get(1);
+    boolean isAdded = true;
+    int param = 2;
+    int changes = 0;
+    for (int i = 0; i < modes.length() && changes < CHANGES_MAX; i++) {
+      char mode = modes.charAt(i);
+      if (mode == '+' || mode == '-') {
+        isAdded = mode == '+';
+      } else {
+        change(
+            room,
+            isAdded,
+            mode,
+            MODES_WITH_NAME.indexOf(mode) >= 0 ? line.param(param++) : Optional.empty());
+        changes++;
+      }
+    }
+  }
+
+  /// A member has one role, so `+o` makes an owner, `+h` a moderator, and taking away either makes
+  /// a plain member.
+  private void change(String room, boolean isAdded, char mode, Optional<String> about) {
+    switch (mode) {
+      case 'o', 'h' -> {
+        String role = !isAdded ? "member" : mode == 'o' ? "owner" : "moderator";
+        about
+            .flatMap(this::account)
+            .ifPresent(who ->
+                write(new ClientRequest.SetRole(client.newWrite(), room, who, role), room, who));
+      }
+      case 'b' -> about.ifPresentOrElse(mask -> ban(room, isAdded, mask), () -> bans(room));
+      case 'i' ->
+          write(
+              new ClientRequest.SetPrivate(client.newWrite(), room, isAdded), room, client.nick());
+      case 'n', 't' -> {} // Always on.
+      default -> reply.numeric(Numeric.UNKNOWN_MODE, "" + mode);
+    }
+  }
+
+  /// An account is banned, whatever the rest of the mask says.
+  private void ban(String room, boolean isAdded, String mask) {
+    Optional<String> who = NameSyntax.account(mask.split("[!@]", 2)[0]);
+    if (who.isEmpty()) {
+      reply.numeric(
+          Numeric.CANNOT_SEND, room, "Only accounts can be banned, such as bob!*@*: " + mask);
+    } else if (isAdded) {
+      write(new ClientRequest.Ban(client.newWrite(), room, who.get()), room, who.get());
+    } else {
+      write(new ClientRequest.Unban(client.newWrite(), room, who.get()), room, who.get());
+    }
+  }
+
+  private void bans(String room) {
+    Optional<String> after = Optional.empty();
+    try {
+      do {
+        OkPayload.Bans page =
+            reply.ask(
+                new ClientRequest.Bans(RequestHeader.PLAIN, room, after, Reply.PAGE),
+                OkPayload.Bans.class);
+        for (OkPayload.BanInfo ban : page.bans()) {
+          reply.numeric(
+              Numeric.BAN, room, ban.username() + "!*@*", ban.by(), "" + ban.time() / 1_000);
+        }
+        after = Reply.nextPage(page.more(), page.bans(), OkPayload.BanInfo::username);
+      } while (after.isPresent());
+    } catch (Refusal e) {
+      // Clients ask by themselves when they join, and would show FORBIDDEN as an error.
+      if (e.code() != ErrorCode.FORBIDDEN) {
+        refused(room, client.nick(), e);
+        return;
+      }
+    }
+    reply.numeric(Numeric.END_OF_BANS, room);
+  }
+}

@@ -1,0 +1,461 @@
+package holdfast.gateway.irc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.InvalidRequestException;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.gateway.irc.IrcClient.Capability;
+import holdfast.gateway.irc.People.Profiles;
+import holdfast.gateway.irc.Reply.Refusal;
+import holdfast.gateway.irc.ServerLine.Numeric;
+import holdfast.wire.ErrorSentences;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/// CAP, AUTHENTICATE, REGISTER, PASS, NICK and USER, and the welcome that follows them.
+final class SignIn {
+  /// The device of a client that names none.
+  private static final String DEVICE = "irc";
+
+  /// Characters of one AUTHENTICATE line; one that has as many is followed by another.
+  private static final int SASL_PART = 400;
+
+  /// Characters of a whole SASL message: name, password of 256 characters, in base64.
+  private static final int SASL_MAX = 2_048;
+
+  /// Characters of PASS: an account, a device and a password.
+  private static final int PASS_MAX = 400;
+
+  /// Characters of a nick that is worth a question; names have 32.
+  private static final int NICK_MAX = 64;
+
+  /// The last number that is tried behind a name that is taken.
+  private static final int NUMBER_MAX = 9;
+
+  /// Characters that are kept of the user's name on their own machine.
+  private static final int USER_MAX = 32;
+
+  /// Numbers the connections that sign in at this server.
+  private static final AtomicLong connections = new AtomicLong(System.currentTimeMillis());
+
+  /// Unread messages of one conversation that a new device is shown.
+  private static final int UNREAD_MAX = 50;
+
+  private final IrcClient client;
+  private final EventStream events;
+  private boolean isNegotiating;
+  private boolean hasUser;
+  private Optional<String> nick = Optional.empty();
+  private Optional<String> password = Optional.empty();
+
+  /// What has come of a SASL message; empty: no mechanism is chosen.
+  private Optional<StringBuilder> sasl = Optional.empty();
+
+  SignIn(IrcClient client, EventStream events) {
+    this.client = client;
+    this.events = events;
+  }
+
+  // ---- capabilities
+
+  void cap(ClientLine line, Reply reply) {
+    String what = line.param(0).orElse("").toUpperCase(Locale.ROOT);
+    switch (what) {
+      case "LS" -> {
+        isNegotiating |= !client.isWelcome();
+        boolean withValues = line.param(1).filter(v -> v.matches("\\d{3,}")).isPresent();
+        cap(reply, "LS", Capability.offered(withValues));
+      }
+      case "LIST" -> cap(reply, "LIST", Capability.join(client.capabilities()));
+      case "REQ" -> {
+        isNegotiating |= !client.isWelcome();
+        request(line.param(1).orElse(""), reply);
+      }
+      case "END" -> {
+        isNegotiating = false;
+        completeIfReady(reply);
+      }
+      default -> reply.numeric(Numeric.INVALID_CAP_COMMAND, what.isEmpty() ? "*" : what);
+    }
+  }
+
+  /// All or nothing.
+  private void request(String words, Reply reply) {
+    Set<Capability> wanted = EnumSet.noneOf(Capability.class);
+    wanted.addAll(client.capabilities());
+    for (String word : words.strip().split(" +", -1)) {
+      boolean isRemoved = word.startsWith("-");
+      Optional<Capability> named = Capability.named(isRemoved ? word.substring(1) : word);
+      if (named.isEmpty() && !word.isEmpty()) {
+        cap(reply, "NAK", words);
+        return;
+      }
+      named.ifPresent(isRemoved ? wanted::remove : wanted::add);
+    }
+    client.setCapabilities(wanted);
+    cap(reply, "ACK", words);
+  }
+
+  private void cap(Reply reply, String what, String list) {
+    reply.line("CAP", client.nick(), what, list);
+  }
+
+  // ---- SASL and REGISTER
+
+  void authenticate(ClientLine line, Reply reply) {
+    String text = line.params().getFirst();
+    Optional<StringBuilder> begun = sasl;
+    sasl = Optional.empty();
+    if (client.account().isPresent()) {
+      reply.numeric(Numeric.SASL_ALREADY);
+    } else if (text.equals("*")) {
+      reply.numeric(Numeric.SASL_ABORTED);
+    } else if (begun.isEmpty() && text.equalsIgnoreCase("PLAIN")) {
+      sasl = Optional.of(new StringBuilder());
+      reply.line(new ServerLine("", "AUTHENTICATE", "+"));
+    } else if (begun.isEmpty()) {
+      reply.numeric(Numeric.SASL_MECHANISMS, "PLAIN");
+      saslFailed(reply, "unknown mechanism");
+    } else if (!text.chars().allMatch(letter -> letter < 128)) {
+      saslFailed(reply, "not base64");
+    } else if (text.length() > SASL_PART || begun.get().length() + text.length() > SASL_MAX) {
+      reply.numeric(Numeric.SASL_TOO_LONG);
+    } else if (text.length() == SASL_PART) {
+      sasl = Optional.of(begun.get().append(text));
+    } else {
+      plain(begun.get() + (text.equals("+") ? "" : text), reply);
+    }
+  }
+
+  private static void saslFailed(Reply reply, String why) {
+    reply.numeric(Numeric.SASL_FAILED, "SASL authentication failed: " + why);
+  }
+
+  /// `[authorized] NUL name NUL password`.
+  private void plain(String base64, Reply reply) {
+    String[] parts;
+    try {
+      parts = new String(Base64.getDecoder().decode(base64), UTF_8).split("\0", -1);
+    } catch (IllegalArgumentException _) {
+      saslFailed(reply, "not base64");
+      return;
+    }
+    if (parts.length != 3 || !(parts[0].isEmpty() || parts[0].equals(parts[1]))) {
+      saslFailed(reply, "expected a name and its password");
+    } else if (logInAsSasl(reply, parts[1], parts[2])) {
+      reply.numeric(Numeric.SASL_DONE);
+    }
+  }
+
+  /// Signs in, and tells the result in the numerics of SASL. Returns false if it was refused.
+  private boolean logInAsSasl(Reply reply, String who, String secret) {
+    Optional<String> refusal = logIn(reply, who, secret);
+    refusal.ifPresentOrElse(why -> saslFailed(reply, why), () -> loggedIn(reply));
+    return refusal.isEmpty();
+  }
+
+  private void loggedIn(Reply reply) {
+    String name = client.account().orElseThrow().username();
+    String source = client.nick().equals("*") ? "*" : client.source();
+    reply.numeric(Numeric.LOGGED_IN, source, name, "You are now logged in as " + name);
+  }
+
+  /// Signs in with a password. Returns the reason if it is refused.
+  ///
+  /// @param who an account, perhaps with a device: `alice@laptop`
+  private Optional<String> logIn(Reply reply, String who, String secret) {
+    String[] names = who.split("@", 2);
+    String device = names.length < 2 ? DEVICE : NameSyntax.account(names[1]).orElse(DEVICE);
+    try {
+      logIn(
+          reply,
+          new ClientRequest.Login(
+              RequestHeader.PLAIN,
+              Optional.of(names[0]),
+              Optional.of(secret),
+              Optional.empty(),
+              Optional.empty()),
+          device);
+      return Optional.empty();
+    } catch (InvalidRequestException e) {
+      return Optional.of(ErrorSentences.of(e));
+    } catch (Refusal e) {
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  private void logIn(Reply reply, ClientRequest.Login login, String device) throws Refusal {
+    // The list of sessions shows where the account is signed in.
+    Optional<String> program = Optional.of(device.equals(DEVICE) ? "IRC" : "IRC, " + device);
+    reply.ask(
+        new ClientRequest.Hello(RequestHeader.PLAIN, program, Optional.empty()), OkPayload.class);
+    OkPayload.LoggedIn ok = reply.ask(login, OkPayload.LoggedIn.class);
+    String connection = Long.toString(connections.incrementAndGet(), Character.MAX_RADIX);
+    client.signIn(
+        new IrcClient.SignedIn(
+            ok.username(), device, connection, ok.token(), ok.cursor(), ok.guest()));
+  }
+
+  /// `REGISTER <account> <email or *> <password>` (draft/account-registration); the account `*` is
+  /// the nick. Addresses are not kept. The new account is signed in at once; a guest keeps
+  /// everything.
+  void register(ClientLine line, Reply reply) {
+    if (line.params().size() < 3) {
+      reply.numeric(Numeric.MORE_PARAMS, "REGISTER");
+      return;
+    }
+    String wanted = line.params().get(0).equals("*") ? client.nick() : line.params().get(0);
+    Optional<String> name = NameSyntax.account(wanted);
+    if (client.account().isPresent() && !client.isGuest()) {
+      reply.fail("REGISTER", "ALREADY_AUTHENTICATED", wanted, "You are signed in already");
+    } else if (name.isEmpty()) {
+      reply.fail(
+          "REGISTER",
+          "BAD_ACCOUNT_NAME",
+          wanted,
+          "A name has letters from a to z, digits, '.', '_' and '-'");
+    } else if (client.isGuest() && !name.get().equals(client.nick())) {
+      reply.fail(
+          "REGISTER",
+          "ACCOUNT_NAME_MUST_BE_NICK",
+          wanted,
+          "Your account has the name of your nick");
+    } else {
+      register(reply, name.get(), line.params().get(2));
+    }
+  }
+
+  private void register(Reply reply, String name, String secret) {
+    try {
+      reply.ask(
+          new ClientRequest.Register(client.newWrite(), name, secret, Optional.empty(), true),
+          OkPayload.class);
+    } catch (InvalidRequestException e) {
+      reply.fail("REGISTER", "WEAK_PASSWORD", name, ErrorSentences.of(e));
+      return;
+    } catch (Refusal e) {
+      if (e.code() == ErrorCode.USERNAME_TAKEN) {
+        reply.fail("REGISTER", "ACCOUNT_EXISTS", name, "There is an account of this name");
+      } else {
+        reply.fail("REGISTER", "TEMPORARILY_UNAVAILABLE", name, e.getMessage());
+      }
+      return;
+    }
+    reply.line("REGISTER", "SUCCESS", name, "Your account is made");
+    if (client.isGuest()) {
+      client.signIn(client.account().orElseThrow().registered());
+      loggedIn(reply);
+    } else {
+      logInAsSasl(reply, name, secret);
+    }
+  }
+
+  // ---- PASS, NICK, USER
+
+  void pass(ClientLine line, Reply reply) {
+    if (client.isWelcome()) {
+      reply.numeric(Numeric.ALREADY_REGISTERED);
+    } else if (line.param(0).isEmpty()) {
+      reply.numeric(Numeric.MORE_PARAMS, "PASS");
+    } else if (line.param(0).get().length() > PASS_MAX) {
+      reply.numeric(Numeric.BAD_PASSWORD, "Not signed in: the password is too long");
+      reply.end("the password was refused");
+    } else {
+      password = line.param(0);
+    }
+  }
+
+  void nick(ClientLine line, Reply reply) {
+    Optional<String> wanted = line.param(0);
+    if (wanted.isEmpty()) {
+      reply.numeric(Numeric.NO_NICK_GIVEN);
+    } else if (wanted.get().length() > NICK_MAX) {
+      reply.numeric(Numeric.BAD_NICK, "*");
+    } else if (!wanted.get().matches("[^\\s,*?!@#:$&+%~.][^\\s,*?!@#:]*")) {
+      reply.numeric(Numeric.BAD_NICK, wanted.get().replace(' ', '_'));
+    } else if (!client.isWelcome()) {
+      nick = wanted;
+      client.setNick(wanted.get());
+      completeIfReady(reply);
+    } else if (!NameSyntax.fold(wanted.get()).equals(client.nick())) {
+      otherNick(wanted.get(), reply);
+    }
+  }
+
+  /// Refuses a nick that is not the account's name.
+  private void otherNick(String wanted, Reply reply) {
+    boolean isTaken =
+        NameSyntax.account(wanted)
+            .flatMap(name ->
+                reply.tryAsk(
+                    new ClientRequest.Exists(RequestHeader.PLAIN, name), OkPayload.Existence.class))
+            .filter(OkPayload.Existence::exists)
+            .isPresent();
+    if (isTaken) {
+      reply.numeric(Numeric.NICK_IN_USE, wanted);
+    } else {
+      reply.numeric(Numeric.UNKNOWN_ERROR, "NICK", "Your nick is your account's name");
+    }
+  }
+
+  void user(ClientLine line, Reply reply) {
+    if (client.isWelcome()) {
+      reply.numeric(Numeric.ALREADY_REGISTERED);
+    } else if (line.param(0).isEmpty() || line.param(3).isEmpty()) {
+      reply.numeric(Numeric.MORE_PARAMS, "USER");
+    } else {
+      hasUser = true;
+      String user = line.params().get(0).replaceAll("[^A-Za-z0-9_.-]", "");
+      client.setProfile(
+          new Profiles.Profile(
+              user.substring(0, Math.min(user.length(), USER_MAX)),
+              ClientLine.reason(line.params().get(3)).orElse(""),
+              Optional.empty()));
+      completeIfReady(reply);
+    }
+  }
+
+  private void completeIfReady(Reply reply) {
+    if (isNegotiating || nick.isEmpty() || !hasUser || client.isWelcome()) {
+      return;
+    }
+    if (client.account().isEmpty() && password.isPresent()) {
+      enterWithPassword(reply, password.get());
+    } else if (client.account().isEmpty()) {
+      enterAsGuest(reply, nick.get());
+    }
+    password = Optional.empty();
+    if (client.account().isPresent()) {
+      try {
+        welcome(reply, client.account().get());
+      } catch (Refusal e) {
+        reply.end(e.getMessage());
+      }
+    }
+  }
+
+  /// `NAME:PASSWORD`, or the password of the account that NICK names.
+  private void enterWithPassword(Reply reply, String given) {
+    String[] parts = given.split(":", 2);
+    boolean hasName =
+        parts.length == 2 && NameSyntax.account(parts[0].split("@", 2)[0]).isPresent();
+    Optional<String> refusal =
+        hasName ? logIn(reply, parts[0], parts[1]) : logIn(reply, nick.orElseThrow(), given);
+    if (refusal.isPresent()) {
+      reply.numeric(Numeric.BAD_PASSWORD, "Not signed in: " + refusal.get());
+      reply.end("the password was refused");
+    }
+  }
+
+  /// Enters under the nick, without a password. If it is taken, the client may send another one.
+  private void enterAsGuest(Reply reply, String wanted) {
+    for (String name : guestNames(wanted)) {
+      try {
+        logIn(reply, ClientRequest.Login.asGuest(RequestHeader.PLAIN, name), DEVICE);
+        return;
+      } catch (Refusal e) {
+        if (e.code() == ErrorCode.FORBIDDEN) {
+          reply.numeric(
+              Numeric.BAD_PASSWORD,
+              "Sign in with SASL PLAIN, or with the server password NAME:PASSWORD of your account");
+          reply.end("no account is signed in");
+          return;
+        } else if (e.code() != ErrorCode.USERNAME_TAKEN) {
+          reply.end(e.getMessage());
+          return;
+        }
+      }
+    }
+    nick = Optional.empty();
+    client.setNick("*");
+    reply.numeric(Numeric.NICK_IN_USE, wanted);
+  }
+
+  /// The names to try for a nick: itself, or if it has other characters than a name, the nearest
+  /// ones: thor_away, thor_away2 and so on for `thor|away`.
+  private static List<String> guestNames(String nick) {
+    Optional<String> exact = NameSyntax.account(nick);
+    if (exact.isPresent()) {
+      return List.of(exact.get());
+    }
+    String plain =
+        NameSyntax.sought(nick).replaceAll("[^a-z0-9_.-]+", "_").replaceAll("^[_.-]+|[_.-]+$", "");
+    String name =
+        plain.isEmpty()
+            ? "guest"
+            : plain.substring(0, Math.min(plain.length(), NameSyntax.LENGTH_MAX - 1));
+    return IntStream.rangeClosed(1, NUMBER_MAX).mapToObj(n -> n == 1 ? name : name + n).toList();
+  }
+
+  // ---- the welcome
+
+  /// Sends the server's greeting, all rooms of the account, and what was missed. Then events begin.
+  private void welcome(Reply reply, IrcClient.SignedIn own) throws Refusal {
+    client.setNick(own.username());
+    client.welcome();
+    ServerQueries.greet(reply);
+    Optional<String> place =
+        EventStream.DevicePlace.of(
+            reply
+                .ask(
+                    new ClientRequest.Preferences(RequestHeader.PLAIN), OkPayload.Preferences.class)
+                .preferences(),
+            own.device());
+    List<OkPayload.Conversation> conversations = new ArrayList<>();
+    History.conversations(reply, conversations::add);
+    conversations.forEach(row -> client.markers().learn(row.conversation(), row.readSeq()));
+    List<String> rooms =
+        conversations.stream()
+            .map(OkPayload.Conversation::conversation)
+            .filter(name -> name.startsWith("#"))
+            .sorted()
+            .toList();
+    client.rooms().addAll(rooms);
+    for (String room : rooms) {
+      reply.line(EventLines.of(client).join(client.nick(), own.guest(), room));
+      new Rooms(reply).topicAndNames(room);
+    }
+    boolean keepsOwnPlace = client.has(Capability.CHATHISTORY);
+    if (!keepsOwnPlace && place.isEmpty()) {
+      conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
+      events.place().onShown(own.cursor()).ifPresent(reply::line);
+    }
+    // Events begin right behind this cursor. Those since the sign-in were not shown.
+    String cursor = keepsOwnPlace ? own.cursor() : place.orElse(own.cursor());
+    reply.ask(
+        new ClientRequest.Login(
+            RequestHeader.PLAIN,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(own.token()),
+            Optional.of(cursor)),
+        () -> {
+          reply.finish();
+          events.open(own.cursor());
+        });
+  }
+
+  /// A device that was never here gets the newest unread messages of each conversation.
+  private void unread(Reply reply, OkPayload.Conversation row) {
+    int count = (int) Math.min(row.unread(), UNREAD_MAX);
+    ClientRequest newest =
+        new ClientRequest.History(
+            RequestHeader.PLAIN, row.conversation(), Optional.empty(), Optional.empty(), count);
+    reply.tryAsk(newest, OkPayload.History.class).stream()
+        .flatMap(page -> page.messages().stream())
+        .filter(message -> !message.deleted())
+        .flatMap(message -> EventLines.of(client).message(row.conversation(), message).stream())
+        .forEach(reply::line);
+  }
+}

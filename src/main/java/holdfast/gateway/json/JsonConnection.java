@@ -1,0 +1,161 @@
+package holdfast.gateway.json;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.RequestTypes;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ChatService;
+import holdfast.api.service.ChatSession;
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.SharedEvent;
+import holdfast.transport.LineHandler;
+import holdfast.wire.ClientCodec;
+import holdfast.wire.ClientCodec.RequestFrame;
+import holdfast.wire.FrameException;
+import java.util.Optional;
+
+/// The JSON protocol on one connection. Reads requests on an I/O thread, and never blocks.
+public final class JsonConnection implements LineHandler, ClientProtocol {
+  /// End of the error message before the connection is closed for invalid lines.
+  private static final String CLOSED =
+      "; closing the connection. Send one JSON object per line, or PING, STATUS, HELP or QUIT";
+
+  private final ClientChannel channel;
+  private final JsonFormat format;
+  private final int frameBytesMax;
+  private final ChatSession session;
+  private final InvalidLineLimit invalidLines = new InvalidLineLimit();
+
+  /// @param frameBytesMax the longest frame of a client
+  public JsonConnection(
+      ChatService service, ClientChannel channel, JsonFormat format, int frameBytesMax) {
+    this.channel = channel;
+    this.format = format;
+    this.frameBytesMax = frameBytesMax;
+    this.session = service.open(channel, this);
+  }
+
+  // ---- what the client sends
+
+  @Override
+  public boolean onLine(byte[] line) {
+    RequestFrame frame;
+    try {
+      frame = ClientCodec.parse(line);
+      invalidLines.onFrame();
+    } catch (FrameException e) {
+      return refuse(line, e);
+    }
+    Optional<String> id = frame.id();
+    return session.submit(frame.request(), line.length, answer -> format.answer(id, answer));
+  }
+
+  private boolean refuse(byte[] line, FrameException e) {
+    Optional<String> id = e.id();
+    if (e.code() != ErrorCode.BAD_FRAME) {
+      invalidLines.onFrame();
+    } else if (invalidLines.endsWith(line)) {
+      session.endWith(
+          new Answer.Refused(ErrorCode.BAD_FRAME, e.getMessage() + CLOSED),
+          last -> format.answer(id, last));
+      return false;
+    }
+    return session.refuse(
+        new Answer.Refused(e.code(), e.getMessage()),
+        e.type().map(RequestTypes::needsLogin).orElse(false),
+        line.length,
+        refusal -> format.answer(id, refusal));
+  }
+
+  @Override
+  public void onTooLarge() {
+    endWith(
+        ErrorCode.FRAME_TOO_LARGE, "a frame may have at most %d bytes".formatted(frameBytesMax));
+  }
+
+  @Override
+  public void onPlainRefused(byte[] begin) {
+    endWith(
+        ErrorCode.TLS_REQUIRED,
+        "this server accepts only encrypted connections from other machines: use a client that speaks TLS 1.3, or `openssl s_client -quiet -connect HOST:PORT`. An older Holdfast client needs an update; until then the operator can set client.plaintext=yes");
+  }
+
+  private void endWith(ErrorCode code, String message) {
+    session.endWith(
+        new Answer.Refused(code, message), last -> format.answer(Optional.empty(), last));
+  }
+
+  @Override
+  public void onEnd() {
+    session.end();
+  }
+
+  /// `printf '{…}' | nc` sends none. Half an object is no valid one.
+  @Override
+  public boolean takesOpenLine() {
+    return true;
+  }
+
+  @Override
+  public byte[] onEvicted() {
+    return session.onEvicted();
+  }
+
+  @Override
+  public void onClosed(String why) {
+    session.onClosed(why);
+  }
+
+  // ---- what the client is told
+
+  @Override
+  public byte[] event(SharedEvent event) {
+    return event.in(format);
+  }
+
+  @Override
+  public byte[] notice(Answer.Refused notice) {
+    return format.answer(Optional.empty(), notice);
+  }
+
+  @Override
+  public void resume() {
+    channel.resume();
+  }
+
+  /// Decides when to close a connection that sends invalid lines. A malicious web page can make a
+  /// browser send an HTTP request whose body contains valid frames: the request's first line must
+  /// close the connection before those are read. Not thread-safe.
+  private static final class InvalidLineLimit {
+    /// Consecutive invalid lines after which the connection is closed.
+    static final int LINES_MAX = 10;
+
+    private boolean isKnown;
+    private int inARow;
+
+    /// Records a line that is a frame of this protocol, even if the request in it is invalid.
+    void onFrame() {
+      isKnown = true;
+      inARow = 0;
+    }
+
+    /// Records an invalid line. Returns true if the connection must be closed: at the first line,
+    /// or after `LINES_MAX`. Empty lines are ignored.
+    boolean endsWith(byte[] line) {
+      if (isBlank(line)) {
+        return false;
+      }
+      inARow++;
+      return !isKnown || inARow >= LINES_MAX;
+    }
+
+    private static boolean isBlank(byte[] line) {
+      for (byte b : line) {
+        if (b != ' ' && b != '\t' && b != '\r') {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+}

@@ -1,0 +1,331 @@
+package holdfast.gateway.metrics;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.node.ReplicaDriver;
+import holdfast.node.ReplicaLoop;
+import holdfast.replication.log.ServerId;
+import holdfast.session.ResultCounts;
+import holdfast.transport.tls.ServerCertificates;
+import holdfast.util.LatencyHistogram;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The metrics of a server, in the text format of Prometheus. They are read from the parts of the
+/// server when a page is made; docs/OPERATING.md lists them. Thread-safe.
+public final class ServerMetrics {
+  private static final double NANOS_A_SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final double MS_A_SECOND = TimeUnit.SECONDS.toMillis(1);
+
+  private final Sources from;
+
+  /// Created for the first page, so that a server that nobody asks does not pay for it.
+  private Optional<PrometheusRegistry> registry = Optional.empty();
+
+  /// The parts of the server that are measured.
+  ///
+  /// @param directory on the disk that is measured
+  /// @param status the payload of STATUS
+  /// @param syncTimes how long syncs of the log take
+  /// @param certificates empty: nothing is encrypted
+  public record Sources(
+      ServerId self,
+      String version,
+      Path directory,
+      Supplier<OkPayload.Status> status,
+      ReplicaDriver replica,
+      ReplicaLoop loop,
+      LatencyHistogram syncTimes,
+      ResultCounts replies,
+      ResultCounts logins,
+      Optional<ServerCertificates> certificates) {
+    private Optional<ServerStatus> own() {
+      return status.get().row(self);
+    }
+
+    private Optional<ServerStats> stats() {
+      return own().flatMap(ServerStatus::vitals);
+    }
+
+    private boolean isPrimary() {
+      return status.get().primary().equals(Optional.of(self.toString()));
+    }
+  }
+
+  /// Takes the values of a metric, each with its labels.
+  private interface Values {
+    void add(double value, String... labels);
+
+    default void add(long value, String... labels) {
+      add((double) value, labels);
+    }
+  }
+
+  public ServerMetrics(Sources from) {
+    this.from = from;
+  }
+
+  /// The present values of all metrics.
+  public byte[] text() {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      PrometheusTextFormatWriter.create().write(text, registry().scrape());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toByteArray();
+  }
+
+  private synchronized PrometheusRegistry registry() {
+    if (registry.isEmpty()) {
+      PrometheusRegistry created = new PrometheusRegistry();
+      addCluster(created);
+      addWrites(created);
+      addClients(created);
+      addMachine(created);
+      registry = Optional.of(created);
+    }
+    return registry.get();
+  }
+
+  private void addCluster(PrometheusRegistry to) {
+    gauge(
+        to,
+        "holdfast_has_primary",
+        "1 if this server knows a primary, else 0: nobody can write",
+        value -> value.add(from.status().get().primary().isPresent() ? 1 : 0));
+    gauge(
+        to,
+        "holdfast_is_primary",
+        "1 if this server is primary",
+        value -> value.add(from.isPrimary() ? 1 : 0));
+    counter(
+        to,
+        "holdfast_primary_changes_total",
+        "Elections of a primary that this server noticed since its start",
+        value -> value.add(from.replica().views().primaryChanges()));
+    gauge(
+        to,
+        "holdfast_failures_tolerated",
+        "How many more servers may fail before nobody can write",
+        value -> value.add(from.status().get().failuresTolerated()));
+    gauge(
+        to,
+        "holdfast_warning",
+        "1 while STATUS of this server has a warning for operators",
+        value -> value.add(from.status().get().warning().isPresent() ? 1 : 0));
+    gauge(
+        to,
+        "holdfast_member_up",
+        "1 if the member answers the primary, as far as this server knows",
+        value ->
+            from.status()
+                .get()
+                .servers()
+                .forEach(row -> value.add(row.up() ? 1 : 0, row.serverId())),
+        "server");
+    gauge(
+        to,
+        "holdfast_member_lag_seconds",
+        "How long ago the member last had everything; 0: up to date",
+        value ->
+            from.status()
+                .get()
+                .servers()
+                .forEach(row -> value.add(row.lagMs() / MS_A_SECOND, row.serverId())),
+        "server");
+    gauge(
+        to,
+        "holdfast_clock_offset_seconds",
+        "On the primary: how far the member's clock is ahead of the voters' median",
+        this::clockOffsets,
+        "server");
+    gauge(
+        to,
+        "holdfast_databases_differing",
+        "On the primary: members whose database differs from its own",
+        value -> value.add(from.replica().snapshots().differing()));
+  }
+
+  private void clockOffsets(Values value) {
+    if (from.isPrimary()) {
+      for (ServerId voter : from.replica().views().current().membership().voters()) {
+        from.replica()
+            .clock()
+            .offsetMs(voter)
+            .ifPresent(ms -> value.add(ms / MS_A_SECOND, voter.toString()));
+      }
+    }
+  }
+
+  private void addWrites(PrometheusRegistry to) {
+    histogram(
+        to,
+        "holdfast_write_seconds",
+        "Time of a client's write from its arrival to its reply",
+        from.replica().pendingWrites().writeTimes());
+    histogram(
+        to,
+        "holdfast_write_queue_seconds",
+        "Time of a client's write from its arrival until it is proposed or forwarded to the primary",
+        from.replica().pendingWrites().queueTimes());
+    histogram(
+        to,
+        "holdfast_log_sync_seconds",
+        "Time to write entries of the log to this server's disk",
+        from.syncTimes());
+    histogram(
+        to,
+        "holdfast_log_commit_seconds",
+        "On the primary: time from appending entries until a quorum has them on disk",
+        from.loop().commitTimes());
+    histogram(
+        to,
+        "holdfast_log_apply_seconds",
+        "Time to apply a batch of committed entries to the database",
+        from.loop().applyTimes());
+    gauge(
+        to,
+        "holdfast_log_applied_index",
+        "The last log entry that is applied",
+        value -> from.own().ifPresent(own -> value.add(own.appliedIndex())));
+  }
+
+  private void addClients(PrometheusRegistry to) {
+    gauge(
+        to,
+        "holdfast_connections",
+        "Open client connections",
+        value -> from.own().ifPresent(own -> value.add(own.clients())));
+    counter(
+        to,
+        "holdfast_replies_total",
+        "Replies to clients: OK, or the code of the ERROR",
+        value -> from.replies().totals().forEach((result, count) -> value.add(count, result)),
+        "result");
+    counter(
+        to,
+        "holdfast_logins_total",
+        "Logins: OK, or the code of the ERROR",
+        value -> from.logins().totals().forEach((result, count) -> value.add(count, result)),
+        "result");
+    gauge(
+        to,
+        "holdfast_certificate_expiry_timestamp_seconds",
+        "When the certificate ends: `own` is the cluster's, `public` that of an authority",
+        this::certificates,
+        "certificate");
+  }
+
+  private void certificates(Values value) {
+    from.certificates()
+        .map(ServerCertificates::ends)
+        .ifPresent(ends -> {
+          value.add(ends.own().getEpochSecond(), "own");
+          ends.shown().ifPresent(end -> value.add(end.getEpochSecond(), "public"));
+        });
+  }
+
+  private void addMachine(PrometheusRegistry to) {
+    gauge(
+        to,
+        "holdfast_disk_free_bytes",
+        "Free space on the disk of the data directory",
+        value -> from.stats().ifPresent(stats -> value.add(stats.diskFree())));
+    gauge(to, "holdfast_disk_size_bytes", "Size of the disk of the data directory", this::diskSize);
+    gauge(
+        to,
+        "holdfast_data_bytes",
+        "Size of the data directory",
+        value -> from.stats().ifPresent(stats -> value.add(stats.diskUsed())));
+    gauge(
+        to,
+        "holdfast_backup_timestamp_seconds",
+        "When the newest daily backup of this server was begun; 0: there is none",
+        value ->
+            from.stats()
+                .flatMap(ServerStats::lastBackup)
+                .ifPresent(time -> value.add(time / MS_A_SECOND)));
+    gauge(
+        to,
+        "holdfast_build_info",
+        "The version of this server",
+        value -> value.add(1, from.version()),
+        "version");
+    Runtime jvm = Runtime.getRuntime();
+    gauge(
+        to,
+        "jvm_memory_used_bytes",
+        "Used memory of the JVM",
+        value -> value.add(jvm.totalMemory() - jvm.freeMemory(), "heap"),
+        "area");
+    JvmGarbageCollectorMetrics.builder().register(to);
+    ProcessMetrics.builder().register(to);
+  }
+
+  private void diskSize(Values value) {
+    try {
+      value.add(Files.getFileStore(from.directory()).getTotalSpace());
+    } catch (IOException e) {
+      // Then the metric is missing.
+    }
+  }
+
+  // ---- kinds
+
+  private static void gauge(
+      PrometheusRegistry to, String name, String help, Consumer<Values> values, String... labels) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(labels)
+        .callback(callback -> values.accept(callback::call))
+        .register(to);
+  }
+
+  private static void counter(
+      PrometheusRegistry to, String name, String help, Consumer<Values> values, String... labels) {
+    CounterWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(labels)
+        .callback(callback -> values.accept(callback::call))
+        .register(to);
+  }
+
+  private static void histogram(
+      PrometheusRegistry to, String name, String help, LatencyHistogram times) {
+    double[] bounds =
+        Arrays.stream(LatencyHistogram.bounds()).mapToDouble(b -> b / NANOS_A_SECOND).toArray();
+    double[] withInfinity = Arrays.copyOf(bounds, bounds.length + 1);
+    withInfinity[bounds.length] = Double.POSITIVE_INFINITY;
+    to.register(() ->
+        HistogramSnapshot.builder()
+            .name(name)
+            .help(help)
+            .dataPoint(
+                HistogramSnapshot.HistogramDataPointSnapshot.builder()
+                    .classicHistogramBuckets(
+                        ClassicHistogramBuckets.of(withInfinity, times.counts()))
+                    .sum(times.totalNanos() / NANOS_A_SECOND)
+                    .build())
+            .build());
+  }
+}

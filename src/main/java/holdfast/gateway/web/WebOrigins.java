@@ -1,0 +1,89 @@
+package holdfast.gateway.web;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Where the page of this cluster may come from, and which servers it may connect to.
+public final class WebOrigins {
+  private final Supplier<List<String>> servers;
+  private final List<String> others;
+  private final Supplier<Optional<String>> own;
+
+  /// @param servers the web addresses of the cluster's servers, such as `http://127.0.0.1:8191`
+  /// @param others further ones that the page may come from
+  /// @param own that of this server
+  public WebOrigins(
+      Supplier<List<String>> servers, List<String> others, Supplier<Optional<String>> own) {
+    this.servers = servers;
+    this.others = List.copyOf(others);
+    this.own = own;
+  }
+
+  private Stream<String> all() {
+    return Stream.concat(servers.get().stream(), others.stream()).distinct();
+  }
+
+  /// All addresses, for a browser that calls this server `host`. Servers that differ from this one
+  /// by their port only are at the same host for it, too.
+  private Stream<String> all(String host) {
+    Optional<String> asked = HostCheck.name(host);
+    Optional<String> here = own.get().map(URI::create).map(URI::getHost);
+    Stream<String> neighbours =
+        asked.isEmpty()
+            ? Stream.empty()
+            : all()
+                .map(URI::create)
+                .filter(known -> known.getPort() > 0 && here.equals(Optional.of(known.getHost())))
+                .flatMap(known ->
+                    Stream.of("http", "https")
+                        .map(scheme ->
+                            "%s://%s:%d".formatted(scheme, asked.get(), known.getPort())));
+    return Stream.concat(all(), neighbours);
+  }
+
+  /// Whether a page from `origin` may connect to this server.
+  ///
+  /// @param host what the browser calls this server
+  boolean allows(String origin, String host) {
+    String asked = uniform(origin);
+    return asked.equals("http://" + uniform(host))
+        || asked.equals("https://" + uniform(host))
+        || all(host).anyMatch(known -> uniform(known).equals(asked));
+  }
+
+  private static String uniform(String address) {
+    return address
+        .toLowerCase(Locale.ROOT)
+        .replace("//localhost", "//127.0.0.1")
+        .replaceFirst("^localhost", "127.0.0.1");
+  }
+
+  /// The Content-Security-Policy of the page. Some browsers do not count WebSockets as `'self'`.
+  String policy(String host) {
+    List<String> sources = new ArrayList<>();
+    if (HostCheck.name(host).isPresent()) {
+      sources.add("ws://" + host);
+      sources.add("wss://" + host);
+    }
+    all(host)
+        .forEach(known -> {
+          sources.add(known);
+          sources.add("ws" + known.substring("http".length()));
+        });
+    return """
+    default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: %s; \
+    manifest-src 'self'; worker-src 'self'; connect-src 'self' %s; base-uri 'none'; \
+    form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
+    trusted-types worker\
+    """
+        .formatted(
+            all(host).distinct().collect(Collectors.joining(" ")),
+            sources.stream().distinct().collect(Collectors.joining(" ")));
+  }
+}

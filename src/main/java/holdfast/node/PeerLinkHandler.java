@@ -1,0 +1,265 @@
+package holdfast.node;
+
+import holdfast.api.ErrorCode;
+import holdfast.node.members.ChangeResult;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.member.MemberChange;
+import holdfast.transport.PeerLinks;
+import holdfast.wire.FrameException;
+import holdfast.wire.peer.HandshakeFrame;
+import holdfast.wire.peer.HandshakeFrame.Versions;
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerIdentity;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles events of the links to other servers and decides which servers may connect. Called on
+/// the links' threads, except `onFrame`, which the replica thread calls.
+public final class PeerLinkHandler implements PeerLinks.Handler {
+  /// Codes of refusals, as sent to the other server.
+  static final String OTHER_CLUSTER = "OTHER_CLUSTER";
+
+  public static final String LOST_DISK = "LOST_DISK";
+  static final String VERSION = "VERSION";
+  static final String NOT_FOUNDED = "NOT_FOUNDED";
+  static final String REFUSED = "REFUSED";
+  static final String UNKNOWN = "TIMEOUT";
+
+  private static final Logger log = LoggerFactory.getLogger(PeerLinkHandler.class);
+
+  private final ServerId self;
+  private final Supplier<PeerIdentity> identity;
+  private final ClusterViews views;
+  private final Consumer<Runnable> tasks;
+  private final ReplicaDriver driver;
+  private final BiConsumer<ServerId, PeerFrame.FileFrame> files;
+
+  /// @param identity who this server is
+  /// @param tasks runs tasks on the replica thread, in order
+  public PeerLinkHandler(
+      ServerId self,
+      Supplier<PeerIdentity> identity,
+      Consumer<Runnable> tasks,
+      ReplicaDriver driver,
+      BiConsumer<ServerId, PeerFrame.FileFrame> files) {
+    this.self = self;
+    this.identity = identity;
+    this.views = driver.views();
+    this.tasks = tasks;
+    this.driver = driver;
+    this.files = files;
+  }
+
+  @Override
+  public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity other) {
+    if (other.hasCluster() && views.current().clusterId().isEmpty()) {
+      tasks.accept(() -> driver.founding().onSeen(new ServerId(peer), other));
+    }
+    Optional<PeerLinks.Refusal> refusal =
+        strangerRefusal(peer, other).or(() -> versionRefusal(peer, other));
+    refusal.ifPresent(why ->
+        tasks.accept(() -> driver.peerConditions().onRefusal(new ServerId(peer), why.sentence())));
+    return refusal;
+  }
+
+  /// Refuses a server that cannot read this cluster's log. It would stop at the first new command.
+  private Optional<PeerLinks.Refusal> versionRefusal(int peer, PeerIdentity shown) {
+    Versions own = views.commandVersions();
+    Versions other = shown.commandVersions();
+    if (own.overlaps(other)) {
+      return Optional.empty();
+    }
+    return refusal(
+        VERSION,
+        "server %s runs an older version of Holdfast, which cannot read the log of this cluster: install the version of the other servers there"
+            .formatted(other.max() < own.min() ? Integer.toString(peer) : self.toString()));
+  }
+
+  private Optional<PeerLinks.Refusal> strangerRefusal(int peer, PeerIdentity other) {
+    ServerId id = new ServerId(peer);
+    ClusterView view = views.current();
+    Optional<String> clusterId = other.clusterId();
+    if (clusterId.isPresent()
+        && view.clusterId().isPresent()
+        && !clusterId.equals(view.clusterId())) {
+      onStranger(id, other);
+      // Without amounts, which change with every message, so that the log has it once.
+      return refusal(
+          OTHER_CLUSTER,
+          "server %d belongs to %s, server %s to %s; `status` says how much data each has"
+              .formatted(peer, other.clusterName(), self, identity.get().clusterName()));
+    }
+    if (view.retired().contains(id)) {
+      return refusal(
+          PeerLinks.Refusal.REMOVED,
+          "server %d was removed from the cluster, and its id cannot be used again. Start a new server with an empty data directory and an id never used before"
+              .formatted(peer));
+    }
+    Optional<Member> member =
+        view.membership().member(id).or(() -> view.views().before().member(id));
+    if (member.isEmpty()) {
+      // This server's membership may be outdated: a server that belongs to the cluster is accepted.
+      return clusterId.isPresent()
+          ? Optional.empty()
+          : refusal(
+              PeerLinks.Refusal.NOT_A_MEMBER,
+              view.clusterId().isPresent()
+                  ? "server %d is not a member of the cluster of server %s; to add it: `holdfast add`"
+                      .formatted(peer, self)
+                  : "server %d is not in servers.properties of server %s: use the same file everywhere"
+                      .formatted(peer, self));
+    }
+    Optional<String> known = member.get().key();
+    if (known.isPresent() && !known.get().equals(other.memberKey())) {
+      return refusal(
+          LOST_DISK,
+          "server %d has another data directory than the one it joined the cluster with. If its disk is not mounted, mount it and start the server again. If the disk is lost,"
+                  .formatted(peer)
+              + " replace it with `replace %d --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an id never used before"
+                  .formatted(peer));
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<PeerLinks.Refusal> refusal(String code, String sentence) {
+    return Optional.of(new PeerLinks.Refusal(code, sentence));
+  }
+
+  @Override
+  public void onFrame(int peer, String memberKey, byte[] line) throws FrameException {
+    ServerId from = new ServerId(peer);
+    PeerCodec.PeerReceived received = decode(line);
+    if (!received.from().equals(from)) {
+      throw new FrameException(
+          ErrorCode.BAD_REQUEST,
+          "the link belongs to server %s, but the frame names server %s"
+              .formatted(from, received.from()));
+    }
+    if (received.frame() instanceof PeerFrame.FileFrame frame) {
+      files.accept(from, frame);
+    } else {
+      driver.onFrame(from, memberKey, received.frame());
+    }
+  }
+
+  /// No frame from a peer may stop this server.
+  private static PeerCodec.PeerReceived decode(byte[] line) throws FrameException {
+    try {
+      return PeerCodec.decode(line);
+    } catch (RuntimeException e) {
+      log.error("internal error: cannot decode a frame", e);
+      throw new FrameException(ErrorCode.BAD_FRAME, "invalid frame");
+    }
+  }
+
+  @Override
+  public void onLinkUp(int peer, PeerIdentity other) {
+    tasks.accept(() -> driver.onLinkUp(new ServerId(peer), other));
+  }
+
+  @Override
+  public void onLinkDown(int peer) {
+    tasks.accept(() -> driver.onLinkDown(new ServerId(peer)));
+  }
+
+  @Override
+  public void onPeerDied(int peer) {
+    tasks.accept(() -> driver.onPeerDied(new ServerId(peer)));
+  }
+
+  @Override
+  public void onInbound(int peer, Optional<String> from) {
+    tasks.accept(() -> driver.peerConditions().onInbound(new ServerId(peer), from));
+  }
+
+  @Override
+  public void onNoLink(int peer, PeerLinks.NoLink why) {
+    tasks.accept(() -> driver.peerConditions().onNoLink(new ServerId(peer), why));
+  }
+
+  @Override
+  public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
+    ServerId id = new ServerId(peer);
+    by.ifPresent(other -> tasks.accept(() -> driver.founding().onRefused(id, other, refusal)));
+    switch (refusal.code()) {
+      // Sent repeatedly until this server stops, which `MembershipManager` decides.
+      case PeerLinks.Refusal.REMOVED, LOST_DISK, PeerLinks.Refusal.COPY ->
+          tasks.accept(() -> driver.members().onRefusedBy(id, refusal));
+      case OTHER_CLUSTER -> by.ifPresent(other -> onStranger(id, other));
+      // The link has logged the reason and tries again. A server with an outdated membership
+      // refuses new members until it catches up.
+      default -> {}
+    }
+  }
+
+  private void onStranger(ServerId peer, PeerIdentity other) {
+    Condition condition = new Condition.OtherCluster(peer, other, self, identity.get());
+    tasks.accept(() -> driver.members().onStranger(condition));
+  }
+
+  @Override
+  public CompletableFuture<HandshakeFrame> onJoin(int newcomer, HandshakeFrame.Join join) {
+    ClusterView view = views.current();
+    Optional<String> own = view.clusterId();
+    Optional<String> shown = join.identity().clusterId();
+    if (own.isEmpty()) {
+      return CompletableFuture.completedFuture(
+          new HandshakeFrame.JoinRefused(
+              NOT_FOUNDED,
+              "server %s belongs to no cluster yet: name a server that does, see `status`"
+                  .formatted(self)));
+    }
+    if (shown.isPresent() && !shown.equals(own)) {
+      return CompletableFuture.completedFuture(
+          new HandshakeFrame.JoinRefused(
+              OTHER_CLUSTER,
+              "this data directory belongs to %s, but server %s to %s"
+                  .formatted(join.identity().clusterText(), self, identity.get().clusterText())));
+    }
+    Optional<PeerLinks.Refusal> tooOld = versionRefusal(newcomer, join.identity());
+    if (tooOld.isPresent()) {
+      return CompletableFuture.completedFuture(
+          new HandshakeFrame.JoinRefused(VERSION, tooOld.get().sentence()));
+    }
+    Member member =
+        new Member(
+            new ServerId(newcomer),
+            join.host(),
+            join.clientPort(),
+            join.peerPort(),
+            false,
+            Optional.of(join.identity().memberKey()));
+    log.info(
+        "server {} requests to join with address {}:{}", newcomer, join.host(), join.peerPort());
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    tasks.accept(() -> driver.members().request(new MemberChange.Add(member), result));
+    return result.thenApply(made -> joinReply(own.get(), member, made));
+  }
+
+  private HandshakeFrame joinReply(String clusterId, Member member, ChangeResult made) {
+    return switch (made) {
+      case ChangeResult.Done _ -> {
+        // This server's membership may lag behind the primary's.
+        Membership known = views.current().membership();
+        yield new HandshakeFrame.Joined(
+            clusterId,
+            (known.member(member.id()).isPresent() ? known : known.with(member)).members());
+      }
+      case ChangeResult.Refused(String sentence) ->
+          new HandshakeFrame.JoinRefused(REFUSED, sentence);
+      case ChangeResult.Unknown(String sentence) ->
+          new HandshakeFrame.JoinRefused(UNKNOWN, sentence);
+    };
+  }
+}

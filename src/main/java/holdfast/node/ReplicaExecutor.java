@@ -1,0 +1,379 @@
+package holdfast.node;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.node.members.ChangeResult;
+import holdfast.node.status.ClusterViews.ReplicaHeartbeat;
+import holdfast.session.ClientConnection;
+import holdfast.session.FlushQueue;
+import holdfast.session.PendingWrite;
+import holdfast.session.SessionRegistry;
+import holdfast.session.WriteReply;
+import holdfast.session.WriteSession;
+import holdfast.storage.Reads;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.transport.PeerInbox;
+import holdfast.util.ProcessEnd;
+import holdfast.wire.CommandCodec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// The replica thread, and the only way for other threads to reach what it owns: the
+/// `ReplicaDriver` and the `SessionRegistry`. A task is given both. Tasks run in the order in which
+/// they were queued. Only `call` and `await` block. Thread-safe.
+public final class ReplicaExecutor {
+  /// Additional time for the replica thread to respond after a wait's own deadline. A thread that
+  /// is later than that is blocked by its disk.
+  private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
+
+  private final ReplicaDriver driver;
+  private final SessionRegistry sessions;
+  private final PeerInbox inbox = new PeerInbox();
+  private final TaskQueue tasks = new TaskQueue(inbox);
+  private final ReplicaLoop loop;
+  private final Thread thread;
+
+  /// A read waits for the store's open transaction to be committed.
+  private volatile boolean commitRequested;
+
+  /// @param discard discards a damaged file; returns whether a restart can recover without it
+  /// @param restart called when the thread has ended after that
+  public ReplicaExecutor(
+      ReplicaDriver driver,
+      SessionRegistry sessions,
+      FlushQueue flushQueue,
+      Reads reads,
+      Predicate<DiskFailedException> discard,
+      Runnable restart) {
+    this.driver = driver;
+    this.sessions = sessions;
+    // A lambda is a method of this class, which the launcher tells the JVM not to inline.
+    this.loop = driver.newLoop(deadlineNanos -> tasks.runUntil(deadlineNanos));
+    this.thread =
+        ProcessEnd.vitalThread("replica")
+            .unstarted(() -> runUntilDamage(flushQueue, reads, discard, restart));
+  }
+
+  // ---- tasks
+
+  /// Queues the task of a request. Refuses if the server is stopping or the queue is full.
+  public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRefused {
+    tasks.offer(() -> task.accept(driver, sessions), 0);
+  }
+
+  /// Runs the task of a request and returns its result. If this throws, the task has not run and
+  /// never will.
+  public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
+      throws RequestRefused, InterruptedException {
+    return tasks.call(() -> task.apply(driver, sessions), RESPONSE_MAX);
+  }
+
+  /// Queues a task that must not be lost, even if the queue is full. The caller bounds the number
+  /// of such tasks, for example to one per connection. Returns false if the server is stopping.
+  public boolean post(BiConsumer<ReplicaDriver, SessionRegistry> task) {
+    return tasks.add(() -> task.accept(driver, sessions), 0);
+  }
+
+  /// Queues a task about a link to another server, ahead of all others.
+  public void postFromPeer(Runnable task) {
+    tasks.addFromPeer(task);
+  }
+
+  /// Waits for a result that the replica thread provides `within` the given time.
+  public static <T> T await(CompletableFuture<T> future, Duration within)
+      throws RequestRefused, InterruptedException {
+    try {
+      return future.get(within.plus(RESPONSE_MAX).toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RequestRefused refused) {
+        throw refused;
+      }
+      throw new IllegalStateException("task of the replica thread failed", e.getCause());
+    } catch (TimeoutException e) {
+      throw timedOut();
+    }
+  }
+
+  private static RequestRefused timedOut() {
+    return new RequestRefused(
+        ErrorCode.BUSY,
+        "timed out: this server is overloaded; repeat the request, or use another server");
+  }
+
+  // ---- writes
+
+  /// Submits a client's write, or fails it if the queue is full.
+  public void submit(WriteSession session, PendingWrite write) {
+    try {
+      tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length);
+    } catch (RequestRefused e) {
+      failEarly(session, write.repeatableId(), write.reply, e);
+    }
+  }
+
+  /// Fails a write that was not submitted, in its place among the connection's writes. The
+  /// connection's request window bounds the number of these tasks.
+  public void failEarly(
+      WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
+    if (!post((_, _) -> driver.pendingWrites().failEarly(session, requestId, reply, refusal))) {
+      reply.failed(RequestRefused.shuttingDown());
+    }
+  }
+
+  /// Submits a command of this server itself, which may be lost. Does nothing if a member cannot
+  /// read it.
+  public void propose(Command command) {
+    byte[] body = CommandCodec.body(command);
+    tasks.tryOffer(() -> driver.proposeIfReadable(body), body.length);
+  }
+
+  /// Requests a change of the cluster. Completes within `MembershipManager.CHANGE_NANOS_MAX`, or
+  /// never if the server stops.
+  public CompletableFuture<ChangeResult> change(
+      BiConsumer<ReplicaDriver, CompletableFuture<ChangeResult>> request) {
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    try {
+      run((_, _) -> request.accept(driver, result));
+    } catch (RequestRefused e) {
+      result.complete(new ChangeResult.Refused(e.getMessage()));
+    }
+    return result;
+  }
+
+  /// Replica thread: ends the login of `connection`.
+  public void logOut(ClientConnection connection) {
+    sessions.logOut(connection);
+  }
+
+  // ---- the thread
+
+  /// Where the links leave the frames of other servers.
+  public PeerInbox inbox() {
+    return inbox;
+  }
+
+  /// For its metrics.
+  public ReplicaLoop loop() {
+    return loop;
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /// Accepts no more tasks, and waits for the thread to end. Returns false if it still runs.
+  public boolean stop(Duration within) throws InterruptedException {
+    tasks.close();
+    return !thread.isAlive() || thread.join(within);
+  }
+
+  private void runUntilDamage(
+      FlushQueue flushQueue,
+      Reads reads,
+      Predicate<DiskFailedException> discard,
+      Runnable restart) {
+    try {
+      runLoop(flushQueue, reads);
+    } catch (DiskFailedException e) {
+      if (!discard.test(e)) {
+        throw e;
+      }
+      tasks.close();
+      loop.abandon();
+      restart.run();
+    }
+  }
+
+  /// Waits for frames, tasks or the next tick, then makes a pass.
+  private void runLoop(FlushQueue flushQueue, Reads reads) {
+    flushQueue.begin();
+    reads.onWaiting(this::onReadWaiting);
+    ReplicaHeartbeat heartbeat = driver.views().heartbeat();
+    while (tasks.isOpen()) {
+      heartbeat.passed();
+      if (!commitRequested) {
+        long rest = loop.restNanos();
+        if (rest > 0) {
+          tasks.await(rest);
+        }
+      }
+      if (commitRequested) {
+        commitRequested = false;
+        loop.commitStore();
+      }
+      loop.pass();
+    }
+    // Reads that arrived after the last pass may wait for it.
+    loop.commitStore();
+  }
+
+  private void onReadWaiting() {
+    // The replica thread itself reads: it must commit now.
+    if (Thread.currentThread().equals(thread)) {
+      loop.commitStore();
+    } else {
+      commitRequested = true;
+      inbox.wakeUp();
+    }
+  }
+
+  /// The input of the replica thread: frames from other servers, which it reads from the sockets
+  /// itself, and tasks from other threads in two queues. Input from servers is processed first, so
+  /// that a primary sees its heartbeats answered under any client load. Queuing a client's task
+  /// never blocks: the caller may be an I/O thread, which serves many connections.
+  static final class TaskQueue {
+    /// Capacity of each queue in tasks.
+    static final int QUEUE_MAX = 65_536;
+
+    /// Capacity of the clients' queue in bytes of commands.
+    static final int BYTES_MAX = 16 << 20;
+
+    /// Tasks run from each queue per call.
+    static final int BATCH_MAX = 4_096;
+
+    /// Interval at which a waiting `addFromPeer` checks whether the queue is closed.
+    private static final long PEER_WAIT_MS = 100;
+
+    private final BlockingQueue<Runnable> fromPeers = new ArrayBlockingQueue<>(QUEUE_MAX);
+    private final Queue<Queued> fromClients = new ConcurrentLinkedQueue<>();
+
+    /// The content of `fromClients`. Concurrent callers may exceed a limit by one task each.
+    private final AtomicLong queuedTasks = new AtomicLong();
+
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final PeerInbox inbox;
+    private volatile boolean closed;
+
+    private record Queued(Runnable task, int bytes) {}
+
+    TaskQueue(PeerInbox inbox) {
+      this.inbox = inbox;
+    }
+
+    /// Queues a client's task that holds `bytes` of memory, even if the queue is full. Returns
+    /// false if it is closed.
+    boolean add(Runnable task, int bytes) {
+      if (closed) {
+        return false;
+      }
+      queuedTasks.incrementAndGet();
+      queuedBytes.addAndGet(bytes);
+      fromClients.add(new Queued(task, bytes));
+      inbox.wakeUp();
+      return true;
+    }
+
+    /// Like `add`, but also returns false if the queue is full.
+    boolean tryOffer(Runnable task, int bytes) {
+      return queuedTasks.get() < QUEUE_MAX && queuedBytes.get() < BYTES_MAX && add(task, bytes);
+    }
+
+    /// Like `tryOffer`, but throws the refusal for a client.
+    void offer(Runnable task, int bytes) throws RequestRefused {
+      if (!tryOffer(task, bytes)) {
+        throw closed
+            ? RequestRefused.shuttingDown()
+            : new RequestRefused(
+                ErrorCode.BUSY,
+                "not done: this server is overloaded; repeat the request, or use another server");
+      }
+    }
+
+    /// Runs `task` and returns its result. Withdraws it if it has not begun `within` the given
+    /// time. One that has begun is awaited: it may have answered its request.
+    <T> T call(Supplier<T> task, Duration within) throws RequestRefused, InterruptedException {
+      AtomicBoolean claimed = new AtomicBoolean();
+      CompletableFuture<T> result = new CompletableFuture<>();
+      offer(
+          () -> {
+            if (claimed.compareAndSet(false, true)) {
+              result.complete(task.get());
+            }
+          },
+          0);
+      try {
+        return result.get(within.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException | ExecutionException e) {
+        if (claimed.compareAndSet(false, true)) {
+          throw timedOut();
+        }
+      } catch (InterruptedException e) {
+        if (claimed.compareAndSet(false, true)) {
+          throw e;
+        }
+        Thread.currentThread().interrupt();
+      }
+      return result.join();
+    }
+
+    /// Queues a task about a link to another server. The link's thread waits while the queue is
+    /// full.
+    void addFromPeer(Runnable task) {
+      try {
+        while (!closed) {
+          if (fromPeers.offer(task, PEER_WAIT_MS, TimeUnit.MILLISECONDS)) {
+            inbox.wakeUp();
+            return;
+          }
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    /// Whether tasks are still accepted.
+    boolean isOpen() {
+      return !closed;
+    }
+
+    /// Closes the queue and wakes its waiting thread.
+    void close() {
+      closed = true;
+      inbox.wakeUp();
+    }
+
+    /// Replica thread: waits for a frame or a task, at most `nanos`. An interrupt closes the queue.
+    void await(long nanos) {
+      if (fromPeers.isEmpty() && fromClients.isEmpty()) {
+        inbox.await(nanos);
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        close();
+      }
+    }
+
+    /// Replica thread: processes arrived frames, then runs queued tasks, those about links first.
+    /// Starts none after `deadlineNanos` (System.nanoTime).
+    void runUntil(long deadlineNanos) {
+      inbox.receive();
+      for (int i = 0;
+          i < BATCH_MAX && !fromPeers.isEmpty() && System.nanoTime() - deadlineNanos < 0;
+          i++) {
+        fromPeers.remove().run();
+      }
+      for (int i = 0;
+          i < BATCH_MAX && !fromClients.isEmpty() && System.nanoTime() - deadlineNanos < 0;
+          i++) {
+        Queued next = fromClients.remove();
+        queuedTasks.decrementAndGet();
+        queuedBytes.addAndGet(-next.bytes);
+        next.task.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,462 @@
+package holdfast.node;
+
+import holdfast.node.log.Applier;
+import holdfast.node.members.ClusterClock;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.Answer;
+import holdfast.replication.Effects;
+import holdfast.replication.Effects.Envelope;
+import holdfast.replication.Event;
+import holdfast.replication.PeerMessage;
+import holdfast.replication.Replica;
+import holdfast.replication.log.HardState;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.ServerId;
+import holdfast.session.AppliedEntry;
+import holdfast.session.LocalClients;
+import holdfast.storage.Store;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.util.Check;
+import holdfast.util.Durations;
+import holdfast.util.LatencyHistogram;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One pass of the replica thread. It passes all waiting input to the core as one batch and carries
+/// out the effects in the only safe order: (1) send messages that claim nothing about this server's
+/// disk; (2) apply committed entries, and save hard state and entries with one sync; (3) send the
+/// remaining messages; (4) answer. Several steps share one SQL transaction, which is committed when
+/// due. The replica thread owns the core, the store's writing connection, and everything in
+/// `ReplicaDriver`.
+public final class ReplicaLoop {
+  /// Maximum duration of a pass, half a heartbeat interval: then heartbeats are due and frames from
+  /// peers must be read.
+  private static final long PASS_NANOS_MAX = 50_000_000L;
+
+  /// Maximum ticks without a pass, so that the watchdog sees that the thread is not blocked.
+  private static final int REST_TICKS_MAX = 10;
+
+  /// Pause before the next attempt to write to a full disk.
+  private static final long DISK_FULL_RETRY_NANOS = 1_000_000_000L;
+
+  /// Maximum pause. It doubles while the disk has space for the log, but not for applied data.
+  private static final long DISK_FULL_RETRY_NANOS_MAX = 32 * DISK_FULL_RETRY_NANOS;
+
+  /// After this long without a failure the pause starts at its minimum again.
+  private static final long DISK_RETRY_RESET_NANOS = 60 * DISK_FULL_RETRY_NANOS;
+
+  /// A pass that is late by this much is logged.
+  private static final long LATE_NANOS = 1_000_000_000L;
+
+  private static final Logger log = LoggerFactory.getLogger(ReplicaLoop.class);
+
+  private final LongConsumer input;
+  private final Store store;
+  private final Replica replica;
+  private final Applier applier;
+  private final ReplicaDriver driver;
+  private final CoreMessageSender messages;
+  private final LocalClients clients;
+  private final LongSupplier nanoTime;
+  private final long tickNanos;
+  private final long startNanos;
+  private final LatencyHistogram applyTimes = new LatencyHistogram();
+  private long ticks;
+
+  /// The ticks that the thread meant to wait for input since the last pass, at least 1.
+  private int restTicks = 1;
+
+  private final UnsavedState unsaved = new UnsavedState();
+  private boolean diskFull;
+  private long diskTriedNanos;
+  private long diskRetryNanos = DISK_FULL_RETRY_NANOS;
+
+  /// The previous step only synced; this one must apply.
+  private boolean applyPending;
+
+  /// The last entry whose outcome and events were sent.
+  private long announcedIndex;
+
+  ReplicaLoop(
+      LongConsumer input,
+      Store store,
+      Replica replica,
+      Applier applier,
+      ReplicaDriver driver,
+      CoreMessageSender messages,
+      LocalClients clients,
+      LongSupplier nanoTime,
+      long tickNanos) {
+    this.input = input;
+    this.store = store;
+    this.replica = replica;
+    this.applier = applier;
+    this.driver = driver;
+    this.messages = messages;
+    this.clients = clients;
+    this.nanoTime = nanoTime;
+    this.tickNanos = tickNanos;
+    this.startNanos = nanoTime.getAsLong();
+  }
+
+  /// Time until the next pass is due if there is no input, ns.
+  public long restNanos() {
+    if (hasWork()) {
+      return 0;
+    }
+    long now = nanoTime.getAsLong();
+    if (now - tickTime(1) >= 0) {
+      return 0;
+    }
+    restTicks = Math.min(driver.ticksToWork(), REST_TICKS_MAX);
+    long toTick = tickTime(restTicks) - now;
+    return Math.min(toTick, store.commitDueNanos().orElse(toTick));
+  }
+
+  /// When `count` ticks have passed since the last pass.
+  private long tickTime(int count) {
+    return startNanos + (ticks + count) * tickNanos;
+  }
+
+  /// Processes all waiting input.
+  public void pass() {
+    long deadline = nanoTime.getAsLong() + PASS_NANOS_MAX;
+    boolean isFirst = ticks == 0;
+    int elapsed = elapsedTicks();
+    if (elapsed > 0) {
+      if (!isFirst) {
+        logIfLate(elapsed - restTicks);
+      }
+      // Ticks come first, so that a primary that was paused checks its quorum before it handles any
+      // message.
+      driver.onTick(elapsed, Math.min(elapsed, restTicks));
+      carryOut(driver.takeEvents());
+    }
+    restTicks = 1;
+    input.accept(deadline);
+    do {
+      carryOut(driver.takeEvents());
+    } while (hasWork() && nanoTime.getAsLong() - deadline < 0);
+    driver.afterPass();
+    while (driver.hasEvents() && nanoTime.getAsLong() - deadline < 0) {
+      carryOut(driver.takeEvents());
+    }
+    messages.sendCommits();
+    messages.flush();
+    clients.flush();
+    if (store.commitDueNanos().orElse(Long.MAX_VALUE) == 0) {
+      commitStore();
+    }
+    compact();
+  }
+
+  /// Logs a pause before its consequences: this server may lose the primary role, and links.
+  private void logIfLate(int lateTicks) {
+    long lateNanos = lateTicks * tickNanos;
+    if (lateNanos >= LATE_NANOS) {
+      log.warn(
+          "this server stood still for {}: its process or machine was paused, or its disk was slow",
+          Durations.text(lateNanos));
+    }
+  }
+
+  /// Commits the store's open transaction, if there is one.
+  public void commitStore() {
+    Check.that(unsaved.isEmpty() || diskFull, "a commit before the entries of the step are saved");
+    try {
+      store.commit();
+    } catch (DiskFullException e) {
+      onDiskFull(new ArrayList<>());
+    }
+  }
+
+  /// Undoes the open transaction after the last pass has failed, so that no read waits for it.
+  void abandon() {
+    store.rollback();
+  }
+
+  private void compact() {
+    try {
+      driver.compact();
+    } catch (DiskFullException e) {
+      onDiskFull(new ArrayList<>());
+    }
+  }
+
+  /// Whether there is work besides new input.
+  private boolean hasWork() {
+    return driver.hasEvents() || ((applier.hasWork(replica) || driver.hasRows()) && !diskFull);
+  }
+
+  private int elapsedTicks() {
+    long due = (nanoTime.getAsLong() - startNanos) / tickNanos;
+    int elapsed = (int) Math.min(due - ticks, Integer.MAX_VALUE);
+    ticks = due;
+    return elapsed;
+  }
+
+  private void carryOut(List<Event> events) {
+    if (events.isEmpty() && !applier.hasWork(replica) && unsaved.isEmpty() && !driver.hasRows()) {
+      return;
+    }
+    Effects effects = replica.step(events);
+    driver.slowWrites().onStep(replica, effects);
+    // While the disk is full, the current term may not be saved. A message must not contain a term
+    // that this server could forget, so all messages wait for the disk.
+    boolean termSaved = unsaved.hardState().isEmpty();
+    if (termSaved) {
+      send(effects.sendBeforeSync());
+    }
+    List<AppliedEntry> applied = new ArrayList<>();
+    if (persist(effects, applied)) {
+      if (!termSaved) {
+        send(effects.sendBeforeSync());
+      }
+      send(effects.sendAfterSync());
+    }
+    for (Answer answer : effects.answers()) {
+      driver.onAnswer(answer);
+    }
+    driver.slowWrites().onPersisted(effects, applier.appliedIndex());
+    if (!applied.isEmpty()) {
+      driver.add(new Event.Applied(applier.appliedIndex()));
+      driver.onAppliedUpTo(applier.appliedIndex());
+    }
+    driver.afterStep(effects);
+  }
+
+  private void send(List<Envelope> envelopes) {
+    for (Envelope envelope : envelopes) {
+      messages.send(envelope);
+    }
+    messages.flush();
+  }
+
+  /// Writes the state and entries of a step, and applies committed entries, now or with the next
+  /// step. Returns false if the disk is full. Then no message is sent at all, not even one that
+  /// depends on no write, so that the other servers treat this one as down and continue without it.
+  private boolean persist(Effects effects, List<AppliedEntry> applied) {
+    unsaved.add(effects);
+    if (diskFull && !retrySaving()) {
+      return false;
+    }
+    // A membership must be saved as committed before removed members are disconnected, and a
+    // rescued write before it is marked as done.
+    boolean hasRows = driver.hasRows();
+    boolean savesCommit =
+        hasRows || replica.committedMembership().index() > store.savedCommitIndex();
+    boolean saves = savesCommit || !unsaved.isEmpty();
+    // If no client of this server waits for an outcome, apply in the next step: the other servers
+    // first need to know that this disk has the entries.
+    boolean applies = !savesCommit && (!saves || applyPending || driver.hasPendingWrites());
+    try {
+      if (applies && applier.hasWork(replica)) {
+        apply(applied);
+        announce(applied);
+      }
+      applyPending = !applies;
+      if (saves) {
+        save();
+      }
+      if (hasRows) {
+        driver.writeRows();
+      }
+    } catch (DiskFullException e) {
+      onDiskFull(applied);
+      return false;
+    }
+    return true;
+  }
+
+  private void apply(List<AppliedEntry> applied) {
+    long begun = nanoTime.getAsLong();
+    applied.addAll(applier.apply(replica));
+    if (!applied.isEmpty()) {
+      applyTimes.record(nanoTime.getAsLong() - begun);
+    }
+  }
+
+  /// Any thread: how long it took to apply the entries of each step.
+  public LatencyHistogram applyTimes() {
+    return applyTimes;
+  }
+
+  /// Any thread: how long entries of this primary took until a quorum had them.
+  public LatencyHistogram commitTimes() {
+    return driver.slowWrites().commitTimes();
+  }
+
+  private void save() {
+    store.save(unsaved.hardState(), unsaved.entries(), replica.commitIndex());
+    if (!unsaved.isEmpty()) {
+      unsaved.saved();
+      driver.add(new Event.Synced(replica.last()));
+    }
+  }
+
+  /// Sends outcomes and events of applied entries before the SQL transaction commits: the cluster
+  /// has committed them, so they are final even if this disk fails. Entries applied again after a
+  /// rollback were sent already.
+  private void announce(List<AppliedEntry> applied) {
+    store.announceApplied();
+    for (AppliedEntry entry : applied) {
+      if (entry.index() > announcedIndex) {
+        driver.onApplied(entry);
+        announcedIndex = entry.index();
+      }
+    }
+    if (!applied.isEmpty()) {
+      clients.setVisible(applied.getLast().id());
+    }
+    clients.flush();
+  }
+
+  private void onDiskFull(List<AppliedEntry> applied) {
+    applied.clear();
+    store.rollback();
+    applier.rolledBack();
+    clients.setVisible(store.appliedId());
+    long now = nanoTime.getAsLong();
+    if (now - diskTriedNanos > DISK_RETRY_RESET_NANOS) {
+      diskRetryNanos = DISK_FULL_RETRY_NANOS;
+    }
+    diskFull = true;
+    diskTriedNanos = now;
+    driver.onDiskFull();
+  }
+
+  /// Tries to save the state that a full disk has not accepted. Returns true if the disk has space
+  /// again.
+  private boolean retrySaving() {
+    long now = nanoTime.getAsLong();
+    if (now - diskTriedNanos < diskRetryNanos) {
+      return false;
+    }
+    diskTriedNanos = now;
+    if (!store.hasRoom()) {
+      return false;
+    }
+    try {
+      save();
+    } catch (DiskFullException e) {
+      return false;
+    }
+    diskFull = false;
+    diskRetryNanos = Math.min(2 * diskRetryNanos, DISK_FULL_RETRY_NANOS_MAX);
+    driver.onDiskSpaceFreed();
+    return true;
+  }
+
+  /// Hard state and log entries that the core has produced but that are not on disk yet: those of
+  /// the current step and, while the disk is full, of earlier ones. Owned by the replica thread.
+  private static final class UnsavedState {
+    private Optional<HardState> hardState = Optional.empty();
+    private List<LogEntry> entries = List.of();
+
+    /// Adds a step's state and entries. Entries replace earlier ones with the same index.
+    void add(Effects effects) {
+      hardState = effects.hardState().or(() -> hardState);
+      if (effects.entries().isEmpty()) {
+        return;
+      }
+      if (entries.isEmpty()) {
+        entries = effects.entries();
+        return;
+      }
+      long from = effects.entries().getFirst().index();
+      List<LogEntry> both = new ArrayList<>(entries);
+      both.removeIf(entry -> entry.index() >= from);
+      both.addAll(effects.entries());
+      entries = both;
+    }
+
+    Optional<HardState> hardState() {
+      return hardState;
+    }
+
+    List<LogEntry> entries() {
+      return entries;
+    }
+
+    boolean isEmpty() {
+      return hardState.isEmpty() && entries.isEmpty();
+    }
+
+    /// Everything is on disk.
+    void saved() {
+      hardState = Optional.empty();
+      entries = List.of();
+    }
+  }
+
+  /// Sends the core's messages to the other servers. Heartbeats and their answers also carry what
+  /// the servers report about themselves. Owned by the replica thread.
+  static final class CoreMessageSender {
+    /// The STATUS table is sent with every n-th heartbeat round.
+    private static final long STATUS_EVERY_ROUNDS = 5;
+
+    private final Peers peers;
+    private final ClusterClock clock;
+    private final Supplier<PeerFrame.Report> report;
+    private final ClusterViews views;
+
+    /// COMMIT messages of the current pass. Each is sent at the end of the pass, unless a REPLICATE
+    /// to the same backup has carried the commit index.
+    private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
+
+    /// @param report what this server reports about itself
+    CoreMessageSender(
+        Peers peers, ClusterClock clock, Supplier<PeerFrame.Report> report, ClusterViews views) {
+      this.peers = peers;
+      this.clock = clock;
+      this.report = report;
+      this.views = views;
+    }
+
+    /// Queues a message. A COMMIT is delayed to the end of the pass.
+    void send(Envelope envelope) {
+      PeerMessage message = envelope.message();
+      if (message instanceof PeerMessage.Commit commit) {
+        commits.put(envelope.to(), commit);
+        return;
+      }
+      if (message instanceof PeerMessage.Replicate) {
+        commits.remove(envelope.to());
+      }
+      PeerFrame frame =
+          switch (message) {
+            case PeerMessage.Heartbeat heartbeat ->
+                new PeerFrame.Heartbeat(
+                    heartbeat,
+                    heartbeat.round() % STATUS_EVERY_ROUNDS == 0
+                        ? Optional.of(views.clusterReport())
+                        : Optional.empty());
+            case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, report.get());
+            case PeerMessage.VoteResponse vote -> new PeerFrame.VoteResponse(vote, clock.wallMs());
+            case PeerMessage other -> new PeerFrame.Core(other);
+          };
+      peers.send(envelope.to(), frame);
+    }
+
+    /// Queues the COMMITs of this pass.
+    void sendCommits() {
+      commits.forEach((to, commit) -> peers.send(to, new PeerFrame.Core(commit)));
+      commits.clear();
+    }
+
+    /// Sends what is queued.
+    void flush() {
+      peers.flush();
+    }
+  }
+}

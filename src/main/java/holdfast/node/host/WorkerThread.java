@@ -1,0 +1,63 @@
+package holdfast.node.host;
+
+import holdfast.util.ProcessEnd;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a worker on a thread of its own.
+public final class WorkerThread implements Workers.Worker {
+  private static final Logger log = LoggerFactory.getLogger(WorkerThread.class);
+
+  private final Thread thread;
+
+  private WorkerThread(String name, Workers.Work work) {
+    this.thread = ProcessEnd.vitalThread(name).daemon().start(() -> run(work));
+  }
+
+  public static Workers.Worker start(String name, Workers.Work work) {
+    return new WorkerThread(name, work);
+  }
+
+  private static void run(Workers.Work work) {
+    try {
+      long rest = work.step();
+      while (rest != Workers.Work.OVER && !Thread.currentThread().isInterrupted()) {
+        LockSupport.parkNanos(rest);
+        rest = work.step();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      work.close();
+    }
+  }
+
+  @Override
+  public void wake() {
+    LockSupport.unpark(thread);
+  }
+
+  @Override
+  public void end() {
+    thread.interrupt();
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return !thread.isAlive();
+  }
+
+  @Override
+  public void close(Duration atMost) {
+    thread.interrupt();
+    try {
+      if (thread.isAlive() && !thread.join(atMost)) {
+        log.warn("{} has not ended after {} ms", thread.getName(), atMost.toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,3 @@
+/// What a node needs from its process: clocks, randomness and background threads ([Host]). A server
+/// provides the real ones, the simulation virtual ones.
+package holdfast.node.host;

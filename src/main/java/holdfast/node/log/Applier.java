@@ -1,0 +1,198 @@
+package holdfast.node.log;
+
+import holdfast.chat.ChatMachine;
+import holdfast.chat.ChatMachine.ApplyResult;
+import holdfast.chat.Command;
+import holdfast.chat.RunningDigest;
+import holdfast.chat.model.ChatLimits;
+import holdfast.chat.model.EntryId;
+import holdfast.replication.Replica;
+import holdfast.replication.log.LogEntry;
+import holdfast.session.AppliedEntry;
+import holdfast.storage.Store;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.CommandCodec.UnreadableCommandException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies committed entries to the chat machine, in log order, inside the store's open
+/// transaction. Also computes the running digest with which replicas detect that their tables
+/// differ. Owned by the replica thread.
+public final class Applier {
+  /// Digests are reported and compared at multiples of this log index.
+  public static final long DIGEST_EVERY = 1_000;
+
+  /// Limits of one transaction: entries, and bytes of their commands.
+  private static final int ENTRIES_MAX = 1_024;
+
+  private static final long BYTES_MAX = 4L << 20;
+
+  /// Digests remembered, to compare with backups that are a little behind.
+  private static final int DIGESTS_KEPT = 256;
+
+  /// The number of latest entries whose digests are remembered, too: a snapshot that another
+  /// primary began is continued if the digest at its last entry is known to be the same.
+  private static final int RECENT_DIGESTS = 1 << 14;
+
+  private static final Logger log = LoggerFactory.getLogger(Applier.class);
+
+  private final Store store;
+  private final ChatLimits limits;
+  private final Map<Long, byte[]> digests = new LinkedHashMap<>();
+
+  /// By index modulo the length.
+  private final byte[][] recentDigests = new byte[RECENT_DIGESTS][];
+
+  private ChatMachine machine;
+  private RunningDigest digest;
+  private long appliedIndex;
+  private long digestIndex;
+  private Optional<String> stopped = Optional.empty();
+
+  /// No entry after this index is applied.
+  private long stopIndex = Long.MAX_VALUE;
+
+  public Applier(Store store, ChatLimits limits) {
+    this.store = store;
+    this.limits = limits;
+    this.machine = new ChatMachine(store.chat(), limits);
+    this.digest = new RunningDigest(store.runningDigest());
+    this.appliedIndex = store.appliedIndex();
+    if (appliedIndex > 0) {
+      recentDigests[slot(appliedIndex)] = digest.value();
+    }
+  }
+
+  private static int slot(long index) {
+    return (int) (index % RECENT_DIGESTS);
+  }
+
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  public ChatMachine machine() {
+    return machine;
+  }
+
+  /// Whether remembered requests are kept from being forgotten, now and at the next entry. False
+  /// while a membership entry is not applied yet, since it may end that.
+  public boolean isHeld(Replica replica) {
+    return store.chat().dedupFreeze().outside() && replica.membership().index() <= appliedIndex;
+  }
+
+  /// The last multiple of `DIGEST_EVERY` with a known digest; 0: none yet.
+  public long digestIndex() {
+    return digestIndex;
+  }
+
+  /// The running digest at `index`, if it is remembered.
+  public Optional<byte[]> digestAt(long index) {
+    boolean isRecent = index <= appliedIndex && index > appliedIndex - RECENT_DIGESTS;
+    return Optional.ofNullable(isRecent ? recentDigests[slot(index)] : null)
+        .or(() -> Optional.ofNullable(digests.get(index)));
+  }
+
+  /// The time of the newest log entry that has one, applied or not.
+  public long newestTime(Replica replica) {
+    long known = Math.max(appliedIndex, replica.compacted().index());
+    for (long index = replica.last().index(); index > known; index--) {
+      LogEntry entry = replica.entries(index, 1, Long.MAX_VALUE).getFirst();
+      OptionalLong time = CommandCodec.timeOf(entry.command());
+      if (time.isPresent()) {
+        return time.getAsLong();
+      }
+    }
+    return store.chat().time();
+  }
+
+  /// Set if applying has stopped at an entry that this version cannot read: the error message.
+  public Optional<String> stopped() {
+    return stopped;
+  }
+
+  /// Applies nothing after `index` until the next call, so that the state at `index` can be read.
+  public void stopAt(long index) {
+    stopIndex = index;
+  }
+
+  public boolean hasWork(Replica replica) {
+    return stopped.isEmpty()
+        && store.hasState()
+        && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
+  }
+
+  /// Applies the next committed entries, up to the limits of one transaction. Everything up to the
+  /// commit index must be saved before the transaction is committed.
+  public List<AppliedEntry> apply(Replica replica) {
+    long last = Math.min(replica.commitIndex(), stopIndex);
+    int wanted = (int) Math.min(ENTRIES_MAX, last - appliedIndex);
+    List<AppliedEntry> applied = new ArrayList<>(Math.max(wanted, 0));
+    if (wanted <= 0 || stopped.isPresent()) {
+      return applied;
+    }
+    apply(replica.entries(appliedIndex + 1, wanted, BYTES_MAX), applied);
+    return applied;
+  }
+
+  /// Applies the whole log, committed or not, in transactions of its own. For a stopped server
+  /// whose cluster has lost its quorum.
+  public void applyRest() {
+    long last = store.lastIndex();
+    while (appliedIndex < last && stopped.isEmpty()) {
+      apply(store.read(appliedIndex + 1, ENTRIES_MAX, BYTES_MAX), new ArrayList<>());
+      store.commit();
+    }
+  }
+
+  private void apply(List<LogEntry> entries, List<AppliedEntry> applied) {
+    store.begin();
+    for (LogEntry entry : entries) {
+      Command command;
+      try {
+        command = CommandCodec.decode(entry.command());
+      } catch (UnreadableCommandException e) {
+        stopped =
+            Optional.of(
+                "log entry %d was written by a newer version of Holdfast (%s): this server has stopped"
+                        .formatted(entry.index(), e.getMessage())
+                    + " applying the log; install that version");
+        log.error(stopped.get());
+        break;
+      }
+      long id = EntryId.of(entry.term(), entry.index());
+      ApplyResult result = machine.apply(id, command);
+      digest.add(entry.index(), entry.command(), result.outcome());
+      appliedIndex = entry.index();
+      recentDigests[slot(appliedIndex)] = digest.value();
+      if (appliedIndex % DIGEST_EVERY == 0) {
+        remember(appliedIndex, digest.value());
+      }
+      applied.add(new AppliedEntry(id, entry.index(), command, result, entry.command().length));
+    }
+    if (!applied.isEmpty()) {
+      store.setApplied(appliedIndex, applied.getLast().id(), digest.value());
+    }
+  }
+
+  private void remember(long index, byte[] value) {
+    digestIndex = index;
+    digests.put(index, value);
+    if (digests.size() > DIGESTS_KEPT) {
+      digests.remove(digests.keySet().iterator().next());
+    }
+  }
+
+  /// Reloads the state from the store after a rollback.
+  public void rolledBack() {
+    machine = new ChatMachine(store.chat(), limits);
+    digest = new RunningDigest(store.runningDigest());
+    appliedIndex = store.appliedIndex();
+  }
+}

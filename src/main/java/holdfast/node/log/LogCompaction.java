@@ -1,0 +1,181 @@
+package holdfast.node.log;
+
+import holdfast.replication.Replica;
+import holdfast.storage.Store;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.wire.CommandCodec;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes log files beyond `log.keep`, and old ones, as `LogCut` decides. Owned by the replica
+/// thread.
+public final class LogCompaction {
+  /// The pause between two attempts to shorten a log that is too long.
+  private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
+
+  /// How often old entries are looked for.
+  static final long AGE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// Older entries are deleted from a short log, too, in command time. The log has the text of
+  /// messages that were deleted since (docs/OPERATING.md).
+  static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
+
+  private static final Logger log = LoggerFactory.getLogger(LogCompaction.class);
+
+  private final Store store;
+  private final long keepBytes;
+  private final LongSupplier appliedByAll;
+  private final LongSupplier nanoTime;
+  private final TimeToReturn timeToReturn = new TimeToReturn();
+  private long pinnedIndex = Long.MAX_VALUE;
+
+  /// When to try again to shorten a log that is too long, and when to look for old entries.
+  private long lengthCheckNanos;
+
+  private long ageCheckNanos;
+
+  /// @param appliedByAll the last log index that every member is known to have applied
+  /// @param nanoTime as `System.nanoTime`
+  public LogCompaction(
+      Store store, long keepBytes, LongSupplier appliedByAll, LongSupplier nanoTime) {
+    this.store = store;
+    this.keepBytes = keepBytes;
+    this.appliedByAll = appliedByAll;
+    this.nanoTime = nanoTime;
+    this.lengthCheckNanos = nanoTime.getAsLong();
+    this.ageCheckNanos = lengthCheckNanos;
+  }
+
+  /// Keeps the entries after `index` until the next call; `Long.MAX_VALUE`: keeps none.
+  public void pin(long index) {
+    pinnedIndex = index;
+  }
+
+  /// Must be called about once a second.
+  public void onTime(long nowNanos, Replica replica) {
+    timeToReturn.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
+  }
+
+  /// Whether the log has grown by `log.keep` since a member lost its vote. None of that may be
+  /// deleted, because the member may return with a log of its own to compare it with (survivor rule
+  /// 8). Computed at each call: while writes are refused for this reason, no step runs that would
+  /// update a stored result.
+  public boolean isFull() {
+    return store.logBytesSinceHeld() > keepBytes;
+  }
+
+  /// Deletes what may be deleted, if a check is due. Only whole files are deleted, so a log that
+  /// was too long once stays a little longer than `log.keep`, and still has old entries to delete.
+  public void run(Replica replica) {
+    long now = nanoTime.getAsLong();
+    if (store.logBytes() > keepBytes && now - lengthCheckNanos >= 0) {
+      lengthCheckNanos = now + PAUSE_NANOS;
+      store.compact(cut(replica, true).upTo(), keepBytes).ifPresent(replica::compacted);
+    }
+    if (now - ageCheckNanos >= 0) {
+      ageCheckNanos = now + AGE_CHECK_NANOS;
+      store.compact(cut(replica, false).upTo(), 0).ifPresent(replica::compacted);
+    }
+  }
+
+  private LogCut cut(Replica replica, boolean forLength) {
+    long applied = Math.min(store.committedIndex(), replica.appliedAndSynced());
+    long deleted = replica.compacted().index();
+    return LogCut.of(
+        new LogCut.Facts(
+            forLength ? store.logBytes() : 0,
+            keepBytes,
+            deleted,
+            applied,
+            pinnedIndex,
+            forLength ? 0 : lastOld(deleted + 1, applied),
+            appliedByAll.getAsLong(),
+            timeToReturn.fetchable()));
+  }
+
+  /// The last old entry from `first` to `last`; 0: none. Entry times never decrease.
+  private long lastOld(long first, long last) {
+    if (first > last || !isOld(first, last)) {
+      return 0;
+    }
+    long old = first;
+    long young = last + 1;
+    while (young - old > 1) {
+      long middle = (old + young) / 2;
+      if (isOld(middle, last)) {
+        old = middle;
+      } else {
+        young = middle;
+      }
+    }
+    return old;
+  }
+
+  /// An entry without a time counts as the one after it. A damaged one counts as old: it is
+  /// applied, and of no use to any member.
+  private boolean isOld(long index, long last) {
+    try {
+      for (long next = index; next <= last; next++) {
+        OptionalLong time = CommandCodec.timeOf(store.read(next, 1, 0).getFirst().command());
+        if (time.isPresent()) {
+          return time.getAsLong() <= store.chat().time() - AGE_MS_MAX;
+        }
+      }
+      return false;
+    } catch (DiskFailedException e) {
+      if (e.damagedFile().isEmpty()) {
+        throw e;
+      }
+      log.warn("{}; the database has these entries, but check the disk", e.getMessage());
+      return true;
+    }
+  }
+
+  /// Finds the log entries that members which were away had time to fetch. Only time counts in
+  /// which this server ran and knew a primary; clocks also advance while the whole cluster is off
+  /// or suspended. Counts anew after each start. Owned by the replica thread.
+  static final class TimeToReturn {
+    /// How long an entry can be fetched before it may be deleted.
+    static final Duration MIN = Duration.ofDays(3);
+
+    /// How often the end of the log is recorded.
+    private static final long MARK_NANOS = Duration.ofHours(1).toNanos();
+
+    /// Calls are less than a second apart. After a longer gap only this much counts, because the
+    /// process did not run.
+    private static final long GAP_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+
+    /// The last entry when the cluster had run for `ranNanos`.
+    private record Mark(long index, long ranNanos) {}
+
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private long ranNanos;
+    private long calledNanos;
+    private boolean hadPrimary;
+    private long fetchable;
+
+    /// @param lastIndex the last entry that is committed
+    void onTime(long nowNanos, boolean hasPrimary, long lastIndex) {
+      if (hadPrimary && hasPrimary) {
+        ranNanos += Math.min(nowNanos - calledNanos, GAP_NANOS_MAX);
+      }
+      calledNanos = nowNanos;
+      hadPrimary = hasPrimary;
+      if (marks.isEmpty() || ranNanos - marks.getLast().ranNanos() >= MARK_NANOS) {
+        marks.addLast(new Mark(lastIndex, ranNanos));
+      }
+      while (ranNanos - marks.getFirst().ranNanos() >= MIN.toNanos()) {
+        fetchable = marks.removeFirst().index();
+      }
+    }
+
+    /// The last entry that could be fetched for `MIN`; 0: none.
+    long fetchable() {
+      return fetchable;
+    }
+  }
+}

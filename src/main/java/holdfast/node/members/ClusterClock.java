@@ -1,0 +1,189 @@
+package holdfast.node.members;
+
+import holdfast.node.status.Condition;
+import holdfast.replication.log.ServerId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// The cluster's time, which the primary writes into log entries. It continues from the last
+/// entry's time by the monotonic clock, and follows the median of the voters' wall clocks. If some
+/// clocks are unknown, the median could be one of several; the nearest to the current time is used,
+/// so that a single wrong clock has no effect. The time never goes back: if it is ahead of the
+/// median, it runs slower (DESIGN, "Determinism and time"). Owned by the replica thread.
+public final class ClusterClock {
+  /// A voter's clock reading is valid for this long.
+  private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+  /// If the time is further ahead of the median than this, it runs `SLOW_PACE` times slower.
+  private static final long AHEAD_MAX_MS = 100;
+
+  private static final int SLOW_PACE = 10;
+
+  /// The time may jump forward by more than this only while remembered requests are kept from
+  /// expiring. Half of `ChatLimits.requestAgeMs`.
+  private static final long JUMP_MIN_MS = Duration.ofHours(12).toMillis();
+
+  /// A last survivor has one clock only, so it does not follow it further than this. It may have
+  /// been off for days, but not for months.
+  private static final long JUMP_ALONE_MAX_MS = Duration.ofDays(30).toMillis();
+
+  private static final long NANOS_A_MS = 1_000_000;
+
+  private final ServerId self;
+  private final InstantSource wallClock;
+  private final LongSupplier monotonicNanos;
+  private final Map<ServerId, Reading> others = new ConcurrentSkipListMap<>();
+
+  /// The time was `timeMs` at `timeNanos`, and has run at 1/`pace` of normal speed since.
+  private long timeMs;
+
+  private long timeNanos;
+  private int pace = 1;
+
+  /// The time of the last entry that this server created or saw in its log.
+  private long entryMs;
+
+  /// The median of the clocks; `timeMs` while no majority's clocks are known.
+  private volatile long medianMs;
+
+  /// See `waitsToJump()`.
+  private boolean waitsToJump;
+
+  /// A reading of another server's wall clock, with the local monotonic time of its arrival.
+  private record Reading(long wallMs, long heardNanos) {
+    long at(long nowNanos) {
+      return wallMs + (nowNanos - heardNanos) / NANOS_A_MS;
+    }
+  }
+
+  /// @param wallClock the wall clock of this server
+  /// @param monotonicNanos as `System.nanoTime`
+  public ClusterClock(ServerId self, InstantSource wallClock, LongSupplier monotonicNanos) {
+    this.self = self;
+    this.wallClock = wallClock;
+    this.monotonicNanos = monotonicNanos;
+    this.timeNanos = monotonicNanos.getAsLong();
+  }
+
+  /// This server's wall clock as sent to others: ms since the epoch, never negative.
+  public long wallMs() {
+    return Math.max(0, wallClock.millis());
+  }
+
+  /// Records another server's wall clock, received with a vote or a heartbeat ack.
+  public void onHeard(ServerId server, long wallMs) {
+    others.put(server, new Reading(wallMs, monotonicNanos.getAsLong()));
+  }
+
+  /// Sets the time to that of the newest log entry, if another primary created it.
+  public void onNewestEntry(long newestMs) {
+    if (newestMs != entryMs) {
+      entryMs = newestMs;
+      timeMs = newestMs;
+      timeNanos = monotonicNanos.getAsLong();
+      pace = 1;
+    }
+  }
+
+  /// On the primary: adjusts the time to the clocks of `voters`. Called at the start of a term and
+  /// then regularly.
+  ///
+  /// @param alone the other members have no vote, because this server goes on alone
+  /// @param frozen whether remembered requests are kept from expiring (`DedupFreeze.outside`)
+  public void follow(List<ServerId> voters, boolean alone, boolean frozen) {
+    long now = monotonicNanos.getAsLong();
+    long ran = ranMs(now);
+    timeMs += ran;
+    timeNanos += ran * pace * NANOS_A_MS;
+    long median = median(voters, now);
+    medianMs = alone && entryMs > 0 && median - timeMs > JUMP_ALONE_MAX_MS ? timeMs : median;
+    pace = timeMs - medianMs > AHEAD_MAX_MS ? SLOW_PACE : 1;
+    waitsToJump = entryMs > 0 && medianMs - timeMs >= JUMP_MIN_MS && !frozen;
+    if (medianMs > timeMs && !waitsToJump) {
+      timeMs = medianMs;
+      timeNanos = now;
+    }
+  }
+
+  /// Whether a jump is pending that would make recent requests expire. The log must first record
+  /// that requests are kept; until then nothing else is logged.
+  public boolean waitsToJump() {
+    return waitsToJump;
+  }
+
+  /// The time that an entry would get now.
+  public long now() {
+    return timeMs + ranMs(monotonicNanos.getAsLong());
+  }
+
+  /// Returns the time for the next entry.
+  public long stamp() {
+    entryMs = now();
+    return entryMs;
+  }
+
+  private long ranMs(long now) {
+    return (now - timeNanos) / (pace * NANOS_A_MS);
+  }
+
+  /// The median of the voters' clocks. If some are unknown, the nearest to the current time of all
+  /// possible medians. The current time while fewer than a majority are known.
+  private long median(List<ServerId> voters, long now) {
+    List<Long> clocks = new ArrayList<>();
+    for (ServerId voter : voters) {
+      clockOf(voter, now).ifPresent(clocks::add);
+    }
+    int minority = voters.size() / 2;
+    boolean hasHistory = entryMs > 0;
+    if (clocks.isEmpty() || (clocks.size() <= minority && hasHistory)) {
+      return timeMs;
+    }
+    Collections.sort(clocks);
+    int lowest = Math.max(0, clocks.size() - 1 - minority);
+    int highest = Math.min(clocks.size() - 1, minority);
+    long nearest = clocks.get(lowest);
+    for (long clock : clocks.subList(lowest, highest + 1)) {
+      if (Math.abs(clock - timeMs) < Math.abs(nearest - timeMs)) {
+        nearest = clock;
+      }
+    }
+    return nearest;
+  }
+
+  private Optional<Long> clockOf(ServerId voter, long now) {
+    return voter.equals(self)
+        ? Optional.of(wallMs())
+        : Optional.ofNullable(others.get(voter))
+            .filter(reading -> now - reading.heardNanos() <= READING_NANOS_MAX)
+            .map(reading -> reading.at(now));
+  }
+
+  /// How far a voter's clock is ahead of the median, ms; empty if it is unknown. Any thread may
+  /// call this; only meaningful on the primary.
+  public Optional<Long> offsetMs(ServerId voter) {
+    return clockOf(voter, monotonicNanos.getAsLong()).map(clock -> clock - medianMs);
+  }
+
+  /// On the primary: warnings for STATUS about clocks that are off by more than `offMax`.
+  public List<Condition> warnings(List<ServerId> voters, Duration offMax) {
+    List<Condition> warnings = new ArrayList<>();
+    for (ServerId voter : voters) {
+      long off = offsetMs(voter).orElse(0L);
+      if (Math.abs(off) > offMax.toMillis()) {
+        warnings.add(new Condition.ClockOff(voter, off));
+      }
+    }
+    if (timeMs - medianMs > offMax.toMillis()) {
+      warnings.add(new Condition.TimeAhead(self, timeMs - medianMs));
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,88 @@
+package holdfast.node.members;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/// The versions of commands that the members can read. A server stops applying the log at a command
+/// that it cannot read, so the log may have a new type of command only after every member has shown
+/// that it knows it. The log then says so (`Command.Members`), and older servers are refused. Owned
+/// by the replica thread.
+public final class CommandVersions {
+  private final ServerId self;
+  private final int ownVersion;
+  private final IntSupplier inUse;
+  private final Supplier<Membership> membership;
+
+  /// The newest version that each server could read when it was last linked.
+  private final Map<ServerId, Integer> shown = new HashMap<>();
+
+  /// @param ownVersion the newest version that this server can read
+  /// @param inUse the newest version that may be logged, as of the applied log
+  /// @param membership the latest membership
+  public CommandVersions(
+      ServerId self, int ownVersion, IntSupplier inUse, Supplier<Membership> membership) {
+    this.self = self;
+    this.ownVersion = ownVersion;
+    this.inUse = inUse;
+    this.membership = membership;
+  }
+
+  void onShown(ServerId server, int version) {
+    shown.put(server, version);
+  }
+
+  int inUse() {
+    return inUse.getAsInt();
+  }
+
+  /// The newest version that every one of `members` can read, but at least the one in use. A member
+  /// without a key has never been here and does not count: it is refused if it is too old.
+  public int common(Membership members) {
+    int common = ownVersion;
+    for (Member member : members.members()) {
+      if (member.key().isPresent()) {
+        common = Math.min(common, versionOf(member.id()));
+      }
+    }
+    return Math.max(common, inUse());
+  }
+
+  private int versionOf(ServerId server) {
+    return server.equals(self) ? ownVersion : shown.getOrDefault(server, 1);
+  }
+
+  /// Why `command` may not be logged yet; empty if every member can read it.
+  public Optional<RequestRefused> refusal(byte[] command) {
+    int version = CommandCodec.versionOf(command);
+    if (version <= inUse()) {
+      return Optional.empty();
+    }
+    List<String> reasons = new ArrayList<>();
+    for (Member member : membership.get().members()) {
+      if (member.key().isPresent() && versionOf(member.id()) < version) {
+        reasons.add(
+            shown.containsKey(member.id()) || member.id().equals(self)
+                ? "server %s runs an older version; upgrade it first".formatted(member.id())
+                : "server %s has not been seen with this version; start it, or remove it"
+                    .formatted(member.id()));
+      }
+    }
+    return Optional.of(
+        reasons.isEmpty()
+            ? new RequestRefused(
+                ErrorCode.BUSY, "not done: the cluster is finishing an upgrade; repeat it soon")
+            : new RequestRefused(
+                ErrorCode.UNKNOWN_TYPE, "not possible yet: " + String.join("; ", reasons)));
+  }
+}

@@ -1,0 +1,86 @@
+package holdfast.node.members;
+
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.ReplicaSettings.PrimaryPreference;
+import holdfast.replication.Role;
+import holdfast.replication.log.ServerId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Transfers the primary role to a server that `primary.preference` ranks above this one, once it
+/// has kept up for a while. Owned by the replica thread.
+public final class PreferredPrimary {
+  /// Time for which a server must have kept up.
+  static final long KEPT_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /// Pause between two attempts. Each attempt briefly stops writes.
+  static final long ATTEMPT_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final Logger log = LoggerFactory.getLogger(PreferredPrimary.class);
+
+  private final ServerId self;
+  private final PrimaryPreference preference;
+
+  /// The preferred servers that keep up, and since when.
+  private final Map<ServerId, Long> keepingUpSince = new HashMap<>();
+
+  private Optional<Long> attemptNanos = Optional.empty();
+
+  public PreferredPrimary(ServerId self, PrimaryPreference preference) {
+    this.self = self;
+    this.preference = preference;
+  }
+
+  /// Checks the preferred servers. Returns a request to transfer the role when one has kept up for
+  /// long enough.
+  ///
+  /// @param isFit whether a server's disk is fast enough for a primary
+  public Optional<Event> check(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
+    if (preference.equals(PrimaryPreference.NONE)) {
+      return Optional.empty();
+    }
+    if (replica.role() != Role.PRIMARY || !replica.committedInOwnTerm()) {
+      keepingUpSince.clear();
+      return Optional.empty();
+    }
+    updateKeepingUp(replica, isFit, nowNanos);
+    boolean recently =
+        attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_EVERY_NANOS;
+    if (recently || replica.handingOver()) {
+      return Optional.empty();
+    }
+    Optional<ServerId> best =
+        keepingUpSince.entrySet().stream()
+            .filter(entry -> nowNanos - entry.getValue() >= KEPT_UP_NANOS)
+            .map(Map.Entry::getKey)
+            .reduce((one, other) -> preference.prefers(one, other) ? one : other);
+    if (best.isPresent()) {
+      attemptNanos = Optional.of(nowNanos);
+      log.info(
+          "server {} is the preferred primary and has caught up: transferring the primary role to it",
+          best.get());
+    }
+    return best.map(target -> new Event.TakeOverRequested(Optional.of(target)));
+  }
+
+  private void updateKeepingUp(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
+    Set<ServerId> keepingUp = new HashSet<>();
+    for (ServerId voter : replica.membership().voters()) {
+      boolean keepsUp =
+          preference.prefers(voter, self) && replica.isInSync(voter) && isFit.test(voter);
+      if (keepsUp) {
+        keepingUp.add(voter);
+        keepingUpSince.putIfAbsent(voter, nowNanos);
+      }
+    }
+    keepingUpSince.keySet().retainAll(keepingUp);
+  }
+}

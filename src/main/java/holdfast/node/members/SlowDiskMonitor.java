@@ -1,0 +1,68 @@
+package holdfast.node.members;
+
+import holdfast.node.status.HealthMonitor;
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.ServerId;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Transfers the primary role if this server's disk is much slower than a backup's. Every write
+/// waits for the primary's disk, or for the slower of two backups. Owned by the replica thread.
+public final class SlowDiskMonitor {
+  /// How many times faster the successor's disk must be.
+  static final long FASTER_FACTOR_MIN = 4;
+
+  /// Pause between two attempts.
+  static final long ATTEMPT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final Logger log = LoggerFactory.getLogger(SlowDiskMonitor.class);
+
+  private final ServerId self;
+  private Optional<Long> attemptNanos = Optional.empty();
+
+  public SlowDiskMonitor(ServerId self) {
+    this.self = self;
+  }
+
+  /// Whether a disk that takes `ms` for a sync is slow beside one that takes `otherMs`.
+  public static boolean isSlow(long ms, long otherMs) {
+    return ms >= HealthMonitor.SLOW_SYNC_MS && ms >= FASTER_FACTOR_MIN * otherMs;
+  }
+
+  /// Compares the disks. Returns a request to transfer the role to the voter with the fastest one,
+  /// if necessary.
+  ///
+  /// @param syncMs duration of a sync at each server
+  public Optional<Event> check(Replica replica, ToLongFunction<ServerId> syncMs, long nowNanos) {
+    boolean recently =
+        attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_EVERY_NANOS;
+    long own = syncMs.applyAsLong(self);
+    if (replica.role() != Role.PRIMARY
+        || own < HealthMonitor.SLOW_SYNC_MS
+        || recently
+        || replica.handingOver()
+        || !replica.committedInOwnTerm()) {
+      return Optional.empty();
+    }
+    Optional<ServerId> fastest =
+        replica.membership().voters().stream()
+            .filter(voter -> !voter.equals(self) && replica.isInSync(voter))
+            .min(Comparator.comparingLong(syncMs));
+    if (fastest.isEmpty() || !isSlow(own, syncMs.applyAsLong(fastest.get()))) {
+      return Optional.empty();
+    }
+    attemptNanos = Optional.of(nowNanos);
+    log.warn(
+        "slow disk: a sync takes {} ms here and {} ms on server {}; transferring the primary role to it",
+        own,
+        syncMs.applyAsLong(fastest.get()),
+        fastest.get());
+    return Optional.of(new Event.TakeOverRequested(fastest));
+  }
+}

@@ -1,0 +1,711 @@
+package holdfast.node.pending;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.ChatMachine;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RequestKey;
+import holdfast.replication.SendWindow;
+import holdfast.session.PendingWrite;
+import holdfast.session.WriteReply;
+import holdfast.session.WriteSession;
+import holdfast.util.LatencyHistogram;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The unanswered writes of this server's clients. Sends them to the primary in each connection's
+/// order, and again after every change of primary; request ids prevent duplicates. Holds them while
+/// there is no primary. Answers them when this server has applied them. Owned by the replica
+/// thread.
+public final class PendingWrites {
+  /// Time a write waits for a primary before NO_PRIMARY. Long enough that a failover only delays
+  /// writes.
+  public static final long HOLD_NANOS = 3_000_000_000L;
+
+  /// Bytes of pending commands; beyond, new writes get BUSY.
+  private static final long PENDING_BYTES_MAX = 24L << 20;
+
+  private final Supplier<ChatMachine> machine;
+  private final RepeatedRequests repeats;
+  private final Channel channel;
+  private final Function<byte[], Optional<RequestRefused>> versionRefusal;
+  private final long timeoutNanos;
+  private final LongSupplier nanoTime;
+
+  /// Sessions with pending writes, in the order in which they became active.
+  private final Set<WriteSession> active = new LinkedHashSet<>();
+
+  private final Map<RequestName, List<Waiting>> waiting = new HashMap<>();
+  private final Map<Long, WriteSession> sessionsById = new HashMap<>();
+  private final ForwardFlow forwards = new ForwardFlow();
+
+  /// Sessions with writes that wait until the line to the primary has room for them.
+  private final Set<WriteSession> held = new LinkedHashSet<>();
+
+  private long nextSessionId;
+  private long pendingBytes;
+  private final LatencyHistogram queueTimes = new LatencyHistogram();
+  private final LatencyHistogram writeTimes = new LatencyHistogram();
+
+  /// Identifies a pending write when its command is applied. It omits the content: the apply result
+  /// already is the first outcome, or BAD_REQUEST for other content.
+  private record RequestName(long account, Optional<String> username, String requestId) {
+    static RequestName of(RequestKey key) {
+      return new RequestName(key.account(), key.username(), key.requestId());
+    }
+  }
+
+  private record Waiting(WriteSession session, PendingWrite write) {}
+
+  /// Sends writes to the primary.
+  public interface Channel {
+    /// Why this server accepts no writes now; empty if it does.
+    Optional<RequestRefused> refusal();
+
+    /// Whether writes can be sent now: this server is primary, or has a link to the primary.
+    boolean open();
+
+    /// Whether this server is primary.
+    boolean local();
+
+    /// Proposes the write here, or forwards it to the primary. Returns false if neither is possible
+    /// now.
+    boolean send(WriteSession session, PendingWrite write);
+  }
+
+  /// @param versionRefusal why a command may not be logged because of its version
+  /// @param firstSessionId greater than 0, and not near an id used by an earlier process of this
+  ///   server: a primary that still runs would mistake new writes for repeated ones
+  public PendingWrites(
+      Supplier<ChatMachine> machine,
+      Function<byte[], Optional<RequestRefused>> versionRefusal,
+      Channel channel,
+      long timeoutNanos,
+      LongSupplier nanoTime,
+      long firstSessionId) {
+    this.nextSessionId = firstSessionId;
+    this.machine = machine;
+    this.repeats = new RepeatedRequests(machine);
+    this.channel = channel;
+    this.versionRefusal = versionRefusal;
+    this.timeoutNanos = timeoutNanos;
+    this.nanoTime = nanoTime;
+  }
+
+  /// Accepts a write, after all earlier ones of its session.
+  public void submit(WriteSession session, PendingWrite write) {
+    if (session.closed || blocked(session, write)) {
+      return;
+    }
+    // A repeat with ack=all goes through the log again, since only a new entry shows when every
+    // voter has it.
+    boolean knownToLog = write.ack == AckLevel.ALL && repeats.remembered(write.key).isPresent();
+    if (!knownToLog && repeats.answerRemembered(write.key, write.reply)) {
+      return;
+    }
+    Optional<RequestRefused> refusal = refusal(write);
+    if (refusal.isPresent()) {
+      failEarly(session, write.repeatableId(), write.reply, refusal.get());
+      return;
+    }
+    // Send it only if all earlier writes of the session were sent: writes are held in order.
+    PendingWrite before = session.pending.peekLast();
+    boolean next = before == null || before.inFlight || before.applied.isPresent();
+    session.pending.addLast(write);
+    pendingBytes += write.body.length;
+    active.add(session);
+    waiting
+        .computeIfAbsent(RequestName.of(write.key), name -> new ArrayList<>(1))
+        .add(new Waiting(session, write));
+    if (next && channel.open()) {
+      send(session, write);
+    }
+  }
+
+  /// Fails a write before it was submitted. If it may be retried, the session's later writes are
+  /// blocked as usual.
+  public void failEarly(
+      WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
+    if (session.blockedBy.isEmpty() || session.blockedBy.equals(requestId)) {
+      session.blockedBy = refusal.code().retry() ? requestId : Optional.empty();
+    }
+    reply.failed(refusal);
+  }
+
+  public RepeatedRequests repeats() {
+    return repeats;
+  }
+
+  private Optional<RequestRefused> refusal(PendingWrite write) {
+    Optional<RequestRefused> refusal = channel.refusal().or(() -> versionRefusal.apply(write.body));
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    if (pendingBytes + write.body.length > PENDING_BYTES_MAX) {
+      return Optional.of(
+          new RequestRefused(
+              ErrorCode.BUSY,
+              "not done: too many writes are pending on this server; repeat the request soon"));
+    }
+    return Optional.empty();
+  }
+
+  private boolean blocked(WriteSession session, PendingWrite write) {
+    if (!write.repeatable || session.blockedBy.isEmpty()) {
+      return false;
+    }
+    if (session.blockedBy.get().equals(write.key.requestId())) {
+      session.blockedBy = Optional.empty();
+      return false;
+    }
+    write.reply.failed(
+        new RequestRefused(
+            ErrorCode.BUSY,
+            "not done: request_id %s failed before it on this connection; repeat that one first"
+                .formatted(session.blockedBy.get())));
+    return true;
+  }
+
+  private boolean send(WriteSession session, PendingWrite write) {
+    if (session.id == 0) {
+      session.id = nextSessionId++;
+      sessionsById.put(session.id, session);
+    }
+    if (write.number == 0) {
+      write.number = session.nextNumber++;
+    }
+    boolean isForward = !channel.local();
+    if (isForward && !forwards.hasRoom()) {
+      held.add(session);
+      return false;
+    }
+    if (!channel.send(session, write)) {
+      return false;
+    }
+    long now = nanoTime.getAsLong();
+    write.sending = isForward ? forwards.onSent(write.body.length, now) : 0;
+    if (!write.mayBeLogged()) {
+      queueTimes.record(now - write.arrivedNanos);
+    }
+    write.onSent(now);
+    return true;
+  }
+
+  /// After a new term, primary or link: sends everything not yet applied again, in each session's
+  /// order.
+  public void resendAll() {
+    forwards.restart();
+    held.clear();
+    for (WriteSession session : List.copyOf(active)) {
+      renumber(session);
+      resend(session);
+    }
+  }
+
+  private void renumber(WriteSession session) {
+    sessionsById.remove(session.id);
+    session.renumber(nextSessionId++);
+    sessionsById.put(session.id, session);
+  }
+
+  /// Sends writes that waited for room on the line, as far as there is some: one of each session in
+  /// turn, so that nobody waits for somebody else's thousand. For the end of each pass.
+  public void sendHeld() {
+    while (!held.isEmpty() && forwards.hasRoom()) {
+      WriteSession session = held.iterator().next();
+      held.remove(session);
+      if (sendNextUnsent(session)) {
+        held.add(session);
+      }
+    }
+  }
+
+  /// Returns whether a write was sent. There may be more then.
+  private boolean sendNextUnsent(WriteSession session) {
+    for (PendingWrite write : session.pending) {
+      if (!write.inFlight && write.applied.isEmpty()) {
+        return channel.open() && send(session, write);
+      }
+    }
+    return false;
+  }
+
+  /// Sends the session's unapplied writes, oldest first. A remote primary skips those it has, by
+  /// their numbers. If this server is primary, writes that are in its log must not be proposed
+  /// twice.
+  private void resend(WriteSession session) {
+    if (!channel.open()) {
+      return;
+    }
+    for (PendingWrite write : List.copyOf(session.pending)) {
+      boolean wanted = write.applied.isEmpty() || write.acked == 0;
+      if (wanted && !(write.inFlight && channel.local()) && !send(session, write)) {
+        return;
+      }
+    }
+  }
+
+  /// The primary refused write `number` because it misses the earlier one `expected` of this
+  /// session. Sends again from there, once, even if several writes were refused for the same gap.
+  /// If that write is no longer pending, the numbering restarts.
+  public void onGap(long sessionId, long number, long expected) {
+    WriteSession session = sessionsById.get(sessionId);
+    if (session == null) {
+      return;
+    }
+    boolean known = false;
+    for (PendingWrite write : session.pending) {
+      known |= write.number == expected;
+      if (write.number == number) {
+        onAnswered(write);
+        write.onRefused();
+      }
+    }
+    if (!known) {
+      renumber(session);
+    } else if (session.resentFrom == expected) {
+      return;
+    }
+    session.resentFrom = expected;
+    for (PendingWrite write : session.pending) {
+      if (write.number >= expected) {
+        write.inFlight = false;
+      }
+    }
+    resend(session);
+  }
+
+  /// A remote primary refused the write.
+  public void onRefused(long sessionId, long number, ErrorCode code) {
+    find(sessionId, number).ifPresent(w -> onRefused(w.session(), w.write(), code));
+  }
+
+  /// The primary refused the write and has not logged it. With NO_PRIMARY it is sent again later.
+  /// Otherwise the client gets the error, unless an earlier attempt may still be committed.
+  void onRefused(WriteSession session, PendingWrite write, ErrorCode code) {
+    onAnswered(write);
+    write.onRefused();
+    if (code != ErrorCode.NO_PRIMARY && !write.mayBeLogged() && session.pending.contains(write)) {
+      fail(
+          session,
+          write,
+          new RequestRefused(
+              code,
+              "not done: the cluster accepts no more writes at the moment; repeat the request soon"));
+    }
+  }
+
+  /// `acked` voters have the write on disk, as its `ack` requires.
+  public void onAcked(long sessionId, long number, int acked) {
+    find(sessionId, number).ifPresent(w -> acked(w.session(), w.write(), acked));
+  }
+
+  /// ack=primary: the write is on the primary's disk. In a read-only cluster it waits for its
+  /// refusal instead.
+  void accepted(WriteSession session, PendingWrite write) {
+    if (session.pending.contains(write) && !machine.get().isReadOnly()) {
+      finish(session, write);
+      write.reply.accepted();
+    }
+  }
+
+  void acked(WriteSession session, PendingWrite write, int acked) {
+    onAnswered(write);
+    if (write.ack == AckLevel.PRIMARY) {
+      accepted(session, write);
+      return;
+    }
+    write.acked = acked;
+    if (write.applied.isPresent() && session.pending.contains(write)) {
+      finish(session, write);
+      write.reply.applied(
+          write.applied.get().outcome(), write.applied.get().repeat(), OptionalInt.of(acked));
+    }
+  }
+
+  /// The primary has handled the last sending of the write.
+  private void onAnswered(PendingWrite write) {
+    if (write.sending > 0) {
+      forwards.onAnswered(write.sending, nanoTime.getAsLong());
+      write.sending = 0;
+    }
+  }
+
+  private Optional<Waiting> find(long sessionId, long number) {
+    WriteSession session = sessionsById.get(sessionId);
+    if (session != null) {
+      for (PendingWrite write : session.pending) {
+        if (write.number == number) {
+          return Optional.of(new Waiting(session, write));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A command was applied: answers the writes that wait for it.
+  public void onApplied(RequestKey key, Outcome outcome, boolean repeat) {
+    List<Waiting> waiters = waiting.get(RequestName.of(key));
+    if (waiters == null) {
+      return;
+    }
+    for (Waiting waiter : List.copyOf(waiters)) {
+      PendingWrite write = waiter.write();
+      if (write.sending > 0 && !write.wasRepeated()) {
+        forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos);
+      }
+      onAnswered(write);
+      if (write.applied.isEmpty()) {
+        boolean sameContent = write.key.payload().equals(key.payload());
+        write.applied = Optional.of(new PendingWrite.Applied(outcome, repeat));
+        if (!sameContent) {
+          // Another request with the same id was executed first; this one is judged against it.
+          finish(waiter.session(), write);
+          repeats.answerRemembered(write.key, write.reply);
+          continue;
+        }
+      }
+      onApplied(waiter, outcome, repeat);
+    }
+  }
+
+  private void onApplied(Waiting waiter, Outcome outcome, boolean repeat) {
+    PendingWrite write = waiter.write();
+    switch (write.ack) {
+      case MAJORITY -> {
+        finish(waiter.session(), write);
+        write.reply.applied(outcome, repeat, OptionalInt.empty());
+      }
+      case ALL -> {
+        if (write.acked > 0) {
+          acked(waiter.session(), write, write.acked);
+        } else {
+          write.reply.appliedButNotAcked();
+        }
+      }
+      case PRIMARY -> {
+        // Applied before the primary's acknowledgement arrived: answer it now.
+        finish(waiter.session(), write);
+        if (outcome instanceof Outcome.Refused) {
+          write.reply.applied(outcome, repeat, OptionalInt.empty());
+        } else {
+          write.reply.accepted();
+        }
+      }
+    }
+  }
+
+  private void finish(WriteSession session, PendingWrite write) {
+    writeTimes.record(nanoTime.getAsLong() - write.arrivedNanos);
+    pendingBytes -= write.body.length;
+    if (session.pending.peekFirst() == write) {
+      session.pending.removeFirst();
+    } else {
+      session.pending.remove(write);
+    }
+    if (session.pending.isEmpty()) {
+      active.remove(session);
+      held.remove(session);
+    }
+    RequestName name = RequestName.of(write.key);
+    List<Waiting> waiters = waiting.get(name);
+    if (waiters != null) {
+      waiters.removeIf(w -> w.write() == write);
+      if (waiters.isEmpty()) {
+        waiting.remove(name);
+      }
+    }
+  }
+
+  /// Fails a write. Pending writes are older than any write that failed before, so this one becomes
+  /// the one to repeat first.
+  private void fail(WriteSession session, PendingWrite write, RequestRefused refusal) {
+    List<PendingWrite> pending = List.copyOf(session.pending);
+    finish(session, write);
+    if (refusal.code().retry() && write.repeatable) {
+      session.blockedBy = Optional.of(write.key.requestId());
+      failLaterWrites(session, pending.subList(pending.indexOf(write) + 1, pending.size()));
+    }
+    write.reply.failed(refusal);
+  }
+
+  /// Fails the writes after a failed one, since none may take effect before it. That includes
+  /// writes already sent to one primary: they would be sent to the next one, which may lack the
+  /// earlier ones.
+  private void failLaterWrites(WriteSession session, List<PendingWrite> behind) {
+    for (PendingWrite later : behind) {
+      if (!later.repeatable) {
+        continue;
+      }
+      finish(session, later);
+      if (later.mayBeLogged()) {
+        later.reply.failed(unknownOutcome());
+      } else {
+        blocked(session, later);
+      }
+    }
+  }
+
+  /// Fails all pending writes: with TIMEOUT if they may be in a log, else with `refusal`.
+  public void failAll(RequestRefused refusal) {
+    for (WriteSession session : List.copyOf(active)) {
+      while (!session.pending.isEmpty()) {
+        PendingWrite oldest = session.pending.peekFirst();
+        fail(session, oldest, oldest.mayBeLogged() ? unknownOutcome() : refusal);
+      }
+    }
+  }
+
+  /// Fails writes whose time is over, and resends those without an answer.
+  public void onTime(long nowNanos) {
+    forwards.onTime(nowNanos);
+    boolean isLate = false;
+    for (WriteSession session : List.copyOf(active)) {
+      failOverdue(session, nowNanos);
+      PendingWrite oldest = session.pending.peekFirst();
+      if (oldest != null && channel.open()) {
+        boolean isLost = oldest.inFlight && nowNanos - oldest.sentNanos >= forwards.resendNanos();
+        if (isLost || (!oldest.inFlight && !held.contains(session))) {
+          session.resentFrom = 0;
+          resend(session);
+        }
+        isLate |= isLost;
+      }
+    }
+    if (isLate && !channel.local()) {
+      forwards.onResent();
+    }
+  }
+
+  private void failOverdue(WriteSession session, long nowNanos) {
+    while (!session.pending.isEmpty()) {
+      PendingWrite oldest = session.pending.peekFirst();
+      long waited = nowNanos - oldest.arrivedNanos;
+      if (waited >= timeoutNanos && oldest.mayBeLogged()) {
+        fail(session, oldest, unknownOutcome());
+      } else if (waited >= timeoutNanos && held.contains(session)) {
+        fail(session, oldest, lineFull());
+      } else if (waited >= Math.min(HOLD_NANOS, timeoutNanos)
+          && !oldest.mayBeLogged()
+          && !held.contains(session)) {
+        fail(session, oldest, noPrimary(oldest));
+      } else {
+        return;
+      }
+    }
+  }
+
+  private static RequestRefused lineFull() {
+    return new RequestRefused(
+        ErrorCode.BUSY,
+        "not done: the line between this server and the primary is full; repeat the request soon");
+  }
+
+  /// A write with a request_id may be a repeat whose first attempt went to another server, so its
+  /// outcome is not certain.
+  private static RequestRefused noPrimary(PendingWrite write) {
+    return new RequestRefused(
+        ErrorCode.NO_PRIMARY,
+        write.repeatable
+            ? "not done this time: no primary reachable. An earlier attempt that got TIMEOUT"
+                + " may still be committed; repeat it with the same request_id"
+            : "not done: no primary reachable; repeat the request");
+  }
+
+  private static RequestRefused unknownOutcome() {
+    return new RequestRefused(
+        ErrorCode.TIMEOUT,
+        "timed out: the write may still take effect; repeat it with the same request_id");
+  }
+
+  /// The connection is closed: drops its pending writes. Those in a log may still take effect.
+  public void drop(WriteSession session) {
+    session.closed = true;
+    for (PendingWrite write : List.copyOf(session.pending)) {
+      finish(session, write);
+    }
+    sessionsById.remove(session.id);
+  }
+
+  /// A session id for a single command of this server itself.
+  public long newSessionId() {
+    return nextSessionId++;
+  }
+
+  /// When the oldest pending write arrived, of the writes that are next in their sessions.
+  public OptionalLong oldestNanos() {
+    return active.stream()
+        .filter(session -> !session.pending.isEmpty())
+        .mapToLong(session -> session.pending.getFirst().arrivedNanos)
+        .min();
+  }
+
+  /// Any thread: how long writes waited before they were proposed or forwarded.
+  public LatencyHistogram queueTimes() {
+    return queueTimes;
+  }
+
+  /// Any thread: how long writes took until their reply, also those that failed.
+  public LatencyHistogram writeTimes() {
+    return writeTimes;
+  }
+
+  /// Whether no write is pending.
+  public boolean isEmpty() {
+    return active.isEmpty();
+  }
+
+  /// Answers repeated requests from what this server remembers, without logging them again. What is
+  /// not remembered here may be in the log all the same: that is decided when it is applied. Owned
+  /// by the replica thread.
+  public static final class RepeatedRequests {
+    private final Supplier<ChatMachine> machine;
+
+    RepeatedRequests(Supplier<ChatMachine> machine) {
+      this.machine = machine;
+    }
+
+    /// The outcome of the first attempt, if it is remembered.
+    public Optional<ChatMachine.Remembered> remembered(RequestKey key) {
+      return machine.get().remembered(key);
+    }
+
+    /// Answers a request that cannot be logged: with the first outcome if it is a repeat, or with
+    /// FORGOTTEN if that can no longer be known. Returns false if it was not executed or is still
+    /// pending.
+    public boolean answer(RequestKey key, WriteReply reply) {
+      if (answerRemembered(key, reply)) {
+        return true;
+      }
+      Optional<RequestRefused> forgotten = forgotten(key);
+      forgotten.ifPresent(reply::failed);
+      return forgotten.isPresent();
+    }
+
+    /// Answers a repeat with the first outcome. Returns false if that is not remembered.
+    boolean answerRemembered(RequestKey key, WriteReply reply) {
+      Optional<ChatMachine.Remembered> known = remembered(key);
+      known.ifPresent(first -> {
+        switch (first) {
+          case ChatMachine.Remembered.First(Outcome outcome) ->
+              reply.applied(outcome, true, OptionalInt.empty());
+          case ChatMachine.Remembered.OtherContent() ->
+              reply.failed(
+                  new RequestRefused(
+                      ErrorCode.BAD_REQUEST,
+                      "request_id %s was already used for another request; use a new one"
+                          .formatted(key.requestId())));
+        }
+      });
+      return known.isPresent();
+    }
+
+    /// The refusal of a request that is not remembered, but may have been executed and forgotten.
+    public Optional<RequestRefused> forgotten(RequestKey key) {
+      return machine.get().forgotten(key).map(why -> new RequestRefused(ErrorCode.FORGOTTEN, why));
+    }
+  }
+
+  /// Paces the writes that are forwarded to another primary: how many bytes of them may be under
+  /// way, and after which time without an answer one is sent again. Both follow what is measured.
+  /// Owned by the replica thread.
+  static final class ForwardFlow {
+    /// Bytes under way on the fastest line.
+    private static final long BYTES_MAX = 8L << 20;
+
+    /// How long answers to heartbeats may wait behind forwarded writes. More than the queue of the
+    /// way back, which the answers to these writes pass, too: else that one would count as theirs.
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /// The shortest time after which a write is sent again. The link keeps the order and loses
+    /// nothing while it lasts, so there is no hurry.
+    static final long RESEND_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// The longest one.
+    private static final long RESEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+
+    // As TCP does for its retransmissions (RFC 6298).
+    private static final int MEAN_SHARE = 8;
+    private static final int DEVIATION_SHARE = 4;
+    private static final int DEVIATIONS = 4;
+
+    private final SendWindow window = new SendWindow(BYTES_MAX, QUEUE_NANOS);
+    private long lastNumber;
+    private long mean;
+    private long deviation;
+    private long resendNanos = RESEND_NANOS_MIN;
+
+    /// When something was sent or answered last.
+    private long movedNanos;
+
+    /// Whether another write may be sent.
+    boolean hasRoom() {
+      return window.room() > 0;
+    }
+
+    /// Returns the number of the sending, for `onAnswered`.
+    long onSent(long bytes, long nowNanos) {
+      movedNanos = nowNanos;
+      window.onSent(++lastNumber, bytes, nowNanos);
+      return lastNumber;
+    }
+
+    /// The primary has handled a sending, and so all before it: the link keeps the order.
+    void onAnswered(long number, long nowNanos) {
+      movedNanos = nowNanos;
+      window.onAcknowledged(number, nowNanos);
+    }
+
+    /// Gives up what is under way if nothing has moved for long. There may be nobody left to hear
+    /// the answers: those who wrote have gone.
+    void onTime(long nowNanos) {
+      if (!window.isEmpty() && nowNanos - movedNanos >= resendNanos) {
+        window.clear();
+      }
+    }
+
+    /// A write that was sent once was applied after `nanos`.
+    void onRoundTrip(long nanos) {
+      if (mean == 0) {
+        mean = nanos;
+        deviation = nanos / 2;
+      } else {
+        deviation += (Math.abs(nanos - mean) - deviation) / DEVIATION_SHARE;
+        mean += (nanos - mean) / MEAN_SHARE;
+      }
+      resendNanos = bounded(mean + DEVIATIONS * deviation);
+    }
+
+    /// Writes were sent again for want of an answer. Their answers do not tell which sending they
+    /// are for, so the next time is twice as long until there is a measurement.
+    void onResent() {
+      resendNanos = bounded(2 * resendNanos);
+    }
+
+    private static long bounded(long nanos) {
+      return Math.clamp(nanos, RESEND_NANOS_MIN, RESEND_NANOS_MAX);
+    }
+
+    /// A write without an answer for so long is sent again.
+    long resendNanos() {
+      return resendNanos;
+    }
+
+    /// There is another primary, or another link to it: what was under way may be lost.
+    void restart() {
+      window.clear();
+    }
+  }
+}

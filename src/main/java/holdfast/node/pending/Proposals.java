@@ -1,0 +1,345 @@
+package holdfast.node.pending;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.node.members.ClusterClock;
+import holdfast.replication.Answer;
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.ServerId;
+import holdfast.session.PendingWrite;
+import holdfast.session.WriteSession;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Requests that this server, as primary, has passed to the core and must answer: writes of its own
+/// clients and of other servers, and read indexes. Owned by the replica thread.
+public final class Proposals {
+  private final Replica replica;
+  private final Peers peers;
+  private final ClusterClock clock;
+  private final PendingWrites pendingWrites;
+  private final ReadIndexWaiters readIndexes;
+  private final BooleanSupplier diskFull;
+  private final Supplier<Optional<ErrorCode>> closed;
+  private final ForwardSequence forwards = new ForwardSequence();
+  private final Map<Long, ProposalOrigin> origins = new HashMap<>();
+  private final Map<Long, RemoteRead> remoteReads = new HashMap<>();
+  private final AckAllWaiters<ProposalOrigin> ackAllWaiters = new AckAllWaiters<>();
+  private List<Event.Proposal> waiting = new ArrayList<>();
+  private long term;
+  private long lastProposalId;
+  private long lastReadId;
+
+  /// A read index requested by a backup, or by this server if `from` is empty.
+  private record RemoteRead(Optional<ServerId> from, long readId) {}
+
+  /// @param diskFull whether this server's disk is full
+  /// @param closed the reason if this primary accepts no writes now
+  public Proposals(
+      Replica replica,
+      Peers peers,
+      ClusterClock clock,
+      PendingWrites pendingWrites,
+      ReadIndexWaiters readIndexes,
+      BooleanSupplier diskFull,
+      Supplier<Optional<ErrorCode>> closed) {
+    this.replica = replica;
+    this.peers = peers;
+    this.clock = clock;
+    this.pendingWrites = pendingWrites;
+    this.readIndexes = readIndexes;
+    this.diskFull = diskFull;
+    this.closed = closed;
+    this.term = replica.term();
+  }
+
+  // ---- requests
+
+  /// Proposes a command in the next pass.
+  public void propose(byte[] body, ProposalOrigin origin) {
+    waiting.add(new Event.Proposal(++lastProposalId, CommandCodec.stamp(body, clock.stamp())));
+    origins.put(lastProposalId, origin);
+  }
+
+  /// The proposals since the last call, as one event.
+  public Optional<Event> take() {
+    if (waiting.isEmpty()) {
+      return Optional.empty();
+    }
+    Event taken = new Event.Proposed(waiting);
+    waiting = new ArrayList<>();
+    return Optional.of(taken);
+  }
+
+  public boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /// Handles a forwarded write. A number below the expected one is in the log already and is
+  /// ignored: its sender must not be told that it was refused.
+  public void onForward(ServerId from, PeerFrame.Forward forward) {
+    long expected = forwards.expected(from, forward.session());
+    Optional<String> refusal = refusal(forward, expected);
+    if (refusal.isPresent()) {
+      send(
+          from,
+          new PeerFrame.ForwardRefused(
+              forward.term(), forward.session(), forward.number(), refusal.get(), expected));
+    } else if (forward.number() == expected) {
+      forwards.accepted(from, forward.session(), forward.number());
+      propose(
+          forward.command(),
+          new ProposalOrigin.Remote(from, forward.session(), forward.number(), forward.ack()));
+    }
+  }
+
+  private Optional<String> refusal(PeerFrame.Forward forward, long expected) {
+    if (replica.role() != Role.PRIMARY || forward.term() != term) {
+      return Optional.of(ErrorCode.NO_PRIMARY.name());
+    }
+    if (forward.number() < expected) {
+      return Optional.empty();
+    }
+    Optional<ErrorCode> reason =
+        clock.waitsToJump() ? Optional.of(ErrorCode.NO_PRIMARY) : closed.get();
+    if (reason.isPresent()) {
+      return reason.map(ErrorCode::name);
+    }
+    return forward.number() > expected
+        ? Optional.of(PeerFrame.ForwardRefused.GAP)
+        : Optional.empty();
+  }
+
+  /// Requests a read index from the core, for this server or for `from`.
+  public Event requestReadIndex(Optional<ServerId> from, long readId) {
+    remoteReads.put(++lastReadId, new RemoteRead(from, readId));
+    return new Event.ReadRequested(lastReadId);
+  }
+
+  /// The term, the role or the primary has changed.
+  ///
+  /// @param sameTerm whether this server is still primary in the same term
+  public void onRoleChanged(long newTerm, boolean sameTerm) {
+    term = newTerm;
+    if (!sameTerm) {
+      forwards.newTerm();
+      ackAllWaiters.clear();
+      // The core refuses the reads it still has. This drops the others; their servers ask the next
+      // primary.
+      remoteReads.values().removeIf(read -> read.from().isPresent());
+    }
+  }
+
+  // ---- answers of the core
+
+  public void onAnswer(Answer answer) {
+    switch (answer) {
+      case Answer.Appended(long proposalId, LogPosition position) -> {
+        ProposalOrigin origin = origins.remove(proposalId);
+        switch (origin.ack()) {
+          case MAJORITY -> {}
+          case ALL -> ackAllWaiters.add(position, origin);
+          // While the disk is full the entry is not saved; it is then acknowledged when applied.
+          case PRIMARY -> {
+            if (!diskFull.getAsBoolean()) {
+              onAcked(origin, position, 1);
+            }
+          }
+        }
+      }
+      case Answer.Refused(long proposalId, Answer.Reason reason) ->
+          onRefused(origins.remove(proposalId), reason);
+      case Answer.ReadReady(long readId, long index) -> onReadAnswer(readId, index);
+      case Answer.ReadRefused(long readId) -> onReadAnswer(readId, -1);
+    }
+  }
+
+  private void onRefused(ProposalOrigin origin, Answer.Reason reason) {
+    ErrorCode code =
+        switch (reason) {
+          case NOT_PRIMARY, HANDING_OVER -> ErrorCode.NO_PRIMARY;
+          case BUSY -> ErrorCode.BUSY;
+        };
+    switch (origin) {
+      case ProposalOrigin.Local(WriteSession session, PendingWrite write) ->
+          pendingWrites.onRefused(session, write, code);
+      case ProposalOrigin.Remote remote -> {
+        forwards.refused(remote.from(), remote.session(), remote.number());
+        send(
+            remote.from(),
+            new PeerFrame.ForwardRefused(term, remote.session(), remote.number(), code.name(), 0));
+      }
+      case ProposalOrigin.Own() -> {}
+    }
+  }
+
+  private void onReadAnswer(long readId, long index) {
+    RemoteRead read = remoteReads.remove(readId);
+    if (read == null) {
+      return;
+    }
+    if (read.from().isPresent()) {
+      send(read.from().get(), new PeerFrame.ReadIndexReply(term, read.readId(), index));
+    } else if (index >= 0) {
+      readIndexes.onConfirmed(read.readId(), index);
+    } else {
+      readIndexes.onRefused(read.readId());
+    }
+  }
+
+  /// Acknowledges writes with ack=all that every voter that is up has.
+  public void completeAckAlls(long appliedIndex) {
+    ackAllWaiters.completeAcked(replica, appliedIndex, this::onAcked);
+  }
+
+  private void onAcked(ProposalOrigin origin, LogPosition position, int acked) {
+    switch (origin) {
+      case ProposalOrigin.Local(WriteSession session, PendingWrite write) ->
+          pendingWrites.acked(session, write, acked);
+      case ProposalOrigin.Remote remote ->
+          send(
+              remote.from(),
+              new PeerFrame.Forwarded(
+                  term,
+                  remote.session(),
+                  remote.number(),
+                  position.index(),
+                  position.term(),
+                  acked));
+      case ProposalOrigin.Own() -> {}
+    }
+  }
+
+  private void send(ServerId to, PeerFrame frame) {
+    peers.send(to, frame);
+  }
+
+  /// Maps the code of a refusal. A code of a newer version counts as NO_PRIMARY, so that the write
+  /// is sent again.
+  public static ErrorCode refusalCode(String name) {
+    return switch (name) {
+      case "BUSY" -> ErrorCode.BUSY;
+      case "DISK_FULL" -> ErrorCode.DISK_FULL;
+      default -> ErrorCode.NO_PRIMARY;
+    };
+  }
+
+  /// The source of a proposal, which gets its result.
+  public sealed interface ProposalOrigin {
+    /// The servers that must have it on disk before it is acknowledged.
+    AckLevel ack();
+
+    /// A client of this server.
+    record Local(WriteSession session, PendingWrite write) implements ProposalOrigin {
+      @Override
+      public AckLevel ack() {
+        return write.ack;
+      }
+    }
+
+    /// A client of another server, which forwarded the write.
+    record Remote(ServerId from, long session, long number, AckLevel ack)
+        implements ProposalOrigin {}
+
+    /// This server itself. Nothing waits for the result.
+    record Own() implements ProposalOrigin {
+      @Override
+      public AckLevel ack() {
+        return AckLevel.MAJORITY;
+      }
+    }
+  }
+
+  /// On the primary: the next expected sequence number of each forwarding session. A gap means that
+  /// a frame was lost, and the writes after it must not overtake it (DESIGN, rule 6). Reset with
+  /// each term. Owned by the replica thread.
+  private static final class ForwardSequence {
+    /// Sessions remembered. The least recently used one is dropped; its sender then restarts its
+    /// numbering.
+    private static final int SESSIONS_MAX = 131_072;
+
+    private final Map<SessionKey, Long> expected =
+        new LinkedHashMap<>(16, 0.75f, true) {
+          private static final long serialVersionUID = 1L;
+
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<SessionKey, Long> eldest) {
+            return size() > SESSIONS_MAX;
+          }
+        };
+
+    private record SessionKey(ServerId from, long session) {}
+
+    long expected(ServerId from, long session) {
+      return expected.getOrDefault(new SessionKey(from, session), 1L);
+    }
+
+    void accepted(ServerId from, long session, long number) {
+      expected.put(new SessionKey(from, session), number + 1);
+    }
+
+    /// The core refused the write: it must come again before any later one.
+    void refused(ServerId from, long session, long number) {
+      expected.merge(new SessionKey(from, session), number, Math::min);
+    }
+
+    void newTerm() {
+      expected.clear();
+    }
+  }
+
+  /// On the primary: writes with ack=all that wait until every voter in sync has them. Which voters
+  /// are in sync is evaluated at each step, since a voter may fail meanwhile (DESIGN, rule 13).
+  /// Owned by the replica thread.
+  ///
+  /// @param <O> identifies the source of a write
+  private static final class AckAllWaiters<O> {
+    private final List<Waiting<O>> waiting = new ArrayList<>();
+
+    private record Waiting<O>(LogPosition position, O origin) {}
+
+    /// Called for each write that every voter in sync has.
+    interface Callback<O> {
+      void onAllAcked(O origin, LogPosition position, int acked);
+    }
+
+    void add(LogPosition position, O origin) {
+      waiting.add(new Waiting<>(position, origin));
+    }
+
+    /// The term or the role has changed: the sources send their writes again.
+    void clear() {
+      waiting.clear();
+    }
+
+    /// Calls `callback` for each write that is applied here and on disk at every voter in sync,
+    /// with the number of voters that have it.
+    void completeAcked(Replica replica, long appliedIndex, Callback<O> callback) {
+      for (Waiting<O> write : List.copyOf(waiting)) {
+        int acked = 0;
+        boolean all = write.position().index() <= appliedIndex;
+        for (ServerId voter : replica.membership().voters()) {
+          boolean has = replica.matchIndex(voter) >= write.position().index();
+          acked += has ? 1 : 0;
+          all &= has || !replica.isInSync(voter);
+        }
+        if (all) {
+          waiting.remove(write);
+          callback.onAllAcked(write.origin(), write.position(), acked);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package holdfast.node.pending;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/// Reads that wait for the primary to confirm a read index (thesis §6.4), and then until this
+/// server has applied it; or only until an index is applied. Reads that arrive during a
+/// confirmation share the next one. Owned by the replica thread, which also completes the futures.
+public final class ReadIndexWaiters {
+  /// A confirmation without an answer is requested again after this time, and then after twice as
+  /// long each time: its frame may have been lost with a link, or the primary may be far away.
+  static final long REPEAT_NANOS = 200_000_000L;
+
+  private static final long REPEAT_NANOS_MAX = 1_000_000_000L;
+
+  private final Channel channel;
+  private final LongSupplier nanoTime;
+  private List<Waiting> next = new ArrayList<>();
+  private final Map<Long, List<Waiting>> requested = new HashMap<>();
+  private final PriorityQueue<AwaitingApply> awaitingApply =
+      new PriorityQueue<>(Comparator.comparingLong(AwaitingApply::index));
+  private long lastReadId;
+  private long requestedNanos;
+  private long repeatNanos = REPEAT_NANOS;
+  private long appliedIndex;
+
+  private record Waiting(CompletableFuture<Void> done, long deadlineNanos) {}
+
+  private record AwaitingApply(long index, CompletableFuture<Void> done, long deadlineNanos) {}
+
+  /// Requests confirmations from the primary.
+  public interface Channel {
+    /// Requests a confirmation of `readId` from the primary, which may be this server. Returns
+    /// false if there is none.
+    boolean ask(long readId);
+  }
+
+  public ReadIndexWaiters(Channel channel, LongSupplier nanoTime, long appliedIndex) {
+    this.nanoTime = nanoTime;
+    this.channel = channel;
+    this.appliedIndex = appliedIndex;
+  }
+
+  /// Completes `done` when everything acknowledged anywhere before this call is applied here.
+  public void confirm(CompletableFuture<Void> done, long deadlineNanos) {
+    next.add(new Waiting(done, deadlineNanos));
+    requestIfIdle();
+  }
+
+  /// Completes `done` when `index` is applied here.
+  public void await(long index, CompletableFuture<Void> done, long deadlineNanos) {
+    if (index <= appliedIndex) {
+      done.complete(null);
+    } else {
+      awaitingApply.add(new AwaitingApply(index, done, deadlineNanos));
+    }
+  }
+
+  private void requestIfIdle() {
+    if (requested.isEmpty()) {
+      repeatNanos = REPEAT_NANOS;
+      request();
+    }
+  }
+
+  private void request() {
+    if (!next.isEmpty()) {
+      long readId = ++lastReadId;
+      if (channel.ask(readId)) {
+        requested.put(readId, next);
+        next = new ArrayList<>();
+        requestedNanos = nanoTime.getAsLong();
+      }
+    }
+  }
+
+  public void onConfirmed(long readId, long index) {
+    List<Waiting> confirmed = requested.remove(readId);
+    if (confirmed != null) {
+      for (Waiting read : confirmed) {
+        await(index, read.done(), read.deadlineNanos());
+      }
+    }
+    requestIfIdle();
+  }
+
+  /// The request failed: its reads wait for the next confirmation until their deadline.
+  public void onRefused(long readId) {
+    List<Waiting> refused = requested.remove(readId);
+    if (refused != null) {
+      next.addAll(refused);
+    }
+  }
+
+  /// After a new primary, term or link: repeats open requests.
+  public void repeatRequests() {
+    for (long readId : List.copyOf(requested.keySet())) {
+      onRefused(readId);
+    }
+    requestIfIdle();
+  }
+
+  public void onApplied(long index) {
+    appliedIndex = index;
+    while (!awaitingApply.isEmpty() && awaitingApply.peek().index() <= index) {
+      awaitingApply.poll().done().complete(null);
+    }
+  }
+
+  public boolean isEmpty() {
+    return next.isEmpty() && requested.isEmpty() && awaitingApply.isEmpty();
+  }
+
+  public void onTime(long nowNanos) {
+    expire(next, nowNanos);
+    for (List<Waiting> reads : requested.values()) {
+      expire(reads, nowNanos);
+    }
+    awaitingApply.removeIf(read -> {
+      boolean late = nowNanos - read.deadlineNanos() >= 0;
+      if (late) {
+        read.done().completeExceptionally(behind());
+      }
+      return late;
+    });
+    requested.values().removeIf(List::isEmpty);
+    if (!requested.isEmpty() && nowNanos - requestedNanos >= repeatNanos) {
+      // Under the same numbers, so that the first answer counts, however late it comes.
+      requested.keySet().forEach(channel::ask);
+      requestedNanos = nowNanos;
+      repeatNanos = Math.min(2 * repeatNanos, REPEAT_NANOS_MAX);
+      request();
+    } else {
+      requestIfIdle();
+    }
+  }
+
+  private static void expire(List<Waiting> reads, long nowNanos) {
+    for (Iterator<Waiting> i = reads.iterator(); i.hasNext(); ) {
+      Waiting read = i.next();
+      if (nowNanos - read.deadlineNanos() >= 0) {
+        i.remove();
+        read.done().completeExceptionally(noPrimary());
+      }
+    }
+  }
+
+  private static RequestRefused noPrimary() {
+    return new RequestRefused(
+        ErrorCode.NO_PRIMARY, "timed out: no primary confirmed the read; repeat the request");
+  }
+
+  private static RequestRefused behind() {
+    return new RequestRefused(
+        ErrorCode.BEHIND,
+        "this server has not caught up yet; repeat the request, or use another server");
+  }
+}

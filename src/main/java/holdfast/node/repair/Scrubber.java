@@ -1,0 +1,517 @@
+package holdfast.node.repair;
+
+import holdfast.node.host.WorkerThread;
+import holdfast.node.host.Workers;
+import holdfast.node.log.Applier;
+import holdfast.node.status.ClusterStatusTable;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
+import holdfast.storage.TableDigests;
+import holdfast.storage.snapshot.SnapshotInstall.UnverifiedMark;
+import holdfast.storage.snapshot.SnapshotTables;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.util.Durations;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerFrame.ScrubAsk;
+import holdfast.wire.peer.PeerFrame.ScrubGroup;
+import holdfast.wire.peer.PeerFrame.ScrubReply;
+import holdfast.wire.peer.PeerFrame.ScrubResult;
+import holdfast.wire.peer.Peers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds silent corruption: in a round, the primary compares all replicated rows of the members,
+/// slice by slice. `DigestComparison` decides by the result which server is wrong. Nothing is
+/// written. Owned by the replica thread; the thread `scrub` hashes.
+///
+/// Answers must be as of the same state, also under constant writes. So the primary asks for a
+/// slice as of its last log index, which no member can have passed. A member stops applying at that
+/// index for the rest of one pass, and begins a read transaction there.
+///
+/// Only a whole round has a result: a primary that is right in one slice may be wrong in the next,
+/// and its snapshot would then make the damage the majority.
+public final class Scrubber {
+  /// How long the primary waits for the answers to one question.
+  private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+  /// A member that misses as many questions for one slice is left out of the round.
+  private static final int ATTEMPTS_MAX = 3;
+
+  /// After a round that left out a member, the next one follows after this part of the interval.
+  private static final int RETRIES_PER_INTERVAL = 6;
+
+  private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
+
+  private final Settings settings;
+  private final ServerId self;
+  private final Replica replica;
+  private final Applier applier;
+  private final DigestComparison digests;
+  private final ClusterStatusTable statusTable;
+  private final Peers peers;
+  private final Reader reader;
+  private final Map<ServerId, String> bootIds = new HashMap<>();
+
+  /// The question that waits for the applier to reach its index.
+  private Optional<Question> waiting = Optional.empty();
+
+  /// The term in which this server was primary last; the following fields belong to it.
+  private long primaryTerm = -1;
+
+  private Optional<Round> round = Optional.empty();
+  private long dueNanos;
+
+  /// Whether an operator or a snapshot waits for the next round.
+  private boolean isWanted;
+
+  /// The number of the last question.
+  private long number;
+
+  /// The result that all linked members were sent.
+  private Optional<ScrubResult> told = Optional.empty();
+
+  private volatile Counts counts = new Counts(0, 0);
+
+  /// The schedule.
+  ///
+  /// @param delay from an election, or a member's restart, to the next round
+  /// @param interval from the start of a round to the next
+  /// @param restFactor the pause after a slice, as a multiple of the time that hashing it took
+  public record Settings(Duration delay, Duration interval, int restFactor) {
+    public static final Settings USUAL =
+        new Settings(Duration.ofSeconds(30), Duration.ofDays(1), 30);
+  }
+
+  /// The server's database and its replica thread.
+  ///
+  /// @param open opens a connection to the database
+  /// @param commit commits what is applied; called between two steps
+  public record Database(
+      Supplier<TableDigests> open, Runnable commit, Executor replicaThread, UnverifiedMark mark) {}
+
+  /// The rounds that this server has completed as primary, by result.
+  public record Counts(long equal, long differing) {}
+
+  private record Question(ServerId from, ScrubAsk ask) {}
+
+  Scrubber(
+      Settings settings,
+      ServerId self,
+      Replica replica,
+      Applier applier,
+      DigestComparison digests,
+      ClusterStatusTable statusTable,
+      Peers peers,
+      Database database) {
+    this.settings = settings;
+    this.self = self;
+    this.replica = replica;
+    this.applier = applier;
+    this.digests = digests;
+    this.statusTable = statusTable;
+    this.peers = peers;
+    this.reader = new Reader(database);
+  }
+
+  /// Does what is due. Must be called after every pass, outside a step of the store.
+  public void afterPass() {
+    if (replica.role() == Role.PRIMARY) {
+      lead(System.nanoTime());
+    } else {
+      round = Optional.empty();
+    }
+    digests.setRoundSplit(round.isPresent() && round.get().isSplit);
+    if (waiting.isPresent() && applier.appliedIndex() >= waiting.get().ask().index()) {
+      Question question = waiting.get();
+      waiting = Optional.empty();
+      applier.stopAt(Long.MAX_VALUE);
+      // In another term the index may belong to another timeline.
+      if (question.ask().term() == replica.term()) {
+        reader.begin(question);
+      }
+    }
+  }
+
+  public void onFrame(ServerId from, PeerFrame.ScrubFrame frame) {
+    switch (frame) {
+      case ScrubAsk ask -> {
+        if (ask.term() == replica.term()
+            && ask.version().equals(statusTable.version())
+            && SnapshotTables.ALL.contains(ask.table())) {
+          waiting = Optional.of(new Question(from, ask));
+          applier.stopAt(ask.index());
+        }
+      }
+      case ScrubReply reply -> {
+        if (reply.term() == primaryTerm && reply.number() == number) {
+          round.ifPresent(current -> current.replies.put(from, reply));
+        }
+      }
+      case ScrubResult result -> {
+        if (result.term() >= replica.term()
+            && Timeline.of(result.term()).equals(Timeline.of(replica.term()))) {
+          onResult(result.index(), result.groups());
+        }
+      }
+    }
+  }
+
+  private void onResult(long index, List<ScrubGroup> result) {
+    digests.onScrubbed(index, result);
+    // A result from before this start may be about another database.
+    if (reader.connection.isPresent() && digests.isSelfConfirmed()) {
+      reader.database.mark().clear();
+    }
+  }
+
+  /// A member that has restarted may have another database: its answers so far are void.
+  public void onLinkUp(ServerId peer, String bootId) {
+    told = Optional.empty();
+    if (!bootId.equals(bootIds.put(peer, bootId))) {
+      round.ifPresent(current -> current.groups.remove(peer));
+      dueWithin(settings.delay());
+    }
+  }
+
+  /// On the primary: begins a round at once, or after the present one, with short pauses.
+  public void hurry() {
+    if (replica.role() == Role.PRIMARY) {
+      isWanted = true;
+      round.ifPresent(current -> current.isHurried = true);
+    }
+  }
+
+  /// Whether a round is under way or about to begin.
+  boolean isBusy() {
+    return isWanted || round.isPresent();
+  }
+
+  /// For any thread.
+  public Counts counts() {
+    return counts;
+  }
+
+  /// Ends the thread that reads the database, and waits for it. The replica thread must have ended.
+  public void close(Duration atMost) {
+    reader.worker.ifPresent(worker -> worker.close(atMost));
+  }
+
+  // ---- the primary
+
+  private void dueWithin(Duration duration) {
+    long latest = System.nanoTime() + duration.toNanos();
+    dueNanos = latest - dueNanos < 0 ? latest : dueNanos;
+  }
+
+  private void lead(long nowNanos) {
+    if (primaryTerm != replica.term()) {
+      primaryTerm = replica.term();
+      round = Optional.empty();
+      told = Optional.empty();
+      dueNanos = nowNanos + settings.delay().toNanos();
+    }
+    if (round.isEmpty() && (isWanted || nowNanos - dueNanos >= 0)) {
+      round = Optional.of(new Round(nowNanos));
+      isWanted = false;
+      dueNanos = nowNanos + settings.interval().toNanos();
+    }
+    if (round.isPresent() && !round.get().advance(nowNanos)) {
+      if (round.get().groups.size() < replica.membership().members().size()) {
+        dueWithin(settings.interval().dividedBy(RETRIES_PER_INTERVAL));
+      }
+      round = Optional.empty();
+    }
+    tellResult();
+  }
+
+  /// Sends the result to all members, so that the next primary knows it at once.
+  private void tellResult() {
+    Optional<ScrubResult> result = digests.scrubResult(primaryTerm);
+    if (result.isPresent() && !result.equals(told)) {
+      told = result;
+      for (Member member : replica.membership().members()) {
+        if (!member.id().equals(self)) {
+          send(member.id(), result.get());
+        }
+      }
+    }
+  }
+
+  private void send(ServerId to, PeerFrame.ScrubFrame frame) {
+    if (to.equals(self)) {
+      onFrame(self, frame);
+    } else {
+      peers.send(to, frame);
+      peers.flush();
+    }
+  }
+
+  /// One comparison of all tables.
+  private final class Round {
+    /// The servers that have answered for every slice so far. Those with the same number were equal
+    /// in all of them.
+    private final NavigableMap<ServerId, Integer> groups = new TreeMap<>();
+
+    /// The answers to the last question.
+    private final Map<ServerId, ScrubReply> replies = new HashMap<>();
+
+    private final long firstIndex = replica.last().index();
+    private final long begunNanos;
+    private boolean isHurried = isWanted;
+
+    /// Whether any slice has differed.
+    private boolean isSplit;
+
+    /// The present slice: the table's position in `SnapshotTables.ALL`, and the first key.
+    private int table;
+
+    private long from = Long.MIN_VALUE;
+
+    /// The questions asked for the present slice.
+    private int attempts;
+
+    /// When the pause ends, or the time for answers.
+    private long untilNanos;
+
+    Round(long nowNanos) {
+      begunNanos = nowNanos;
+      untilNanos = nowNanos;
+      for (Member member : replica.membership().members()) {
+        ServerId id = member.id();
+        if (id.equals(self) || (replica.isUp(id) && statusTable.runsOwnVersion(id))) {
+          groups.put(id, 1);
+        }
+      }
+    }
+
+    /// Evaluates the answers and asks the next question. Returns false if the round is over.
+    boolean advance(long nowNanos) {
+      boolean isLate = nowNanos - untilNanos >= 0;
+      if (attempts == ATTEMPTS_MAX && isLate) {
+        groups.keySet().retainAll(replies.keySet());
+      }
+      // They cannot reach the index that is asked for.
+      replica.lacking().forEach(groups::remove);
+      groups.keySet().removeIf(replica::lacksState);
+      if (!hasEnoughServers()) {
+        return false;
+      }
+      if (attempts > 0 && replies.keySet().containsAll(groups.keySet())) {
+        List<ScrubReply> answers = groups.keySet().stream().map(replies::get).toList();
+        split();
+        moveOn(answers);
+        if (table == SnapshotTables.ALL.size()) {
+          finish(nowNanos);
+          return false;
+        }
+        attempts = 0;
+        untilNanos = nowNanos + restNanos(answers);
+      }
+      if (nowNanos - untilNanos >= 0) {
+        ask(nowNanos);
+      }
+      return true;
+    }
+
+    private boolean hasEnoughServers() {
+      Membership members = replica.membership();
+      return groups.size() > 1
+          && groups.containsKey(self)
+          && groups.keySet().stream().filter(members::isVoter).count() >= members.quorum();
+    }
+
+    private void ask(long nowNanos) {
+      attempts++;
+      number++;
+      untilNanos = nowNanos + ANSWER_NANOS_MAX;
+      replies.clear();
+      ScrubAsk ask =
+          new ScrubAsk(
+              primaryTerm,
+              number,
+              statusTable.version(),
+              replica.last().index(),
+              SnapshotTables.ALL.get(table),
+              Long.toString(from));
+      groups.keySet().forEach(server -> send(server, ask));
+    }
+
+    /// Separates the servers whose answers differ.
+    private void split() {
+      Map<ServerId, Integer> before = Map.copyOf(groups);
+      List<String> kinds = new ArrayList<>();
+      groups.replaceAll((server, group) -> {
+        Optional<String> digest = replies.get(server).digest();
+        if (group == ScrubGroup.UNREADABLE || digest.isEmpty()) {
+          return ScrubGroup.UNREADABLE;
+        }
+        String kind = group + " " + digest.get();
+        if (!kinds.contains(kind)) {
+          kinds.add(kind);
+        }
+        return kinds.indexOf(kind) + 1;
+      });
+      if (Set.copyOf(groups.values()).size() > Set.copyOf(before.values()).size()) {
+        isSplit = true;
+        log.warn(
+            "scrub: the rows of table {} differ between servers; comparing the remaining rows before any repair",
+            SnapshotTables.ALL.get(table));
+      }
+    }
+
+    /// Continues where the most frequent answer ends.
+    private void moveOn(List<ScrubReply> answers) {
+      List<Optional<String>> all = answers.stream().map(ScrubReply::digest).toList();
+      Optional<Long> next =
+          answers.stream()
+              .filter(answer -> answer.digest().isPresent())
+              .max(Comparator.comparingInt(answer -> Collections.frequency(all, answer.digest())))
+              .flatMap(ScrubReply::next)
+              .map(Long::parseLong)
+              .filter(key -> key > from);
+      from = next.orElse(Long.MIN_VALUE);
+      table += next.isPresent() ? 0 : 1;
+    }
+
+    private long restNanos(List<ScrubReply> answers) {
+      long tookUs = answers.stream().mapToLong(ScrubReply::tookUs).max().orElse(0);
+      int factor =
+          isHurried || isSplit ? Math.min(1, settings.restFactor()) : settings.restFactor();
+      return factor * Math.min(ANSWER_NANOS_MAX, TimeUnit.MICROSECONDS.toNanos(tookUs));
+    }
+
+    private void finish(long nowNanos) {
+      List<ScrubGroup> result = new ArrayList<>();
+      groups.forEach((server, group) ->
+          result.add(new ScrubGroup(server, group, replies.get(server).unverified())));
+      onResult(firstIndex, result);
+      if (Set.copyOf(groups.values()).equals(Set.of(1))) {
+        counts = new Counts(counts.equal() + 1, counts.differing());
+        log.info(
+            "scrub: all rows are equal on servers {}, compared in {}",
+            groups.keySet(),
+            Durations.text(nowNanos - begunNanos));
+      } else {
+        counts = new Counts(counts.equal(), counts.differing() + 1);
+      }
+    }
+  }
+
+  // ---- every member
+
+  /// Hashes one slice at a time. The connection belongs to the worker while `isBusy`, and otherwise
+  /// to the replica thread.
+  private final class Reader implements Workers.Work {
+    private final Database database;
+    private final AtomicReference<Question> begun = new AtomicReference<>();
+    private Optional<TableDigests> connection = Optional.empty();
+    private Optional<Workers.Worker> worker = Optional.empty();
+    private boolean isBusy;
+
+    Reader(Database database) {
+      this.database = database;
+    }
+
+    /// Replica thread: begins the read transaction, and passes it to the worker. Does nothing if
+    /// the database is not at the index asked for; the primary asks again.
+    void begin(Question question) {
+      if (isBusy) {
+        return;
+      }
+      database.commit().run();
+      try {
+        if (connection.isEmpty()) {
+          connection = Optional.of(database.open().get());
+          worker = Optional.of(WorkerThread.start("scrub", this));
+        }
+        isBusy = connection.get().begin() == question.ask().index();
+      } catch (DiskFailedException | DiskFullException e) {
+        onFailure(question.ask(), e).ifPresent(reply -> send(question.from(), reply));
+      }
+      if (isBusy) {
+        begun.set(question);
+        worker.orElseThrow().wake();
+      } else {
+        endTransaction();
+      }
+    }
+
+    @Override
+    public long step() {
+      Question question = begun.getAndSet(null);
+      if (question == null) {
+        return IDLE;
+      }
+      Optional<ScrubReply> reply = read(question.ask());
+      endTransaction();
+      database
+          .replicaThread()
+          .execute(() -> {
+            isBusy = false;
+            reply.ifPresent(answer -> send(question.from(), answer));
+          });
+      return 0;
+    }
+
+    private Optional<ScrubReply> read(ScrubAsk ask) {
+      long begunNanos = System.nanoTime();
+      try {
+        TableDigests.Slice slice =
+            connection.orElseThrow().read(ask.table(), Long.parseLong(ask.from()));
+        return Optional.of(
+            new ScrubReply(
+                ask.term(),
+                ask.number(),
+                Optional.of(slice.digest()),
+                slice.next().stream().mapToObj(Long::toString).findFirst(),
+                TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos),
+                database.mark().isSet()));
+      } catch (DiskFailedException | DiskFullException e) {
+        return onFailure(ask, e);
+      }
+    }
+
+    /// Only damage is an answer. Any other failure says nothing about the rows.
+    private Optional<ScrubReply> onFailure(ScrubAsk ask, RuntimeException cause) {
+      log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
+      return cause instanceof DiskFailedException failed && failed.damagedFile().isPresent()
+          ? Optional.of(
+              new ScrubReply(
+                  ask.term(), ask.number(), Optional.empty(), Optional.empty(), 0, false))
+          : Optional.empty();
+    }
+
+    private void endTransaction() {
+      try {
+        connection.ifPresent(TableDigests::end);
+      } catch (DiskFailedException | DiskFullException e) {
+        log.warn("scrub: cannot end a read transaction: {}", e.getMessage());
+      }
+    }
+
+    @Override
+    public void close() {
+      connection.ifPresent(TableDigests::close);
+    }
+  }
+}

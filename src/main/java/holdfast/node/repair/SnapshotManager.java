@@ -1,0 +1,514 @@
+package holdfast.node.repair;
+
+import holdfast.chat.model.EntryId;
+import holdfast.node.host.Host;
+import holdfast.node.host.Workers;
+import holdfast.node.log.Applier;
+import holdfast.node.log.LogCompaction;
+import holdfast.node.status.ClusterStatusTable;
+import holdfast.node.status.Condition;
+import holdfast.node.status.Condition.SnapshotNeeded.Cause;
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
+import holdfast.storage.Store;
+import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerFrame.SnapshotAck.State;
+import holdfast.wire.peer.Peers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Decides about snapshots on the replica thread: on the primary, which member gets one and which
+/// log entries are kept for it; on a backup, whether to accept one. Also owns log compaction and
+/// the comparison of digests. Owned by the replica thread.
+public final class SnapshotManager {
+  /// A transfer without an answer for this long is aborted.
+  private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+
+  /// The same if the receiver cannot be reached and another member waits for a snapshot, which a
+  /// quorum may need. Longer than the restart that installs one.
+  private static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  /// A receiver that is ahead waits for so long while nothing is applied.
+  private static final long STANDSTILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+  /// A snapshot waits this long for the comparison of the sender's rows, which then goes on beside
+  /// it.
+  private static final long COMPARISON_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  private static final int PERCENT = 100;
+
+  private final ServerId self;
+  private final Replica replica;
+  private final Store store;
+  private final Applier applier;
+  private final Peers peers;
+  private final Workers workers;
+  private final LongSupplier nanoTime;
+  private final ClusterStatusTable statusTable;
+  private final boolean survives;
+  private final LogCompaction compaction;
+  private final DigestComparison digests;
+  private final SnapshotBackoff backoff = new SnapshotBackoff();
+  private final SnapshotReceiver receiver;
+  private Optional<Sending> sending = Optional.empty();
+  private Optional<Scrubber> scrubber = Optional.empty();
+
+  /// Since when the next snapshot waits for a comparison.
+  private Optional<Long> comparingNanos = Optional.empty();
+
+  /// Why the last transfer has failed on this server, until one begins to succeed.
+  private Optional<Condition.SnapshotFailed> failure = Optional.empty();
+
+  /// The worker of the previous transfer, which may still be ending.
+  private Optional<Workers.Worker> last = Optional.empty();
+
+  /// The member that has installed a snapshot and still needs the log after it.
+  private Optional<CatchingUp> catchingUp = Optional.empty();
+
+  /// While the receiver has rows that this server has not applied yet.
+  private Optional<Standstill> standstill = Optional.empty();
+
+  /// The commit index at the last `onTime`: a member that has reached it keeps up.
+  private long commitIndexBefore;
+
+  /// What `digests` had at the last `onTime`, for other threads.
+  private volatile int differing;
+
+  private volatile List<ServerId> suspects = List.of();
+
+  /// @param heardNanos when the receiver was heard last, or the transfer began
+  private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long heardNanos) {
+    /// The receiver needs the log after the snapshot. Before its last part is read nothing need be
+    /// kept.
+    long pin() {
+      return transfer.position().map(LogPosition::index).orElse(Long.MAX_VALUE);
+    }
+
+    Sending heard(long nowNanos) {
+      return new Sending(transfer, worker, nowNanos);
+    }
+  }
+
+  private record Standstill(long appliedIndex, long sinceNanos) {}
+
+  private record CatchingUp(ServerId peer, long matchIndex, long movedNanos) {}
+
+  /// @param survives whether `survivor.takeover` is on: then snapshots include the log, so that a
+  ///   server that moves to a later timeline can find the writes that only it has
+  public SnapshotManager(
+      ServerId self,
+      Replica replica,
+      Store store,
+      Applier applier,
+      Peers peers,
+      Host host,
+      ClusterStatusTable statusTable,
+      long logKeepBytes,
+      boolean survives) {
+    this.self = self;
+    this.replica = replica;
+    this.store = store;
+    this.applier = applier;
+    this.peers = peers;
+    this.workers = host;
+    this.nanoTime = host.nanoTime();
+    this.statusTable = statusTable;
+    this.survives = survives;
+    this.compaction =
+        new LogCompaction(store, logKeepBytes, () -> statusTable.appliedByAll(replica), nanoTime);
+    this.digests = new DigestComparison(self);
+    this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, host::restart);
+  }
+
+  /// Creates the scrubber, whose results lead to snapshots.
+  public Scrubber newScrubber(Scrubber.Settings settings, Scrubber.Database database) {
+    scrubber =
+        Optional.of(
+            new Scrubber(settings, self, replica, applier, digests, statusTable, peers, database));
+    return scrubber.get();
+  }
+
+  /// Any thread: the servers whose rows may be wrong, as of the last round of the scrubber.
+  public List<ServerId> suspects() {
+    return suspects;
+  }
+
+  /// Deletes old log files, if that is due.
+  public void compact() {
+    compaction.run(replica);
+  }
+
+  /// Whether the log has reached its limit while it is kept for a member without a vote.
+  public boolean logIsFull() {
+    return compaction.isFull();
+  }
+
+  // ---- the primary
+
+  /// Compares a backup's digest with this primary's.
+  public void compare(ServerId from, PeerFrame.Report report) {
+    digests.compare(from, report, applier::digestAt, replica.membership());
+  }
+
+  /// Any thread: on the primary, the number of servers whose databases differ from its own.
+  public int differing() {
+    return differing;
+  }
+
+  /// Whether a member is being sent a snapshot, or catches up after one.
+  public boolean isSending() {
+    return sending.isPresent() || catchingUp.isPresent();
+  }
+
+  /// Starts and ends transfers. Returns an event for the core, if there is one.
+  public Optional<Event> onTime(long nowNanos) {
+    compaction.onTime(nowNanos, replica);
+    // What was wrong with a server is over once it has been removed or replaced.
+    digests.onMembership(replica.membership());
+    suspects = digests.suspects();
+    differing = replica.role() == Role.PRIMARY ? digests.differing() : 0;
+    if (replica.role() != Role.PRIMARY) {
+      endSending();
+      backoff.clear();
+      catchingUp = Optional.empty();
+      standstill = Optional.empty();
+      comparingNanos = Optional.empty();
+      failure = Optional.empty();
+      digests.clear();
+      compaction.pin(Long.MAX_VALUE);
+      return Optional.empty();
+    }
+    sending.filter(s -> isOver(s, nowNanos)).ifPresent(_ -> endSending());
+    failure = failure.filter(failed -> replica.membership().member(failed.server()).isPresent());
+    updateProgress(nowNanos);
+    if (sending.isEmpty() && last.map(Workers.Worker::hasEnded).orElse(true)) {
+      Optional<ServerId> next = backoff.next(candidates(), nowNanos);
+      comparingNanos = comparingNanos.filter(_ -> next.isPresent());
+      next.filter(peer -> isCompared(peer, nowNanos)).ifPresent(peer -> begin(peer, nowNanos));
+    }
+    compaction.pin(
+        Math.min(
+            sending.map(Sending::pin).orElse(Long.MAX_VALUE),
+            catchingUp.map(f -> replica.matchIndex(f.peer())).orElse(Long.MAX_VALUE)));
+    // A primary with wrong tables must not send them to others (DESIGN, rule 19).
+    return digests.isSelfDivergent() && !replica.handingOver()
+        ? Optional.of(new Event.TakeOverRequested(successor()))
+        : Optional.empty();
+  }
+
+  /// A voter that agrees with the majority; empty: the core chooses.
+  private Optional<ServerId> successor() {
+    return digests.agreeing().stream()
+        .filter(server -> !server.equals(self))
+        .filter(server -> replica.membership().isVoter(server) && replica.isInSync(server))
+        .findFirst();
+  }
+
+  /// The members that should get a snapshot. A database that differs is replaced only after the
+  /// previous receiver has caught up, and only between equal versions: otherwise the difference may
+  /// be theirs.
+  private List<ServerId> candidates() {
+    if (!digests.mayCopy()) {
+      return List.of();
+    }
+    List<ServerId> wanting = new ArrayList<>(replica.lacking());
+    if (catchingUp.isEmpty()) {
+      digests.divergent().stream()
+          .filter(peer -> !wanting.contains(peer) && statusTable.runsOwnVersion(peer))
+          .forEach(wanting::add);
+    }
+    replica.membership().members().stream()
+        .map(Member::id)
+        .filter(peer -> replica.lacksState(peer) && !wanting.contains(peer))
+        .forEach(wanting::add);
+    wanting.removeIf(peer -> !store.hasState() || !isReachable(peer));
+    return wanting;
+  }
+
+  /// A server of another timeline acknowledges no heartbeats, so it is never up.
+  private boolean isReachable(ServerId peer) {
+    return replica.isUp(peer) || (replica.strayed(peer) && statusTable.isLinked(peer));
+  }
+
+  /// Has this server's rows compared with the others' first: a copy of damaged rows would make them
+  /// the majority. Returns false while that is under way.
+  private boolean isCompared(ServerId peer, long nowNanos) {
+    if (scrubber.isEmpty() || digests.divergent().contains(peer)) {
+      return true;
+    }
+    if (comparingNanos.isEmpty()) {
+      comparingNanos = Optional.of(nowNanos);
+      scrubber.get().hurry();
+    }
+    return !scrubber.get().isBusy() || nowNanos - comparingNanos.get() > COMPARISON_NANOS_MAX;
+  }
+
+  private void begin(ServerId peer, long nowNanos) {
+    comparingNanos = Optional.empty();
+    backoff.begun(peer, nowNanos);
+    boolean replaces = !replica.lacking().contains(peer);
+    long logIndex =
+        replica.strayed(peer)
+            ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
+            : replaces ? digests.differsAt(peer) : replica.compacted().index();
+    PeerFrame.SnapshotOffer offer =
+        new PeerFrame.SnapshotOffer(replica.term(), replica.compacted().term(), logIndex, replaces);
+    SnapshotTransfer transfer =
+        new SnapshotTransfer(peer, offer, survives, store.snapshots(), peers, nanoTime);
+    sending =
+        Optional.of(new Sending(transfer, workers.start("snapshot-send", transfer), nowNanos));
+  }
+
+  /// Whether the transfer is finished or has failed. Only the match index proves success: after a
+  /// broken link a member briefly seems to lack nothing.
+  private boolean isOver(Sending current, long nowNanos) {
+    SnapshotTransfer transfer = current.transfer();
+    long silenceMax =
+        isReachable(transfer.to()) || replica.lacking().stream().noneMatch(this::isReachable)
+            ? SILENCE_NANOS_MAX
+            : ABSENCE_NANOS_MAX;
+    boolean silent = nowNanos - current.heardNanos() > silenceMax;
+    boolean installed = !transfer.replaces() && replica.matchIndex(transfer.to()) >= current.pin();
+    if (installed) {
+      follow(transfer.to());
+    }
+    return installed
+        || silent
+        || digests.isRowsInDoubt()
+        || digests.isSelfDivergent()
+        || transfer.failure().isPresent()
+        || transfer.term() != replica.term()
+        || replica.membership().member(transfer.to()).isEmpty();
+  }
+
+  private void follow(ServerId peer) {
+    catchingUp = Optional.of(new CatchingUp(peer, replica.matchIndex(peer), nanoTime.getAsLong()));
+  }
+
+  private void endSending() {
+    sending
+        .map(Sending::transfer)
+        .ifPresent(transfer ->
+            failure =
+                transfer
+                    .failure()
+                    .map(why -> new Condition.SnapshotFailed(transfer.to(), self, why)));
+    sending.ifPresent(current -> current.worker().end());
+    last = sending.map(Sending::worker).or(() -> last);
+    sending = Optional.empty();
+  }
+
+  private void updateProgress(long nowNanos) {
+    replica
+        .membership()
+        .members()
+        .forEach(member -> {
+          if (replica.isUp(member.id()) && replica.matchIndex(member.id()) >= commitIndexBefore) {
+            if (digests.isConsistent(member.id()) && !replica.lacksState(member.id())) {
+              backoff.caughtUp(member.id());
+            }
+            catchingUp = catchingUp.filter(f -> !f.peer().equals(member.id()));
+          }
+        });
+    catchingUp =
+        catchingUp
+            .map(f ->
+                replica.matchIndex(f.peer()) > f.matchIndex()
+                    ? new CatchingUp(f.peer(), replica.matchIndex(f.peer()), nowNanos)
+                    : f)
+            .filter(f -> nowNanos - f.movedNanos() < SILENCE_NANOS_MAX);
+    commitIndexBefore = replica.commitIndex();
+  }
+
+  /// Handles the receiver's answer. Returns an event for the core, if there is one.
+  public Optional<Event> onAck(ServerId from, PeerFrame.SnapshotAck ack) {
+    if (sending.filter(s -> s.transfer().to().equals(from)).isEmpty()
+        || ack.term() != replica.term()) {
+      return Optional.empty();
+    }
+    Sending current = sending.orElseThrow();
+    sending = Optional.of(current.heard(nanoTime.getAsLong()));
+    switch (ack.state()) {
+      case RECEIVING -> answer(current, ack.reached());
+      case PREPARING, INSTALLING -> {}
+      case REFUSED -> endSending();
+      case ENDED -> {
+        endSending();
+        digests.forget(from);
+        follow(from);
+        compaction.pin(Math.min(current.pin(), replica.matchIndex(from)));
+        return Optional.of(new Event.SnapshotEnded(from, ack.lastIndex()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Has the next part sent. The parts before may be from another primary, and read when it had
+  /// applied more than this one has. This one waits then, but not for ever: its next commit may
+  /// need the very member that waits for the copy. So the copy begins anew if nothing was applied
+  /// for long, although check quorum still holds.
+  private void answer(Sending current, String reached) {
+    SnapshotCursor cursor = SnapshotCursor.parse(reached);
+    long applied = applier.appliedIndex();
+    if (!cursor.isAheadOf(applied, replica.term())) {
+      standstill = Optional.empty();
+    } else if (standstill.filter(s -> s.appliedIndex() == applied).isEmpty()) {
+      standstill = Optional.of(new Standstill(applied, nanoTime.getAsLong()));
+    }
+    if (standstill
+        .filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STANDSTILL_NANOS_MAX)
+        .isEmpty()) {
+      boolean continues =
+          cursor.canBeContinuedBy(store.memberKey(), replica.term(), applier::digestAt);
+      current.transfer().onRequest(reached, continues);
+      current.worker().wake();
+    }
+  }
+
+  /// The warnings for STATUS and the log.
+  public List<Condition> warnings() {
+    List<Condition> warnings = new ArrayList<>();
+    sending.ifPresent(current -> warnings.add(progress(current.transfer())));
+    if (replica.role() == Role.PRIMARY) {
+      digests.warning().ifPresent(warnings::add);
+      for (ServerId peer : replica.lacking()) {
+        if (sending.filter(current -> current.transfer().to().equals(peer)).isEmpty()) {
+          warnings.add(new Condition.SnapshotNeeded(peer, Cause.TOO_FAR_BEHIND, Optional.empty()));
+        }
+        if (backoff.timesTried(peer) > 1) {
+          warnings.add(new Condition.SnapshotRepeated(peer, backoff.timesTried(peer)));
+        }
+      }
+    }
+    if (receiver.isBusy() && store.hasState()) {
+      warnings.add(new Condition.SnapshotReceiving(self));
+    }
+    receiver.refusal().ifPresent(why -> warnings.add(new Condition.SnapshotRefused(self, why)));
+    failure.ifPresent(warnings::add);
+    return warnings;
+  }
+
+  private Condition progress(SnapshotTransfer transfer) {
+    Cause replaced = replica.lacksState(transfer.to()) ? Cause.NO_DATABASE : Cause.DIFFERS;
+    Cause cause = transfer.replaces() ? replaced : Cause.TOO_FAR_BEHIND;
+    return new Condition.SnapshotNeeded(
+        transfer.to(),
+        replica.strayed(transfer.to()) ? Cause.EARLIER_TIMELINE : cause,
+        Optional.of(PERCENT * transfer.reachedIndex() / Math.max(1, applier.appliedIndex())));
+  }
+
+  // ---- the backup
+
+  /// Whether the offer is of a later timeline that parted from this one before this server's log
+  /// begins: `from` was away for longer than the log is kept.
+  public boolean isFromLongAgo(ServerId from, PeerFrame.SnapshotOffer offer) {
+    return isMove(from, offer.term()) && offer.logIndex() < replica.compacted().index();
+  }
+
+  public void onOffer(ServerId from, PeerFrame.SnapshotOffer offer) {
+    boolean moves = isMove(from, offer.term());
+    if (!moves && !isFollowing(from, offer.term())) {
+      return;
+    }
+    if (moves || isWanted(offer)) {
+      receiver.onReceived(from, offer.term(), store.clusterId(), Optional.empty());
+      return;
+    }
+    peers.send(
+        from, new PeerFrame.SnapshotAck(offer.term(), State.ENDED, "", replica.last().index()));
+  }
+
+  public void onRows(ServerId from, PeerFrame.SnapshotRows rows) {
+    if (isMove(from, rows.term()) || isFollowing(from, rows.term())) {
+      receiver.onReceived(from, rows.term(), store.clusterId(), Optional.of(rows.part()));
+    }
+  }
+
+  private boolean isFollowing(ServerId from, long term) {
+    return term == replica.term() && replica.primary().equals(Optional.of(from));
+  }
+
+  /// Whether `from` is the primary of a later timeline, which this server is joining (survivor rule
+  /// 7).
+  private boolean isMove(ServerId from, long term) {
+    return replica.superseded().equals(Optional.of(from))
+        && Timeline.of(term).compareTo(Timeline.of(replica.term())) > 0;
+  }
+
+  private boolean isWanted(PeerFrame.SnapshotOffer offer) {
+    if (!store.hasState()) {
+      return true;
+    }
+    return offer.replaces()
+        ? store.snapshots().installed() < offer.logIndex()
+        : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));
+  }
+
+  /// Ends the worker threads that use the store, and waits for each.
+  public void close(Duration atMost) {
+    endSending();
+    last.ifPresent(worker -> worker.close(atMost));
+    receiver.end(atMost);
+  }
+
+  /// Limits how often a member is sent a snapshot: at once the first time, then at growing
+  /// intervals if it does not catch up. So a member that cannot catch up does not keep the primary
+  /// copying.
+  static final class SnapshotBackoff {
+    /// Pause after the first snapshot without success; it doubles with each further one.
+    static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+
+    static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    private record Tried(int times, long notBeforeNanos) {}
+
+    private final Map<ServerId, Tried> tried = new HashMap<>();
+
+    /// The first of `candidates` whose pause is over.
+    Optional<ServerId> next(List<ServerId> candidates, long nowNanos) {
+      return candidates.stream()
+          .filter(peer -> {
+            Tried before = tried.get(peer);
+            return before == null || nowNanos - before.notBeforeNanos() >= 0;
+          })
+          .findFirst();
+    }
+
+    /// Records the start of a snapshot for `peer`.
+    void begun(ServerId peer, long nowNanos) {
+      int times = timesTried(peer) + 1;
+      long pause = PAUSE_NANOS_MIN;
+      for (int i = 1; i < times && pause < PAUSE_NANOS_MAX; i++) {
+        pause *= 2;
+      }
+      tried.put(peer, new Tried(times, nowNanos + Math.min(pause, PAUSE_NANOS_MAX)));
+    }
+
+    /// `peer` has caught up: resets its pause.
+    void caughtUp(ServerId peer) {
+      tried.remove(peer);
+    }
+
+    /// This server is not primary any more: what it began was no failure of the members.
+    void clear() {
+      tried.clear();
+    }
+
+    /// The number of snapshots begun for `peer` since it last caught up.
+    int timesTried(ServerId peer) {
+      return Optional.ofNullable(tried.get(peer)).map(Tried::times).orElse(0);
+    }
+  }
+}

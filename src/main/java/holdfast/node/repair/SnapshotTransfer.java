@@ -1,0 +1,209 @@
+package holdfast.node.repair;
+
+import holdfast.chat.model.EntryId;
+import holdfast.node.host.Workers;
+import holdfast.replication.SendWindow;
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.SnapshotPart;
+import holdfast.storage.snapshot.SnapshotStore;
+import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends a snapshot to one member: offers it, then sends the parts that follow what the member has.
+/// As many are under way as the line carries without delaying heartbeats. Runs on a worker; the
+/// replica thread reads its progress.
+final class SnapshotTransfer implements Workers.Work {
+  /// The offer is repeated after this long without a request.
+  private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// After each part the worker pauses for this many times the duration of reading it, to leave
+  /// disk and processor to the server.
+  private static final int REST_FACTOR = 1;
+
+  /// Bytes of parts under way on the fastest line, which the receiver has to hold.
+  private static final long BYTES_MAX = 4L << 20;
+
+  /// How long heartbeats may wait behind them.
+  private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final Logger log = LoggerFactory.getLogger(SnapshotTransfer.class);
+
+  private final ServerId to;
+  private final PeerFrame.SnapshotOffer offer;
+  private final boolean withLog;
+  private final SnapshotStore snapshots;
+  private final Peers peers;
+  private final LongSupplier nanoTime;
+
+  /// What the receiver has said last, if the worker has not seen it yet.
+  private final AtomicReference<Optional<Request>> request =
+      new AtomicReference<>(Optional.empty());
+
+  private volatile Optional<LogPosition> position = Optional.empty();
+  private volatile Optional<String> failure = Optional.empty();
+  private volatile long reachedIndex;
+
+  private Optional<SnapshotStore.Source> source = Optional.empty();
+  private long offerDueNanos;
+  private long restUntilNanos;
+
+  private final SendWindow window = new SendWindow(BYTES_MAX, QUEUE_NANOS);
+
+  /// The parts under way, oldest first.
+  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+
+  private long lastNumber;
+
+  /// The number of the last part before the latest offer.
+  private long numberAtOffer;
+
+  /// What the next part follows; empty: the receiver has to say it first.
+  private Optional<Request> next = Optional.empty();
+
+  /// What the receiver is known to have.
+  private Optional<String> acknowledged = Optional.empty();
+
+  private record Request(String reached, boolean continues) {}
+
+  /// @param to how far the copy has got with the part
+  private record Sent(long number, String to) {}
+
+  /// @param withLog whether the snapshot includes the log
+  SnapshotTransfer(
+      ServerId to,
+      PeerFrame.SnapshotOffer offer,
+      boolean withLog,
+      SnapshotStore snapshots,
+      Peers peers,
+      LongSupplier nanoTime) {
+    this.to = to;
+    this.offer = offer;
+    this.withLog = withLog;
+    this.snapshots = snapshots;
+    this.peers = peers;
+    this.nanoTime = nanoTime;
+    this.offerDueNanos = nanoTime.getAsLong();
+    this.restUntilNanos = offerDueNanos;
+  }
+
+  ServerId to() {
+    return to;
+  }
+
+  boolean replaces() {
+    return offer.replaces();
+  }
+
+  long term() {
+    return offer.term();
+  }
+
+  /// The position of the last command in the snapshot; empty until its last part is read. It stays
+  /// where it was when more is read: the receiver may be installing what it had, and then needs the
+  /// log from there on.
+  Optional<LogPosition> position() {
+    return position;
+  }
+
+  /// The reason if the transfer has failed.
+  Optional<String> failure() {
+    return failure;
+  }
+
+  /// The log index up to which the receiver has everything.
+  long reachedIndex() {
+    return reachedIndex;
+  }
+
+  /// The receiver has everything up to `reached`.
+  ///
+  /// @param continues whether its rows fit this server's history
+  void onRequest(String reached, boolean continues) {
+    request.set(Optional.of(new Request(reached, continues)));
+  }
+
+  @Override
+  public long step() {
+    try {
+      long now = nanoTime.getAsLong();
+      request.getAndSet(Optional.empty()).ifPresent(asked -> onReached(asked, now));
+      boolean hasRoom = next.isPresent() && window.room() > 0;
+      if (hasRoom && now - restUntilNanos >= 0) {
+        sendNext(next.get());
+        return 0;
+      }
+      if (now - offerDueNanos >= 0) {
+        numberAtOffer = lastNumber;
+        send(offer);
+      }
+      return Math.max(0, (hasRoom ? restUntilNanos : offerDueNanos) - now);
+    } catch (DiskFullException e) {
+      log.warn("snapshot for server {} dropped: {}", to, e.getMessage());
+      failure = Optional.of(e.getMessage());
+      return OVER;
+    } catch (RuntimeException | Error e) {
+      log.error("snapshot for server {} failed", to, e);
+      failure = Optional.of(String.valueOf(e.getMessage()));
+      return OVER;
+    }
+  }
+
+  /// Acknowledges parts, or begins after `asked`. The receiver repeats itself only to answer an
+  /// offer. Links keep the order: then it has got nothing of what was sent before that offer.
+  private void onReached(Request asked, long now) {
+    Optional<Sent> arrived =
+        sent.stream().filter(part -> part.to().equals(asked.reached())).findFirst();
+    boolean isRepeated = acknowledged.equals(Optional.of(asked.reached()));
+    if (arrived.isPresent()) {
+      long number = arrived.get().number();
+      window.onAcknowledged(number, now);
+      sent.removeIf(part -> part.number() <= number);
+    } else if (!isRepeated || numberAtOffer == lastNumber) {
+      window.clear();
+      sent.clear();
+      next = Optional.of(asked);
+    }
+    acknowledged = Optional.of(asked.reached());
+    reachedIndex =
+        asked.continues() ? EntryId.indexOf(SnapshotCursor.parse(asked.reached()).id()) : 0;
+  }
+
+  private void sendNext(Request after) {
+    if (source.isEmpty()) {
+      source = Optional.of(snapshots.source(offer.term(), withLog));
+    }
+    long begun = nanoTime.getAsLong();
+    Optional<SnapshotPart> part =
+        source.get().next(after.reached(), after.continues(), window.room());
+    position = position.or(source.get()::position);
+    next = part.filter(read -> !read.last()).map(read -> new Request(read.to(), true));
+    part.ifPresent(read -> {
+      sent.add(new Sent(++lastNumber, read.to()));
+      window.onSent(lastNumber, read.rows().length, nanoTime.getAsLong());
+      send(new PeerFrame.SnapshotRows(offer.term(), read));
+    });
+    long now = nanoTime.getAsLong();
+    restUntilNanos = now + REST_FACTOR * (now - begun);
+  }
+
+  private void send(PeerFrame frame) {
+    offerDueNanos = nanoTime.getAsLong() + OFFER_NANOS;
+    peers.send(to, frame);
+    peers.flush();
+  }
+
+  @Override
+  public void close() {
+    source.ifPresent(SnapshotStore.Source::close);
+  }
+}

@@ -1,0 +1,422 @@
+package holdfast.node.status;
+
+import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.replication.PeerMessage;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.transport.PeerLinks;
+import holdfast.wire.peer.PeerFrame;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/// The table that STATUS shows. The primary builds it from the backups' heartbeat acks; a backup
+/// from what the primary last reported. Owned by the replica thread.
+public final class ClusterStatusTable {
+  /// A server that is reached has long made a link of its own by then.
+  private static final long UNHEARD_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
+
+  private final ServerId self;
+  private final String version;
+  private final Map<ServerId, LastAck> lastAcks = new HashMap<>();
+  private final Set<ServerId> linked = new TreeSet<>();
+
+  /// When each link began.
+  private final Map<ServerId, Long> linkedNanos = new HashMap<>();
+
+  /// Linked servers whose disks are full.
+  private final Set<ServerId> full = new TreeSet<>();
+
+  /// What the primary reported last.
+  private PeerFrame.ClusterReport report = new PeerFrame.ClusterReport(List.of(), 0, 0);
+
+  /// The rows of `report`, by server id.
+  private Map<String, ServerStatus> reported = Map.of();
+
+  private final PeerConditions conditions;
+
+  private final LongSupplier nanoTime;
+  private final long startNanos;
+  private final long tickNanos;
+
+  /// @param nanos when it came
+  private record LastAck(PeerMessage.HeartbeatAck ack, PeerFrame.Report report, long nanos) {}
+
+  /// This server's own row.
+  ///
+  /// @param lagMs time since it last had applied every entry known to be committed; 0: up to date
+  record Own(
+      long lastIndex,
+      long commitIndex,
+      long appliedIndex,
+      long lagMs,
+      int clients,
+      ServerStats stats) {}
+
+  /// @param tickNanos duration of one tick of the core
+  public ClusterStatusTable(ServerId self, String version, LongSupplier nanoTime, long tickNanos) {
+    this.tickNanos = tickNanos;
+    this.nanoTime = nanoTime;
+    this.startNanos = nanoTime.getAsLong();
+    this.self = self;
+    this.version = version;
+    this.conditions = new PeerConditions(self);
+  }
+
+  /// What is known of the others' troubles.
+  public PeerConditions conditions() {
+    return conditions;
+  }
+
+  public void onAck(
+      ServerId from, PeerMessage.HeartbeatAck ack, PeerFrame.Report report, long nowNanos) {
+    lastAcks.put(from, new LastAck(ack, report, nowNanos));
+  }
+
+  public void onPrimaryReport(PeerFrame.ClusterReport newer) {
+    report = newer;
+    reported =
+        newer.servers().stream()
+            .collect(Collectors.toMap(ServerStatus::serverId, s -> s, (a, b) -> b));
+  }
+
+  /// The commit index as last reported by the primary. The core of a member that needs a snapshot
+  /// knows only an old one.
+  long reportedCommitIndex(ServerId primary) {
+    ServerStatus row = reported.get(primary.toString());
+    return row == null ? 0 : row.commitIndex();
+  }
+
+  /// The version of this server's program.
+  public String version() {
+    return version;
+  }
+
+  /// On the primary: whether `peer` last reported this server's version.
+  public boolean runsOwnVersion(ServerId peer) {
+    LastAck last = lastAcks.get(peer);
+    return last != null && last.report().version().equals(version);
+  }
+
+  /// Duration of a disk sync at `server`, ms; 0: below 1, or unknown.
+  public long syncMs(ServerId server) {
+    LastAck last = lastAcks.get(server);
+    return last == null ? 0 : last.report().syncMs();
+  }
+
+  /// A peer's disk is full, or has room again.
+  public void onDisk(ServerId peer, boolean isFull) {
+    if (isFull) {
+      full.add(peer);
+    } else {
+      full.remove(peer);
+    }
+  }
+
+  /// Whether no quorum can store entries because the disks of other servers are full.
+  public boolean lacksRoom(Replica replica) {
+    if (full.isEmpty()) {
+      return false;
+    }
+    long storing =
+        replica.membership().voters().stream()
+            .filter(
+                voter -> voter.equals(self) || (linked.contains(voter) && !full.contains(voter)))
+            .count();
+    return storing < replica.membership().quorum();
+  }
+
+  public Set<ServerId> linked() {
+    return linked;
+  }
+
+  /// The last log index that every other member has applied, as far as this server knows. 0 while
+  /// one of them has not reported since this server, or the primary, started.
+  public long appliedByAll(Replica replica) {
+    return replica.membership().members().stream()
+        .filter(member -> !member.id().equals(self))
+        .mapToLong(member -> appliedBy(member.id(), replica.role()))
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private long appliedBy(ServerId server, Role own) {
+    return own == Role.PRIMARY
+        ? Optional.ofNullable(lastAcks.get(server)).map(a -> a.ack().appliedIndex()).orElse(0L)
+        : Optional.ofNullable(reported.get(server.toString()))
+            .map(ServerStatus::appliedIndex)
+            .orElse(0L);
+  }
+
+  /// The members as last reported by the primary, without their keys.
+  public List<Member> reportedMembers() {
+    return reported.values().stream().map(ServerStatus::member).toList();
+  }
+
+  public void linkUp(ServerId peer) {
+    linked.add(peer);
+    linkedNanos.put(peer, nanoTime.getAsLong());
+    conditions.onLinkUp(peer);
+  }
+
+  public boolean isLinked(ServerId peer) {
+    return linked.contains(peer);
+  }
+
+  public void linkDown(ServerId peer) {
+    linked.remove(peer);
+    linkedNanos.remove(peer);
+    full.remove(peer);
+    conditions.onLinkDown(peer);
+  }
+
+  /// The rows of all members, ordered by id.
+  List<ServerStatus> rows(Replica replica, Own own, long nowNanos) {
+    List<ServerStatus> rows = new ArrayList<>();
+    for (Member member : replica.membership().members()) {
+      if (member.id().equals(self)) {
+        rows.add(ownRow(member, replica, own));
+      } else if (replica.role() == Role.PRIMARY) {
+        rows.add(backupRow(member, replica, own, nowNanos).at(distance(replica, member.id())));
+      } else {
+        rows.add(reportedRow(member, replica));
+      }
+    }
+    return rows;
+  }
+
+  private ServerStatus ownRow(Member member, Replica replica, Own own) {
+    return row(
+        member,
+        replica.role().name(),
+        replica.term(),
+        true,
+        own.lastIndex(),
+        own.commitIndex(),
+        own.appliedIndex(),
+        own.lagMs(),
+        own.clients(),
+        version,
+        Optional.of(own.stats()),
+        Optional.empty());
+  }
+
+  private ServerStatus backupRow(Member member, Replica replica, Own own, long nowNanos) {
+    boolean up = replica.isUp(member.id());
+    LastAck last = lastAcks.get(member.id());
+    Optional<String> why = up ? Optional.empty() : noLink(member.id());
+    // What a silent server lacks grows with every second, whatever it said last.
+    long silentMs =
+        up
+            ? 0
+            : TimeUnit.NANOSECONDS.toMillis(nowNanos - (last == null ? startNanos : last.nanos()));
+    if (last == null) {
+      return row(
+          member, Role.BACKUP.name(), 0, up, 0, 0, 0, silentMs, 0, "", Optional.empty(), why);
+    }
+    return row(
+        member,
+        Role.BACKUP.name(),
+        last.ack().term(),
+        up,
+        last.ack().lastIndex(),
+        Math.min(own.commitIndex(), last.ack().lastIndex()),
+        last.ack().appliedIndex(),
+        last.report().lagMs() + silentMs,
+        last.report().clients(),
+        last.report().version(),
+        last.report().vitals(),
+        why);
+  }
+
+  private Optional<String> noLink(ServerId peer) {
+    return conditions.noLink(peer).map(PeerLinks.NoLink::text);
+  }
+
+  /// The row of another server on a backup: as last reported by the primary, and not up if there is
+  /// no primary now.
+  private ServerStatus reportedRow(Member member, Replica replica) {
+    ServerStatus last = reported.get(member.id().toString());
+    if (last == null) {
+      return row(
+          member,
+          Role.BACKUP.name(),
+          0,
+          false,
+          0,
+          0,
+          0,
+          0,
+          0,
+          "",
+          Optional.empty(),
+          noLink(member.id()));
+    }
+    boolean primaryKnown = replica.primary().isPresent();
+    boolean isPrimary = replica.primary().equals(Optional.of(member.id()));
+    return row(
+            member,
+            isPrimary ? Role.PRIMARY.name() : Role.BACKUP.name(),
+            last.term(),
+            primaryKnown && (isPrimary || last.up()),
+            last.lastIndex(),
+            last.commitIndex(),
+            last.appliedIndex(),
+            last.lagMs(),
+            last.clients(),
+            last.version(),
+            last.vitals(),
+            primaryKnown ? last.why() : noLink(member.id()))
+        .at(last.distance());
+  }
+
+  /// Empty if a round trip takes less than a tick.
+  private Optional<ServerStatus.Distance> distance(Replica replica, ServerId peer) {
+    int roundTrip = replica.roundTripTicks(peer).orElse(0);
+    return roundTrip == 0
+        ? Optional.empty()
+        : Optional.of(new ServerStatus.Distance(ms(roundTrip), ms(replica.electionTimeoutTicks())));
+  }
+
+  private long ms(int ticks) {
+    return TimeUnit.NANOSECONDS.toMillis(ticks * tickNanos);
+  }
+
+  private static ServerStatus row(
+      Member member,
+      String role,
+      long term,
+      boolean up,
+      long lastIndex,
+      long commitIndex,
+      long appliedIndex,
+      long lagMs,
+      int clients,
+      String version,
+      Optional<ServerStats> stats,
+      Optional<String> why) {
+    return new ServerStatus(
+        member.id().toString(),
+        member.host(),
+        member.clientPort(),
+        member.peerPort(),
+        role,
+        term,
+        up,
+        lastIndex,
+        commitIndex,
+        appliedIndex,
+        member.voter(),
+        lagMs,
+        clients,
+        version,
+        stats,
+        why,
+        Optional.empty());
+  }
+
+  /// How many more voters may fail, as the primary sees it. 0 without a primary.
+  int failuresTolerated(Replica replica) {
+    if (replica.role() == Role.PRIMARY) {
+      return replica.failuresTolerated();
+    }
+    return replica.primary().isPresent() ? report.failuresTolerated() : 0;
+  }
+
+  /// Why the primary is where it is, if another server is primary.
+  Optional<String> placement(Replica replica) {
+    return replica.role() == Role.BACKUP && replica.primary().isPresent()
+        ? report.placement()
+        : Optional.empty();
+  }
+
+  /// Whether some server still has to log writes of a lost timeline again. Until then they are on
+  /// its disk only.
+  boolean isRescuing(Replica replica, PeerFrame.Rescue own) {
+    return rescuesByServer(replica, own).values().stream().anyMatch(rescue -> rescue.waiting() > 0);
+  }
+
+  /// Whether another member may have writes of a lost timeline left to log again, as far as this
+  /// primary knows: one that is not up has not said otherwise.
+  public boolean mayRescue(Replica replica) {
+    for (Member member : replica.membership().members()) {
+      LastAck last = lastAcks.get(member.id());
+      boolean hasNone =
+          member.id().equals(self)
+              || (last != null
+                  && replica.isUp(member.id())
+                  && last.ack().term() == replica.term()
+                  && last.report().rescue().map(rescue -> rescue.waiting() == 0).orElse(true));
+      if (!hasNone) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Map<ServerId, PeerFrame.Rescue> rescuesByServer(Replica replica, PeerFrame.Rescue own) {
+    Map<ServerId, PeerFrame.Rescue> rescues = new TreeMap<>();
+    rescues.put(self, own);
+    if (replica.role() == Role.PRIMARY) {
+      for (Member member : replica.membership().members()) {
+        LastAck last = lastAcks.get(member.id());
+        if (last != null && replica.isUp(member.id())) {
+          last.report().rescue().ifPresent(rescue -> rescues.put(member.id(), rescue));
+        }
+      }
+    }
+    return rescues;
+  }
+
+  /// The reason why there is no primary.
+  Optional<Condition> why(Replica replica) {
+    if (replica.primary().isPresent()) {
+      return Optional.empty();
+    }
+    if (replica.superseded().isPresent()) {
+      return Optional.of(new Condition.JoiningTimeline(self, replica.superseded().get()));
+    }
+    Membership membership = replica.membership();
+    List<ServerId> unlinked =
+        membership.voters().stream()
+            .filter(voter -> !voter.equals(self) && !linked.contains(voter))
+            .toList();
+    int voters = membership.voters().size();
+    int reachable = voters - unlinked.size();
+    if (reachable < membership.quorum()) {
+      SortedMap<ServerId, String> refusing = conditions.refusing(unlinked);
+      List<ServerId> silent = unlinked.stream().filter(id -> !refusing.containsKey(id)).toList();
+      return Optional.of(
+          new Condition.NoQuorum(self, reachable, voters, membership.quorum(), silent, refusing));
+    }
+    return unheard(membership, reachable)
+        .or(() -> Optional.of(new Condition.Electing(self, reachable, membership.quorum())));
+  }
+
+  /// Why no vote comes back: this server reaches the others, but they do not reach it.
+  private Optional<Condition> unheard(Membership membership, int reachable) {
+    long now = nanoTime.getAsLong();
+    List<ServerId> unheard =
+        membership.voters().stream()
+            .filter(voter -> now - linkedNanos.getOrDefault(voter, now) >= UNHEARD_NANOS_MIN)
+            .filter(voter -> !conditions.isReachedBy(voter))
+            .toList();
+    return membership
+        .member(self)
+        .filter(_ -> reachable - unheard.size() < membership.quorum())
+        .map(own -> new Condition.Unheard(self, own, unheard));
+  }
+}

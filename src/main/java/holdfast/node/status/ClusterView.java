@@ -1,0 +1,107 @@
+package holdfast.node.status;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerAddress;
+import holdfast.api.ServerStatus;
+import holdfast.replication.Role;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.Membership.JointMembership;
+import holdfast.replication.log.ServerId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// An immutable snapshot of what this server knows about the cluster. The replica thread publishes
+/// it, and any thread reads it, so HELLO and STATUS never wait for the replica thread.
+///
+/// @param views the memberships whose majorities a commit needs; `membership` is the latest of them
+/// @param retired the servers removed for good by a committed change
+/// @param clusterId empty until this server has applied the entry that founds the cluster
+/// @param solo this server continues alone: acknowledged writes are on its disk only
+/// @param why the reason for having no primary
+/// @param avoided clients should use another server
+/// @param warnings conditions that need an operator
+/// @param placement why the primary is where it is
+/// @param web where browsers reach the servers, also those that are down
+public record ClusterView(
+    Role role,
+    long term,
+    Optional<ServerId> primary,
+    Membership membership,
+    JointMembership views,
+    List<ServerId> retired,
+    Optional<String> clusterId,
+    List<ServerStatus> servers,
+    int failuresTolerated,
+    boolean solo,
+    Optional<String> why,
+    boolean avoided,
+    List<String> warnings,
+    Optional<String> placement,
+    Map<ServerId, String> web) {
+  public ClusterView {
+    retired = List.copyOf(retired);
+    servers = List.copyOf(servers);
+    warnings = List.copyOf(warnings);
+    web = Map.copyOf(web);
+  }
+
+  public boolean isPrimary() {
+    return role == Role.PRIMARY;
+  }
+
+  /// This view for a server whose replica thread began its last pass `ageNanos` ago: not up, and
+  /// without a primary.
+  ClusterView stalled(long ageNanos) {
+    return new ClusterView(
+        Role.BACKUP,
+        term,
+        Optional.empty(),
+        membership,
+        views,
+        retired,
+        clusterId,
+        servers.stream().map(ServerStatus::asNotUp).toList(),
+        0,
+        solo,
+        Optional.of(
+            "the replica thread of this server has been blocked for %d s; check its disk"
+                .formatted(TimeUnit.NANOSECONDS.toSeconds(ageNanos))),
+        true,
+        warnings,
+        Optional.empty(),
+        web);
+  }
+
+  /// The payload of STATUS.
+  ///
+  /// @param ownWarnings warnings about this server, in addition to those about the cluster
+  public OkPayload.Status status(List<String> ownWarnings) {
+    List<String> all = Stream.concat(warnings.stream(), ownWarnings.stream()).toList();
+    return new OkPayload.Status(
+        servers,
+        ClusterViews.name(primary),
+        term,
+        membership.quorum(),
+        failuresTolerated,
+        solo,
+        why,
+        joined(all),
+        placement,
+        avoided);
+  }
+
+  private static Optional<String> joined(List<String> warnings) {
+    return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", warnings));
+  }
+
+  public List<ServerAddress> addresses() {
+    return membership.members().stream()
+        .map(m ->
+            new ServerAddress(
+                m.id().toString(), m.host(), m.clientPort(), Optional.ofNullable(web.get(m.id()))))
+        .toList();
+  }
+}

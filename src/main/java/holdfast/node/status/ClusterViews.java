@@ -1,0 +1,397 @@
+package holdfast.node.status;
+
+import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.chat.model.Registration;
+import holdfast.node.host.Host;
+import holdfast.node.log.Applier;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.Store;
+import holdfast.wire.peer.HandshakeFrame.Versions;
+import holdfast.wire.peer.PeerFrame;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/// Publishes the state of the cluster as immutable values. The replica thread writes, any thread
+/// reads.
+public final class ClusterViews {
+  /// An election is over sooner. After this time clients' writes have failed with NO_PRIMARY.
+  private static final long NO_PRIMARY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ClusterStatusTable statusTable;
+  private final String version;
+  private final int commandVersionMax;
+  private final Host host;
+  private final ReplicaHeartbeat heartbeat;
+  private volatile ClusterView current;
+  private volatile Optional<byte[]> tokenKey;
+  private volatile Optional<String> keySalt;
+  private final ClusterTime time;
+  private volatile Versions commandVersions;
+  private volatile Registration registration = Registration.OPEN;
+  private volatile long lastIndex;
+  private volatile boolean hasRescuedWrites = true;
+  private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
+  private final LongSupplier nanoTime;
+  private final ElectionHistory elections;
+  private final WarningLog warningLog = new WarningLog();
+  private long caughtUpNanos;
+
+  /// When this server was first seen without a primary; empty while it has one.
+  private Optional<Long> lostNanos = Optional.empty();
+
+  /// The last term in which this server knew a primary, and the number of such terms.
+  private long primaryTerm;
+
+  private final AtomicInteger primaryChanges = new AtomicInteger();
+
+  public ClusterViews(
+      ClusterStatusTable statusTable,
+      String version,
+      int commandVersionMax,
+      Host host,
+      Store store,
+      Replica replica) {
+    this.statusTable = statusTable;
+    this.version = version;
+    this.commandVersionMax = commandVersionMax;
+    this.host = host;
+    this.nanoTime = host.nanoTime();
+    this.heartbeat = new ReplicaHeartbeat(nanoTime);
+    this.elections = new ElectionHistory(host.wallClock());
+    this.caughtUpNanos = nanoTime.getAsLong();
+    this.tokenKey = store.tokenKey();
+    this.keySalt = store.keySalt();
+    this.time = new ClusterTime(store.chat().time(), nanoTime);
+    this.lastIndex = replica.last().index();
+    this.commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
+    this.current =
+        new ClusterView(
+            replica.role(),
+            replica.term(),
+            replica.primary(),
+            replica.membership(),
+            replica.views(),
+            replica.appliedMembership().retired(),
+            store.clusterId(),
+            List.of(),
+            0,
+            false,
+            Optional.empty(),
+            false,
+            List.of(),
+            Optional.empty(),
+            web(Map.of(), replica.membership(), List.of()));
+  }
+
+  public ClusterView current() {
+    return current;
+  }
+
+  /// The view for HELLO and STATUS: `current`, or a stalled one if the replica thread is overdue.
+  public ClusterView shown() {
+    return heartbeat.isOverdue() ? current.stalled(heartbeat.ageNanos()) : current;
+  }
+
+  public ReplicaHeartbeat heartbeat() {
+    return heartbeat;
+  }
+
+  /// The last changes of the primary.
+  public ElectionHistory elections() {
+    return elections;
+  }
+
+  /// The key that signs login tokens; empty until this server has applied the entry that founds the
+  /// cluster.
+  public Optional<byte[]> tokenKey() {
+    return tokenKey;
+  }
+
+  /// The salt of the cluster's keys (`Store.keySalt`), known before `tokenKey`.
+  public Optional<String> keySalt() {
+    return keySalt;
+  }
+
+  /// The cluster's time, ms since the epoch. It is that of log entries, and goes on without them.
+  public long time() {
+    return time.now();
+  }
+
+  /// The primary, this server or another one, has said what time it is.
+  public void onTime(long ms) {
+    time.onTold(ms);
+  }
+
+  /// The push notifications that primaries have sent; empty if this process has heard of none.
+  public Optional<PeerFrame.PushProgress> pushProgress() {
+    return pushProgress;
+  }
+
+  /// Sets them from a heartbeat, or on the primary from the `push` thread.
+  public void onPushProgress(PeerFrame.PushProgress progress) {
+    pushProgress = Optional.of(progress);
+  }
+
+  /// What this server tells the backups with its heartbeats while it is primary.
+  public PeerFrame.ClusterReport clusterReport() {
+    return new PeerFrame.ClusterReport(
+        current.servers(), current.failuresTolerated(), time(), current.placement(), pushProgress);
+  }
+
+  /// The versions of commands that this server can read, from the one that its cluster uses.
+  public Versions commandVersions() {
+    return commandVersions;
+  }
+
+  /// Who may sign up.
+  public Registration registration() {
+    return registration;
+  }
+
+  /// The index of the last log entry when last published.
+  public long lastIndex() {
+    return lastIndex;
+  }
+
+  public void onFounded(String clusterId, byte[] key) {
+    keySalt = Optional.of(clusterId);
+    tokenKey = Optional.of(key);
+  }
+
+  /// Publishes the present state for other threads.
+  ///
+  /// @param rescue counts of writes of lost timelines that this server has to log again
+  /// @param waiting why this server has no cluster yet
+  /// @param advice addition to the reason for having no primary
+  /// @param avoided see `ClusterView`
+  /// @param placement if this server is primary: see `ClusterView`
+  /// @return the warnings of this server, for the others
+  public List<String> publish(
+      Replica replica,
+      Applier applier,
+      Store store,
+      PeerFrame.Rescue rescue,
+      Optional<Condition> waiting,
+      Optional<Condition> advice,
+      boolean avoided,
+      Optional<String> placement,
+      List<Condition> warnings) {
+    ClusterStatusTable.Own own =
+        new ClusterStatusTable.Own(
+            replica.last().index(),
+            replica.commitIndex(),
+            applier.appliedIndex(),
+            lagMs(replica, applier),
+            host.connections(),
+            host.stats());
+    time.onApplied(store.chat().time());
+    lastIndex = own.lastIndex();
+    hasRescuedWrites = rescue.waiting() > 0;
+    registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
+    if (commandVersions.min() < store.chat().commandVersion()) {
+      commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
+    }
+    countPrimary(replica);
+    List<String> texts = warnings.stream().map(Condition::text).toList();
+    Optional<Condition> why =
+        waiting.or(
+            () -> statusTable.why(replica).map(reason -> new Condition.NoPrimary(reason, advice)));
+    List<ServerStatus> rows = statusTable.rows(replica, own, nanoTime.getAsLong());
+    current =
+        new ClusterView(
+            replica.role(),
+            replica.term(),
+            // Until its first entry is on other disks, the death of a founder leaves no cluster.
+            store.clusterId().isPresent() ? replica.primary() : Optional.empty(),
+            replica.membership(),
+            replica.views(),
+            replica.appliedMembership().retired(),
+            store.clusterId(),
+            rows,
+            statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica),
+            replica.solo(),
+            why.map(Condition::text),
+            avoided,
+            Stream.concat(
+                    texts.stream(),
+                    statusTable.conditions().warnings(nanoTime.getAsLong()).stream())
+                .toList(),
+            placement.or(() -> statusTable.placement(replica)),
+            web(current.web(), replica.membership(), rows));
+    log(new ArrayList<>(warnings), why);
+    return texts;
+  }
+
+  /// The web addresses of all members, also of those that are down: as the configuration has them,
+  /// or as the server itself says. Those of members that have left stay: pages that came from there
+  /// go on here.
+  private Map<ServerId, String> web(
+      Map<ServerId, String> before, Membership members, List<ServerStatus> rows) {
+    Map<ServerId, String> known = new HashMap<>(before);
+    for (Member member : members.members()) {
+      host.page(member).ifPresent(page -> known.put(member.id(), page));
+    }
+    for (ServerStatus row : rows) {
+      row.vitals()
+          .map(ServerStats::web)
+          .ifPresent(address -> {
+            known.remove(row.member().id());
+            address.ifPresent(present -> known.put(row.member().id(), present));
+          });
+    }
+    return known;
+  }
+
+  private void log(List<Condition> warnings, Optional<Condition> why) {
+    long now = nanoTime.getAsLong();
+    // A server without a cluster logs the reason by itself.
+    if (current.primary().isPresent() || current.clusterId().isEmpty()) {
+      lostNanos = Optional.empty();
+    } else if (lostNanos.isEmpty()) {
+      lostNanos = Optional.of(now);
+    } else if (now - lostNanos.get() >= NO_PRIMARY_NANOS) {
+      // STATUS has the reason in a field of its own.
+      why.ifPresent(warnings::add);
+    }
+    warningLog.update(warnings, current.isPrimary(), now);
+  }
+
+  private void countPrimary(Replica replica) {
+    if (replica.primary().isPresent() && replica.term() != primaryTerm) {
+      primaryTerm = replica.term();
+      primaryChanges.incrementAndGet();
+    }
+  }
+
+  /// Whether this server may have writes of a lost timeline left to log again.
+  public boolean hasRescuedWrites() {
+    return hasRescuedWrites;
+  }
+
+  /// How often a primary was elected, as far as this server has noticed since its start.
+  public int primaryChanges() {
+    return primaryChanges.get();
+  }
+
+  /// Time since this server last had a primary and had applied every entry known to be committed.
+  private long lagMs(Replica replica, Applier applier) {
+    long now = nanoTime.getAsLong();
+    boolean caughtUp =
+        replica
+            .primary()
+            .map(primary ->
+                applier.appliedIndex()
+                    >= Math.max(replica.commitIndex(), statusTable.reportedCommitIndex(primary)))
+            .orElse(false);
+    if (caughtUp || replica.role() == Role.PRIMARY) {
+      caughtUpNanos = now;
+      return 0;
+    }
+    return (now - caughtUpNanos) / 1_000_000;
+  }
+
+  /// The report that this server sends to the primary with each heartbeat ack.
+  public PeerFrame.Report report(
+      Replica replica, Applier applier, long wallMs, long syncMs, PeerFrame.Rescue rescue) {
+    return new PeerFrame.Report(
+        lagMs(replica, applier),
+        wallMs,
+        applier.digestIndex(),
+        applier.digestAt(applier.digestIndex()).map(HexFormat.of()::formatHex).orElse(""),
+        host.connections(),
+        version,
+        Optional.of(host.stats()),
+        syncMs,
+        rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue));
+  }
+
+  /// A server's id as clients see it.
+  public static Optional<String> name(Optional<ServerId> server) {
+    return server.map(ServerId::toString);
+  }
+
+  /// The cluster's time as far as this server knows it: what the primary told last, or the time of
+  /// the last applied command if that is later, and what has passed since. So it goes on while
+  /// nobody writes. The replica thread sets it, any thread reads it.
+  static final class ClusterTime {
+    private final LongSupplier nanoTime;
+    private volatile Reading last;
+
+    /// The time was `ms` when `System.nanoTime` was `nanos`.
+    private record Reading(long ms, long nanos) {}
+
+    /// @param appliedMs time of the last applied command, ms since the epoch
+    ClusterTime(long appliedMs, LongSupplier nanoTime) {
+      this.nanoTime = nanoTime;
+      this.last = new Reading(appliedMs, nanoTime.getAsLong());
+    }
+
+    /// Milliseconds since the epoch.
+    long now() {
+      Reading reading = last;
+      return reading.ms() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - reading.nanos());
+    }
+
+    void onApplied(long ms) {
+      if (ms > now()) {
+        onTold(ms);
+      }
+    }
+
+    /// The time may go back a little here: the cluster's runs slower while it is ahead of the
+    /// clocks.
+    void onTold(long ms) {
+      last = new Reading(ms, nanoTime.getAsLong());
+    }
+  }
+
+  /// The time of the replica thread's last pass. It makes several a second, so other threads can
+  /// tell a blocked thread from an idle one. Thread-safe.
+  public static final class ReplicaHeartbeat {
+    /// A longer pass is overdue: this server's view of the cluster may be outdated, and the other
+    /// servers consider it down.
+    static final long PASS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    private final LongSupplier nanoTime;
+    private volatile long passedNanos;
+
+    /// @param nanoTime as `System.nanoTime`
+    public ReplicaHeartbeat(LongSupplier nanoTime) {
+      this.nanoTime = nanoTime;
+      passed();
+    }
+
+    /// Called by the replica thread at the start of each pass.
+    public void passed() {
+      passedNanos = nanoTime.getAsLong();
+    }
+
+    /// The start of the last pass, in `nanoTime`. It changes with every pass.
+    public long lastPass() {
+      return passedNanos;
+    }
+
+    /// The time since the last pass began.
+    long ageNanos() {
+      return nanoTime.getAsLong() - passedNanos;
+    }
+
+    /// Whether the current pass is overdue.
+    boolean isOverdue() {
+      return ageNanos() > PASS_NANOS_MAX;
+    }
+  }
+}

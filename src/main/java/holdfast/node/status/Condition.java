@@ -1,0 +1,559 @@
+package holdfast.node.status;
+
+import holdfast.config.ConfigParsers;
+import holdfast.config.MemberReader;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.transport.PeerLinks;
+import holdfast.util.Durations;
+import holdfast.wire.peer.PeerIdentity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.slf4j.event.Level;
+
+/// A state that an operator should know about, as a fact: its kind, the server and the numbers. The
+/// code that detects a condition only creates the record. This file has the sentences and remedies,
+/// which are the same in STATUS, on the page and in the log (`WarningLog`).
+public sealed interface Condition {
+  /// The server that it concerns.
+  ServerId server();
+
+  /// The state, with numbers, and what to do.
+  String text();
+
+  /// A condition that only the primary can observe.
+  sealed interface SeenByPrimary extends Condition {}
+
+  /// ERROR: needs action now. WARN: needs attention within a day. INFO: ends by itself.
+  default Level level() {
+    return switch (this) {
+      case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
+          Level.ERROR;
+      case SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
+      case CatchingUp _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ -> Level.INFO;
+      case Condition _ -> Level.WARN;
+    };
+  }
+
+  /// Whether this condition is what `earlier` has turned into.
+  default boolean supersedes(Condition earlier) {
+    return server().equals(earlier.server())
+        && switch (earlier) {
+          case DiskLow _ -> this instanceof DiskFull;
+          case SnapshotReceiving _ -> this instanceof SnapshotRefused;
+          case SnapshotNeeded _ -> this instanceof SnapshotFailed;
+          case Condition _ -> false;
+        };
+  }
+
+  // ---- disk and database
+
+  record DatabaseLost(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s has lost its database: it votes, but serves no clients until another server has sent it a copy; start all servers, and check its disk"
+          .formatted(server);
+    }
+  }
+
+  record DiskFull(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "disk full at server %s: it accepts no writes and sends its clients to other servers. Free some space; it resumes by itself"
+          .formatted(server);
+    }
+  }
+
+  record DiskLow(ServerId server, long freeBytes) implements Condition {
+    @Override
+    public String text() {
+      return "the disk of server %s has %d MiB left: free some space"
+          .formatted(server, freeBytes >> 20);
+    }
+  }
+
+  record DiskSlow(ServerId server, long syncMs) implements Condition {
+    @Override
+    public String text() {
+      return "the disk of server %s is slow: a sync takes %d ms; check it, and what else uses it"
+          .formatted(server, syncMs);
+    }
+  }
+
+  /// The server has stopped applying its log.
+  record LogUnreadable(ServerId server, String reason) implements Condition {
+    @Override
+    public String text() {
+      return reason;
+    }
+  }
+
+  /// The databases of other servers differ from that of the primary `server`.
+  ///
+  /// @param indexes the log index at which each one differs
+  /// @param isDecided a majority of the voters agrees, and `indexes` has those outside it
+  record DatabaseDiffers(ServerId server, SortedMap<ServerId, Long> indexes, boolean isDecided)
+      implements SeenByPrimary {
+    @Override
+    public String text() {
+      String servers =
+          indexes.entrySet().stream()
+              .map(one -> "%s (at log index %d)".formatted(one.getKey(), one.getValue()))
+              .collect(Collectors.joining(", "));
+      return isDecided
+          ? "the database of server %s differs from the majority: it is being replaced by a snapshot; check its disk"
+              .formatted(servers)
+          : "the databases of the primary and of server %s differ, and no majority shows which one is right, so no server gets a snapshot: find the server with the damaged disk, stop it and replace it"
+              .formatted(servers);
+    }
+  }
+
+  record BackupFailed(ServerId server, Duration retryAfter, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "server %s could not make the daily backup and tries again every %s: %s"
+          .formatted(server, Durations.text(retryAfter.toNanos()), reason);
+    }
+  }
+
+  record BackupLacksFiles(ServerId server, Path backup, int files) implements Condition {
+    @Override
+    public String text() {
+      return "the backup %s lacks %d files, which server %s has not fetched yet"
+          .formatted(backup, files, server);
+    }
+  }
+
+  record BackupFilesFailed(ServerId server, Path backup, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "the backup %s lacks files: %s".formatted(backup, reason);
+    }
+  }
+
+  /// The daily backup is overdue.
+  ///
+  /// @param age of the newest backup on any server; empty if there is none
+  /// @param hour when the daily backup is due, UTC
+  record BackupOverdue(ServerId server, Optional<Duration> age, int hour) implements Condition {
+    @Override
+    public String text() {
+      return "%s: one is due daily at %02d:00 UTC; the servers' logs say why there is none"
+          .formatted(
+              age.map(old -> "the last backup is %d h old".formatted(old.toHours()))
+                  .orElse("there is no backup"),
+              hour);
+    }
+  }
+
+  record ReadOnly(ServerId server) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "all writes are stopped for the last backup: `restore` creates a new cluster from it, `backup --resume` lets this one take writes again";
+    }
+  }
+
+  // ---- clocks
+
+  record ClockOff(ServerId server, long aheadMs) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "the clock of server %s is %s %s the other servers' clocks: correct it (is NTP running?)"
+          .formatted(server, roughly(Math.abs(aheadMs)), aheadMs > 0 ? "ahead of" : "behind");
+    }
+  }
+
+  record TimeAhead(ServerId server, long aheadMs) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "the cluster time is %s ahead of the servers' clocks: it runs slower until they catch up"
+          .formatted(roughly(aheadMs));
+    }
+  }
+
+  // ---- servers that lag
+
+  /// The server lags and does not get nearer.
+  ///
+  /// @param fullLineBits the rate of the line to it if that is full, bit/s; otherwise 0
+  record Behind(ServerId server, long entries, Duration oldest, double fullLineBits)
+      implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "server %s is behind: it lacks %d entries, the oldest for %d s%s"
+          .formatted(
+              server,
+              entries,
+              oldest.toSeconds(),
+              fullLineBits > 0 ? fullLine(fullLineBits) : "; check its disk and its network");
+    }
+  }
+
+  /// The server lags, but gets nearer.
+  ///
+  /// @param fullLineBits as in `Behind`
+  record CatchingUp(ServerId server, long percent, long entries, double fullLineBits)
+      implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "server %s catches up from the log: %d %% done, %d entries left%s"
+          .formatted(server, percent, entries, fullLineBits > 0 ? fullLine(fullLineBits) : "");
+    }
+  }
+
+  /// The log cannot bring the server up to date.
+  ///
+  /// @param percent how much it has received; empty while it waits for its turn
+  record SnapshotNeeded(ServerId server, Cause cause, Optional<Long> percent)
+      implements SeenByPrimary {
+    public enum Cause {
+      TOO_FAR_BEHIND,
+      EARLIER_TIMELINE,
+      NO_DATABASE,
+      DIFFERS
+    }
+
+    @Override
+    public String text() {
+      return "server %s is %s and %s%s"
+          .formatted(
+              server,
+              switch (cause) {
+                case NO_DATABASE -> "without its database";
+                case TOO_FAR_BEHIND -> "too far behind for the log";
+                case EARLIER_TIMELINE -> "in an earlier timeline";
+                case DIFFERS -> "different from the others";
+              },
+              percent
+                  .map(done -> "is being sent a snapshot (%d %% received)".formatted(done))
+                  .orElse("waits for a snapshot"),
+              cause == Cause.DIFFERS
+                  ? ""
+                  : "; until it has caught up it is not in sync: it acknowledges no writes and stands in for no other server");
+    }
+  }
+
+  record SnapshotFailed(ServerId server, ServerId sender, String reason) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "server %s needs a snapshot, but server %s cannot send one: %s"
+          .formatted(server, sender, reason);
+    }
+  }
+
+  record SnapshotRepeated(ServerId server, int times) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "server %s does not catch up: %d snapshots were sent to it; check its disk and its network, or raise log.keep"
+          .formatted(server, times);
+    }
+  }
+
+  record SnapshotReceiving(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s is receiving a snapshot".formatted(server);
+    }
+  }
+
+  record SnapshotRefused(ServerId server, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "server %s cannot use the snapshot it received: %s".formatted(server, reason);
+    }
+  }
+
+  // ---- the last survivor
+
+  /// The server is the only voter left.
+  ///
+  /// @param learners the members without a vote
+  /// @param absent the learners that are down
+  record Alone(ServerId server, List<ServerId> learners, List<ServerId> absent)
+      implements SeenByPrimary {
+    private String remedy() {
+      if (absent.isEmpty()) {
+        return learners.isEmpty() ? "add another server" : have(learners) + " to catch up first";
+      }
+      return absent.size() == 1
+          ? "bring back %s with its disk, or remove it and add a new one"
+              .formatted(names(absent, " and "))
+          : "bring back %s with their disks, or remove them and add new ones"
+              .formatted(names(absent, " and "));
+    }
+
+    @Override
+    public String text() {
+      return "server %s continues alone: new writes are on its disk only, and are lost with it; %s"
+          .formatted(server, remedy());
+    }
+  }
+
+  /// Two voters are left.
+  record WithoutVote(
+      ServerId server, List<ServerId> absent, List<ServerId> voters, Duration takeover)
+      implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "%s no vote while %s down; if one of %s fails, too, the other continues alone after %s"
+          .formatted(
+              have(absent),
+              absent.size() == 1 ? "it is" : "they are",
+              names(voters, " and "),
+              ConfigParsers.durationText(takeover.toMillis()));
+    }
+  }
+
+  record TakeoverPending(ServerId server, List<ServerId> others, Duration takeover)
+      implements Condition {
+    @Override
+    public String text() {
+      return "server %s continues alone if it has no contact with %s for %s"
+          .formatted(
+              server, names(others, " and "), ConfigParsers.durationText(takeover.toMillis()));
+    }
+  }
+
+  /// Only an operator may let the server continue alone: it may lack acknowledged writes.
+  record TakeoverNeedsOperator(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "if they cannot be started, `survivor continue %s` lets server %s continue with the data it has"
+          .formatted(server, server);
+    }
+  }
+
+  record WritesRescued(ServerId server, long writes) implements Condition {
+    @Override
+    public String text() {
+      return "%d writes that server %s accepted while the cluster was split are being logged again"
+          .formatted(writes, server);
+    }
+  }
+
+  record WritesUnreplayable(ServerId server, long writes) implements Condition {
+    @Override
+    public String text() {
+      return "%d writes that server %s accepted while the cluster was split could not be logged again: `survivor unreplayable %s` lists them"
+          .formatted(writes, server, server);
+    }
+  }
+
+  // ---- no primary
+
+  /// The server knows no primary.
+  ///
+  /// @param reason one of the conditions below
+  /// @param advice what `survivor.takeover` offers
+  record NoPrimary(Condition reason, Optional<Condition> advice) implements Condition {
+    @Override
+    public ServerId server() {
+      return reason.server();
+    }
+
+    @Override
+    public String text() {
+      return reason.text() + advice.map(more -> "; " + more.text()).orElse("");
+    }
+  }
+
+  /// The server reaches too few voters for an election.
+  ///
+  /// @param silent the voters that do not answer
+  /// @param refusing the voters that answer but are not linked, with the reasons
+  record NoQuorum(
+      ServerId server,
+      int reachable,
+      int voters,
+      int quorum,
+      List<ServerId> silent,
+      SortedMap<ServerId, String> refusing)
+      implements Condition {
+    private String remedy() {
+      int needed = quorum - reachable;
+      return switch (silent.size()) {
+        case 0 -> "";
+        case 1 -> ": start server %s or repair the network to it".formatted(silent.getFirst());
+        default ->
+            needed == 1
+                ? ": start server %s, or repair the network to one of them"
+                    .formatted(ids(silent, " or "))
+                : ": start %d of the servers %s, or repair the network to them"
+                    .formatted(Math.min(needed, silent.size()), ids(silent, ", "));
+      };
+    }
+
+    @Override
+    public String text() {
+      return "no primary: server %s reaches %d of %d voters, an election needs %d%s%s"
+          .formatted(
+              server,
+              reachable,
+              voters,
+              quorum,
+              remedy(),
+              refusing.isEmpty() ? "" : "; " + reasons(refusing));
+    }
+  }
+
+  /// The server reaches the voters `unheard`, but they do not reach it at its `address`.
+  record Unheard(ServerId server, Member address, List<ServerId> unheard) implements Condition {
+    @Override
+    public String text() {
+      return "no primary: server %s does not hear from server %s, which looks for it at %s port %d: correct its line in servers.properties on all machines, or open that port to them"
+          .formatted(server, ids(unheard, ", "), address.host(), address.peerPort());
+    }
+  }
+
+  record Electing(ServerId server, int reachable, int quorum) implements Condition {
+    @Override
+    public String text() {
+      return "no primary: an election is under way among %d reachable voters (quorum %d)"
+          .formatted(reachable, quorum);
+    }
+  }
+
+  record JoiningTimeline(ServerId server, ServerId primary) implements Condition {
+    @Override
+    public String text() {
+      return "no primary: server %s is primary of a later timeline, and server %s is joining that timeline"
+          .formatted(primary, server);
+    }
+  }
+
+  // ---- no cluster yet, or another one
+
+  /// The server has no data and cannot found a cluster yet.
+  ///
+  /// @param missing the servers of the file that are not linked
+  /// @param refusing those of them that run, with the reasons: founding without them would not help
+  record AwaitsFounders(
+      ServerId server, List<ServerId> missing, SortedMap<ServerId, String> refusing)
+      implements Condition {
+    @Override
+    public String text() {
+      return refusing.isEmpty()
+          ? "no cluster yet: server %s waits for %s. A cluster is founded when all servers of the file answer that they have no data. To found it without them: `found`"
+              .formatted(server, names(missing, ", "))
+          : "no cluster yet: server %s waits: %s".formatted(server, reasons(refusing));
+    }
+  }
+
+  /// The server has no data, but older data is on its machine.
+  ///
+  /// @param data what is beside its directory (`DirectoryContent`)
+  record DataPutAside(ServerId server, String data) implements Condition {
+    @Override
+    public String text() {
+      return "no cluster yet: server %s has no data, but on its machine there is %s. To begin without it: `found`"
+          .formatted(server, data);
+    }
+  }
+
+  /// The server has no data, and `peer` belongs to a cluster.
+  ///
+  /// @param address of `server`, if the configuration has it
+  /// @param refusal why `peer` refuses it; empty if it is accepted as a member
+  record ClusterExists(
+      ServerId server,
+      Optional<Member> address,
+      ServerId peer,
+      PeerIdentity identity,
+      Optional<PeerLinks.Refusal> refusal)
+      implements Condition {
+    @Override
+    public String text() {
+      String there = "server %s belongs to %s".formatted(peer, identity.clusterText());
+      if (refusal.isEmpty()) {
+        return "server %s has no data yet: %s, and its primary will send a copy"
+            .formatted(server, there);
+      }
+      if (!refusal.get().code().equals(PeerLinks.Refusal.NOT_A_MEMBER)) {
+        return "server %s has no data and founds no cluster: %s, and refuses it: %s"
+            .formatted(server, there, refusal.get().sentence());
+      }
+      return "server %s has no data and founds no cluster: %s. To add server %s to it: `add %s %s`"
+          .formatted(
+              server,
+              there,
+              server,
+              server,
+              address.map(MemberReader::text).orElse("HOST:CLIENT_PORT:PEER_PORT"));
+    }
+  }
+
+  /// The server belongs to another cluster than `self`.
+  record OtherCluster(ServerId server, PeerIdentity identity, ServerId self, PeerIdentity own)
+      implements Condition {
+    @Override
+    public String text() {
+      return "server %s belongs to %s, server %s to %s. If that is a mistake, decide which data you need; then stop the other server, rename its data directory, and start it again"
+          .formatted(server, identity.clusterText(), self, own.clusterText());
+    }
+  }
+
+  /// The server refuses this one, although the rest of the cluster accepts it.
+  record Refuses(ServerId server, PeerLinks.Refusal refusal) implements Condition {
+    @Override
+    public String text() {
+      return refusal.sentence();
+    }
+  }
+
+  // ---- phrases
+
+  private static String ids(List<ServerId> servers, String separator) {
+    return servers.stream().map(ServerId::toString).collect(Collectors.joining(separator));
+  }
+
+  private static String names(List<ServerId> servers, String separator) {
+    return (servers.size() == 1 ? "server " : "servers ") + ids(servers, separator);
+  }
+
+  private static String have(List<ServerId> servers) {
+    return names(servers, " and ") + (servers.size() == 1 ? " has" : " have");
+  }
+
+  /// Names each reason once, with the servers that it applies to.
+  private static String reasons(SortedMap<ServerId, String> byServer) {
+    Map<String, List<String>> servers = new LinkedHashMap<>();
+    byServer.forEach(
+        (id, why) -> servers.computeIfAbsent(why, _ -> new ArrayList<>()).add("server " + id));
+    List<String> sentences = new ArrayList<>();
+    servers.forEach((why, all) -> {
+      String others = String.join(", ", all.subList(1, all.size()));
+      sentences.add(
+          "%s %s%s"
+              .formatted(
+                  all.getFirst(), why, others.isEmpty() ? "" : " (the same with " + others + ")"));
+    });
+    return String.join("; ", sentences);
+  }
+
+  private static String fullLine(double bitsPerSecond) {
+    return String.format(
+        Locale.ROOT, "; the line to it is full, at %.1f Mbit/s", bitsPerSecond / 1_000_000);
+  }
+
+  /// Formats a duration in the largest unit of which there are at least two, rounded down.
+  private static String roughly(long ms) {
+    Duration duration = Duration.ofMillis(ms);
+    if (duration.toDays() > 1) {
+      return duration.toDays() + " days";
+    }
+    if (duration.toHours() > 1) {
+      return duration.toHours() + " hours";
+    }
+    return duration.toMinutes() > 1
+        ? duration.toMinutes() + " minutes"
+        : duration.toSeconds() + " s";
+  }
+}

@@ -1,0 +1,230 @@
+package holdfast.node.status;
+
+import holdfast.replication.PeerMessage;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
+import holdfast.util.Durations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Notes why this server lost its primary, and which one it found, with the time between: one log
+/// line each, however many elections that takes, and the same for ELECTIONS. Owned by the replica
+/// thread.
+public final class ElectionLog {
+  private static final Logger log = LoggerFactory.getLogger(ElectionLog.class);
+
+  private final ServerId self;
+  private final LongSupplier nanoTime;
+  private final ElectionHistory history;
+
+  /// The primary of `term`, if known, as last logged.
+  private Optional<ServerId> primary = Optional.empty();
+
+  private long term;
+
+  /// The last sign of life from `primary`.
+  private long heardNanos;
+
+  /// When the last primary was lost; empty while there is one, and before the first.
+  private Optional<Long> lostNanos = Optional.empty();
+
+  /// The server whose process has ended, if it is `primary`.
+  private boolean hasDied;
+
+  /// The server that `primary` transfers its role to. This server itself, if it is primary, stands
+  /// for any.
+  private Optional<ServerId> successor = Optional.empty();
+
+  /// When a primary last transferred its role, as far as this server has noticed.
+  private Optional<Long> transferNanos = Optional.empty();
+
+  /// The voters that granted their vote to this server, in `votesTerm`.
+  private final Set<ServerId> votes = new TreeSet<>();
+
+  private long votesTerm;
+
+  /// When this server stepped down because too few voters answered; empty once one has.
+  private Optional<Long> unansweredNanos = Optional.empty();
+
+  /// When each voter last answered a heartbeat of this server.
+  private final Map<ServerId, Long> answeredNanos = new TreeMap<>();
+
+  public ElectionLog(ServerId self, LongSupplier nanoTime, ElectionHistory history) {
+    this.history = history;
+    this.self = self;
+    this.nanoTime = nanoTime;
+  }
+
+  // ---- evidence, before the core has it
+
+  /// A heartbeat came from `from`.
+  public void onHeartbeat(ServerId from) {
+    if (primary.equals(Optional.of(from))) {
+      heardNanos = nanoTime.getAsLong();
+    }
+  }
+
+  /// `from` answered a heartbeat of this server, which may have stepped down since.
+  public void onHeartbeatAck(ServerId from) {
+    long now = nanoTime.getAsLong();
+    answeredNanos.put(from, now);
+    if (unansweredNanos.isPresent()) {
+      log.info(
+          "server {} answers late: {} after this server stepped down",
+          from,
+          Durations.text(now - unansweredNanos.get()));
+      unansweredNanos = Optional.empty();
+    }
+  }
+
+  public void onMessage(ServerId from, PeerMessage message) {
+    if (message instanceof PeerMessage.TakeOver) {
+      successor = Optional.of(self);
+    } else if (message instanceof PeerMessage.RequestVote vote && vote.takeOver()) {
+      successor = Optional.of(from);
+    }
+  }
+
+  public void onVote(ServerId from, PeerMessage.VoteResponse vote) {
+    // Late votes of earlier terms do not count.
+    if (vote.granted() && !vote.preVote() && vote.term() >= votesTerm) {
+      if (vote.term() > votesTerm) {
+        votes.clear();
+        votesTerm = vote.term();
+      }
+      votes.add(from);
+    }
+  }
+
+  public void onLinkDown(ServerId peer) {
+    onHeartbeat(peer);
+  }
+
+  public void onPeerDied(ServerId peer) {
+    hasDied |= primary.equals(Optional.of(peer));
+  }
+
+  // ---- changes
+
+  /// Compares the core's state after a step with what was logged last.
+  public void afterStep(Replica replica) {
+    Optional<ServerId> next = replica.primary();
+    if (next.equals(primary) && (next.isEmpty() || replica.term() == term)) {
+      if (replica.handingOver()) {
+        successor = Optional.of(self);
+      } else if (replica.role() == Role.PRIMARY) {
+        successor = Optional.empty();
+      }
+      return;
+    }
+    if (primary.isPresent()) {
+      onLost(replica, primary.get());
+    }
+    primary = next;
+    term = replica.term();
+    if (next.isPresent()) {
+      onFound(replica, next.get());
+    }
+  }
+
+  public Optional<Long> transferNanos() {
+    return transferNanos;
+  }
+
+  private void onLost(Replica replica, ServerId lost) {
+    long now = nanoTime.getAsLong();
+    boolean isSelf = lost.equals(self);
+    lostNanos = Optional.of(isSelf ? now : heardNanos);
+    Membership membership = replica.membership();
+    String why;
+    if (successor.isPresent()) {
+      transferNanos = Optional.of(now);
+      why = isSelf ? "it transfers the role" : "it transfers the role to server " + successor.get();
+    } else if (hasDied) {
+      why = "its process has ended";
+    } else if (replica.superseded().isPresent()) {
+      why = "server %s is primary of a later timeline".formatted(replica.superseded().get());
+    } else if (!isSelf && replica.primary().isPresent()) {
+      why =
+          "server %s was elected in term %s"
+              .formatted(replica.primary().get(), Timeline.termText(replica.term()));
+    } else if (!isSelf) {
+      why = "no heartbeat for " + Durations.text(now - heardNanos);
+    } else if (replica.term() > term) {
+      why = "another server stands for election in term " + Timeline.termText(replica.term());
+    } else {
+      unansweredNanos = Optional.of(now);
+      why =
+          "fewer than %d of %d voters answer its heartbeats in time: %s"
+              .formatted(membership.quorum(), membership.voters().size(), answers(replica, now));
+    }
+    history.onLost(now - lostNanos.get(), why);
+    log.atLevel(successor.isPresent() ? Level.INFO : Level.WARN)
+        .log("server {} is no longer primary in term {}: {}", lost, Timeline.termText(term), why);
+  }
+
+  /// When each other voter has answered last.
+  private String answers(Replica replica, long now) {
+    List<String> answers = new ArrayList<>();
+    for (ServerId voter : replica.membership().voters()) {
+      Long answered = answeredNanos.get(voter);
+      if (!voter.equals(self)) {
+        answers.add(
+            answered == null
+                ? "server %s has not answered".formatted(voter)
+                : "server %s last answered %s ago"
+                    .formatted(voter, Durations.text(now - answered)));
+      }
+    }
+    return String.join(", ", answers);
+  }
+
+  private void onFound(Replica replica, ServerId found) {
+    long now = nanoTime.getAsLong();
+    boolean isSelf = found.equals(self);
+    Optional<Long> gapNanos = lostNanos.map(since -> now - since);
+    String gap = gapNanos.map(nanos -> "; no primary for " + Durations.text(nanos)).orElse("");
+    history.onFound(term, found, isSelf ? voters() : Set.of(), gapNanos);
+    log.info(
+        "{} in term {}: server {} is primary{}{}",
+        replica.role(),
+        Timeline.termText(term),
+        found,
+        isSelf ? ", elected by " + votersText(replica.membership()) : "",
+        gap);
+    heardNanos = now;
+    lostNanos = Optional.empty();
+    unansweredNanos = Optional.empty();
+    hasDied = false;
+    successor = Optional.empty();
+  }
+
+  /// The voters that elected this server.
+  private Set<ServerId> voters() {
+    Set<ServerId> all = new TreeSet<>(votesTerm == term ? votes : Set.of());
+    all.add(self);
+    return all;
+  }
+
+  private String votersText(Membership membership) {
+    Set<ServerId> all = voters();
+    return "%d of %d voters (%s)"
+        .formatted(
+            all.size(),
+            membership.voters().size(),
+            all.stream().map(ServerId::toString).collect(Collectors.joining(", ")));
+  }
+}

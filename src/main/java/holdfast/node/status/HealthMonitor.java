@@ -1,0 +1,103 @@
+package holdfast.node.status;
+
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Finds what an operator should know of this server: a disk that is full, slow or has little
+/// space, and, on the primary, backups that lag. Owned by the replica thread.
+public final class HealthMonitor {
+  /// A disk with faster syncs than this is never slow.
+  public static final long SLOW_SYNC_MS = 50;
+
+  /// With less free space an operator is warned: several times what a busy server writes before it
+  /// removes old files.
+  static final long DISK_FREE_MIN = 1L << 30;
+
+  /// A backup lags if it lacks entries that were committed so long ago.
+  static final long LAG_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long BITS_PER_BYTE = 8;
+  private static final int PERCENT = 100;
+
+  private final ServerId self;
+  private final double ticksPerSecond;
+
+  /// By backup, the next entry that it must hold to keep up.
+  private final Map<ServerId, Goal> goals = new HashMap<>();
+
+  /// @param sinceNanos when the entry `index` was found to be committed
+  /// @param held the last entry that the backup had then
+  private record Goal(long index, long sinceNanos, long held) {}
+
+  /// @param tickNanos duration of one tick of the core
+  public HealthMonitor(ServerId self, long tickNanos) {
+    this.self = self;
+    this.ticksPerSecond = (double) TimeUnit.SECONDS.toNanos(1) / tickNanos;
+  }
+
+  /// @param syncMs the duration of a sync of this server's disk
+  /// @param stopped why this server has stopped to apply its log, if it has
+  public List<Condition> warnings(
+      Replica replica,
+      ServerStats stats,
+      long syncMs,
+      boolean diskFull,
+      Optional<String> stopped,
+      long nowNanos) {
+    List<Condition> warnings = new ArrayList<>();
+    if (diskFull) {
+      warnings.add(new Condition.DiskFull(self));
+    }
+    stopped.ifPresent(reason -> warnings.add(new Condition.LogUnreadable(self, reason)));
+    // Nothing is used if the disk could not be looked at.
+    if (!diskFull && stats.diskUsed() > 0 && stats.diskFree() < DISK_FREE_MIN) {
+      warnings.add(new Condition.DiskLow(self, stats.diskFree()));
+    }
+    if (syncMs >= SLOW_SYNC_MS) {
+      warnings.add(new Condition.DiskSlow(self, syncMs));
+    }
+    if (replica.role() == Role.PRIMARY) {
+      addLagging(replica, warnings, nowNanos);
+    } else {
+      goals.clear();
+    }
+    return warnings;
+  }
+
+  private void addLagging(Replica replica, List<Condition> warnings, long nowNanos) {
+    for (Member member : replica.membership().members()) {
+      ServerId id = member.id();
+      long held = replica.matchIndex(id);
+      Goal goal = goals.get(id);
+      // Servers that are down, or need a snapshot, have warnings of their own.
+      boolean follows = replica.isUp(id) && !replica.lacking().contains(id);
+      if (id.equals(self) || !follows || goal == null || held >= goal.index()) {
+        goals.put(id, new Goal(replica.commitIndex(), nowNanos, held));
+      } else if (nowNanos - goal.sinceNanos() >= LAG_NANOS_MIN) {
+        warnings.add(lagging(replica, id, goal, nowNanos));
+      }
+    }
+  }
+
+  /// A backup that gets nearer needs nobody's help.
+  private Condition lagging(Replica replica, ServerId id, Goal goal, long nowNanos) {
+    long held = replica.matchIndex(id);
+    long lacked = goal.index() - goal.held();
+    long lacks = replica.commitIndex() - held;
+    double fullLineBits = replica.fullLine(id) * ticksPerSecond * BITS_PER_BYTE;
+    return lacks < lacked
+        ? new Condition.CatchingUp(id, PERCENT * (lacked - lacks) / lacked, lacks, fullLineBits)
+        : new Condition.Behind(
+            id, lacks, Duration.ofNanos(nowNanos - goal.sinceNanos()), fullLineBits);
+  }
+}

@@ -1,0 +1,120 @@
+package holdfast.node.status;
+
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.storage.sqlite.DiskFailedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Measures uptime and disk usage for STATUS, every few seconds. Owned by the replica thread. Stops
+/// the server if its data directory has been removed or replaced: the open files could still be
+/// written, but never found again.
+public final class ServerStatsProbe {
+  /// Interval between two measurements.
+  private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final Logger log = LoggerFactory.getLogger(ServerStatsProbe.class);
+
+  private final Path directory;
+  private final Supplier<Optional<Long>> lastBackup;
+  private final Supplier<Optional<String>> web;
+  private final Supplier<Optional<Long>> ircPort;
+  private final Optional<Object> lockFile;
+  private final long upSince = System.currentTimeMillis();
+  private ServerStats last;
+  private long lookedNanos = System.nanoTime();
+
+  /// @param lastBackup see `ServerStats`
+  /// @param web see `ServerStats`
+  /// @param ircPort see `ServerStats`
+  public ServerStatsProbe(
+      Path directory,
+      Supplier<Optional<Long>> lastBackup,
+      Supplier<Optional<String>> web,
+      Supplier<Optional<Long>> ircPort) {
+    this.web = web;
+    this.ircPort = ircPort;
+    this.directory = directory;
+    this.lastBackup = lastBackup;
+    this.lockFile = lockFile();
+    this.last = look();
+  }
+
+  public ServerStats now() {
+    if (System.nanoTime() - lookedNanos >= EVERY_NANOS
+        || !last.web().equals(web.get())
+        || !last.ircPort().equals(ircPort.get())) {
+      lookedNanos = System.nanoTime();
+      if (isDirectoryGone()) {
+        throw new DiskFailedException(
+            directory, "removed or replaced while the server ran; further writes would be lost");
+      }
+      last = look();
+    }
+    return last;
+  }
+
+  private Optional<Object> lockFile() {
+    try {
+      return fileKey();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isDirectoryGone() {
+    try {
+      return lockFile.isPresent() && !lockFile.equals(fileKey());
+    } catch (NoSuchFileException e) {
+      return true;
+    } catch (IOException e) {
+      log.debug("cannot read the attributes of {}: {}", directory, e.toString());
+      return false;
+    }
+  }
+
+  /// Identifies the lock file, which exists as long as the server runs; empty if the system has no
+  /// file keys.
+  private Optional<Object> fileKey() throws IOException {
+    Path lock = directory.resolve("lock");
+    return Optional.ofNullable(Files.readAttributes(lock, BasicFileAttributes.class).fileKey());
+  }
+
+  private ServerStats look() {
+    try {
+      return new ServerStats(
+          upSince,
+          used(),
+          Files.getFileStore(directory).getUsableSpace(),
+          lastBackup.get(),
+          web.get(),
+          ircPort.get());
+    } catch (IOException e) {
+      // Shown in STATUS only.
+      log.debug("cannot read the disk usage: {}", e.toString());
+      return new ServerStats(upSince, 0, 0, lastBackup.get(), web.get(), ircPort.get());
+    }
+  }
+
+  private long used() throws IOException {
+    List<Path> files;
+    try (Stream<Path> listed = Files.list(directory)) {
+      files = listed.toList();
+    }
+    long bytes = 0;
+    for (Path file : files) {
+      // A file deleted in the meantime counts as empty.
+      bytes += file.toFile().length();
+    }
+    return bytes;
+  }
+}

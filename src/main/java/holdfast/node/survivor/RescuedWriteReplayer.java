@@ -1,0 +1,224 @@
+package holdfast.node.survivor;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.ChatMachine;
+import holdfast.chat.Command;
+import holdfast.chat.model.Outcome;
+import holdfast.node.pending.PendingWrites;
+import holdfast.node.status.Condition;
+import holdfast.replication.log.ServerId;
+import holdfast.session.PendingWrite;
+import holdfast.session.WriteReply;
+import holdfast.session.WriteSession;
+import holdfast.storage.snapshot.RescuedWrites;
+import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
+import holdfast.storage.snapshot.SqliteRescuedWrites;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerFrame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs writes of a lost timeline again, which only this server had: one at a time, in order, with
+/// their original request ids (survivor rule 9). Each is submitted to `PendingWrites` like a
+/// client's write. Its row is deleted when it is applied here. Owned by the replica thread.
+public final class RescuedWriteReplayer {
+  /// Pause before a failed write is tried again.
+  static final long RETRY_NANOS = 200_000_000L;
+
+  private static final Logger log = LoggerFactory.getLogger(RescuedWriteReplayer.class);
+
+  private final RescuedWrites rescue;
+  private final PendingWrites pendingWrites;
+  private final Supplier<ChatMachine> machine;
+  private final LongSupplier nanoTime;
+  private final WriteSession session = new WriteSession();
+
+  /// The write being logged again.
+  private Optional<RescuedCommand> current = Optional.empty();
+
+  /// The result of the last write, to be stored in the next step: the reason for refusing it, or
+  /// empty if it is logged.
+  private Optional<Finished> finished = Optional.empty();
+
+  /// Deletions requested by operators, for the next step.
+  private final List<Deletion> deletions = new ArrayList<>();
+
+  private long notBeforeNanos;
+
+  private record Finished(long position, Optional<String> refusal) {}
+
+  private record Deletion(long upTo, CompletableFuture<Void> done) {}
+
+  public RescuedWriteReplayer(
+      RescuedWrites rescue,
+      PendingWrites pendingWrites,
+      Supplier<ChatMachine> machine,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.notBeforeNanos = nanoTime.getAsLong();
+    this.rescue = rescue;
+    this.pendingWrites = pendingWrites;
+    this.machine = machine;
+    if (rescue.waiting() > 0) {
+      log.warn(
+          "logging {} writes again that this server accepted while the cluster was split",
+          rescue.waiting());
+    }
+  }
+
+  /// The number of writes still to be logged again, and of those that could not be.
+  public PeerFrame.Rescue counts() {
+    return new PeerFrame.Rescue(rescue.waiting(), rescue.unreplayableCount());
+  }
+
+  /// Whether there is a next write and none is in progress.
+  public boolean isIdle() {
+    return rescue.waiting() > 0 && current.isEmpty() && finished.isEmpty();
+  }
+
+  /// Submits the next write. Called while a primary of this server's timeline accepts writes.
+  public void submitNext(long nowNanos) {
+    if (nowNanos - notBeforeNanos < 0) {
+      return;
+    }
+    current = rescue.next();
+    current.ifPresent(row -> {
+      Optional<Command.Write> command = rescue.translated(row, machine.get());
+      if (command.isEmpty()) {
+        finish(row, Optional.of(SqliteRescuedWrites.NAMES_WHAT_IS_NOT_THERE));
+      } else {
+        submit(row, command.get());
+      }
+    });
+  }
+
+  /// Submitted as not repeatable, because otherwise a failed write would block the later ones until
+  /// it is repeated. This class keeps the order itself, and the failed write may never succeed.
+  private void submit(RescuedCommand row, Command.Write command) {
+    boolean repeatable = false;
+    pendingWrites.submit(
+        session,
+        new PendingWrite(
+            command.request(),
+            CommandCodec.body(command),
+            AckLevel.MAJORITY,
+            repeatable,
+            new Reply(row),
+            nanoTime.getAsLong()));
+  }
+
+  private void finish(RescuedCommand row, Optional<String> refusal) {
+    finished = Optional.of(new Finished(row.position(), refusal));
+    current = Optional.empty();
+  }
+
+  /// Receives the result of the current write.
+  private final class Reply implements WriteReply {
+    private final RescuedCommand row;
+
+    Reply(RescuedCommand row) {
+      this.row = row;
+    }
+
+    private boolean isCurrent() {
+      return current.equals(Optional.of(row));
+    }
+
+    @Override
+    public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+      if (isCurrent()) {
+        finish(
+            row,
+            outcome instanceof Outcome.Refused refused
+                ? Optional.of(refused.message())
+                : Optional.empty());
+      }
+    }
+
+    @Override
+    public void appliedButNotAcked() {}
+
+    @Override
+    public void accepted() {}
+
+    @Override
+    public void failed(RequestRefused refusal) {
+      if (!isCurrent()) {
+        return;
+      }
+      // Not every member can read the command yet. It was acknowledged, so it waits for the
+      // upgrade.
+      if (refusal.code().retry() || refusal.code() == ErrorCode.UNKNOWN_TYPE) {
+        current = Optional.empty();
+        notBeforeNanos = nanoTime.getAsLong() + RETRY_NANOS;
+      } else {
+        finish(row, Optional.of(refusal.getMessage()));
+      }
+    }
+  }
+
+  // ---- rows
+
+  /// Whether there are results or deletions to store.
+  public boolean hasRows() {
+    return finished.isPresent() || !deletions.isEmpty();
+  }
+
+  /// Deletes the unreplayable writes up to the position `upTo`, at an operator's request. `done` is
+  /// completed when that is on disk.
+  public void forget(long upTo, CompletableFuture<Void> done) {
+    deletions.add(new Deletion(upTo, done));
+  }
+
+  /// Stores results and deletions. If a result were lost, the write would be submitted again and
+  /// found to be a repeat.
+  public void write() {
+    finished.ifPresent(this::write);
+    finished = Optional.empty();
+    while (!deletions.isEmpty()) {
+      rescue.forget(deletions.getFirst().upTo());
+      deletions.removeFirst().done().complete(null);
+    }
+  }
+
+  private void write(Finished done) {
+    if (done.refusal().isPresent()) {
+      rescue.unreplayable(done.position(), done.refusal().get());
+    } else {
+      rescue.settled(done.position());
+    }
+    if (rescue.waiting() == 0) {
+      log.info(
+          "all writes of the lost timeline are processed; {} could not be logged again",
+          rescue.unreplayableCount());
+    }
+  }
+
+  /// Writes that could not be logged again, after `position`, oldest first.
+  public List<UnreplayableWrite> unreplayable(long position, int max) {
+    return rescue.unreplayable(position, max);
+  }
+
+  /// The warnings for STATUS and the log.
+  public List<Condition> warnings(ServerId self) {
+    PeerFrame.Rescue counts = counts();
+    List<Condition> warnings = new ArrayList<>();
+    if (counts.waiting() > 0) {
+      warnings.add(new Condition.WritesRescued(self, counts.waiting()));
+    }
+    if (counts.unreplayable() > 0) {
+      warnings.add(new Condition.WritesUnreplayable(self, counts.unreplayable()));
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,227 @@
+package holdfast.node.survivor;
+
+import holdfast.config.ConfigParsers;
+import holdfast.node.members.ChangeResult;
+import holdfast.node.status.Condition;
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets this server continue alone as the last survivor (docs/DESIGN.md): when the core says that
+/// no acknowledged write can be lost, or when an operator orders it. Also creates the warnings
+/// about it. Owned by the replica thread.
+public final class SurvivorTakeover {
+  /// Time for an operator's request; then it fails.
+  static final long REQUEST_NANOS_MAX = 3_000_000_000L;
+
+  private static final Logger log = LoggerFactory.getLogger(SurvivorTakeover.class);
+
+  private final ServerId self;
+  private final Replica replica;
+  private final Optional<Duration> takeover;
+  private final BooleanSupplier refused;
+  private final LongSupplier stamp;
+  private final LongSupplier nanoTime;
+  private Optional<OperatorRequest> operatorRequest = Optional.empty();
+
+  private record OperatorRequest(CompletableFuture<ChangeResult> result, long deadlineNanos) {}
+
+  /// @param takeover from `survivor.takeover`; empty: this server never continues alone
+  /// @param refused whether another server says that this one is no member any more
+  ///   (`MembershipManager.isRefused`): then it does not continue alone by itself
+  /// @param stamp supplies the time of the next entry
+  public SurvivorTakeover(
+      ServerId self,
+      Replica replica,
+      Optional<Duration> takeover,
+      BooleanSupplier refused,
+      LongSupplier stamp,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.self = self;
+    this.replica = replica;
+    this.takeover = takeover;
+    this.refused = refused;
+    this.stamp = stamp;
+  }
+
+  /// Returns an event for the core, if this server must continue alone now.
+  public Optional<Event> onTime(long now) {
+    completeRequest(now);
+    if (takeover.isEmpty() || replica.role() == Role.PRIMARY) {
+      return Optional.empty();
+    }
+    boolean isForced = operatorRequest.isPresent();
+    if (refused.getAsBoolean() && !isForced) {
+      return Optional.empty();
+    }
+    Optional<Membership> list = isForced ? replica.foundableByForce() : replica.foundable();
+    if (list.isPresent() && isForced) {
+      log.warn(
+          "server {} continues alone by order of an operator; writes that only other servers have are missing",
+          self);
+    } else if (list.isPresent()) {
+      log.warn(
+          "server {} has had no contact with the other voter for {}: it continues alone, and has all"
+              + " acknowledged writes",
+          self,
+          takeover.map(Duration::toMillis).map(ConfigParsers::durationText).orElse(""));
+    }
+    return list.map(next -> founding(next, isForced));
+  }
+
+  /// Founds a timeline above that of `primary`, which was away for longer than the log is kept
+  /// (survivor rule 8). Only a voter may: a learner can lack much.
+  public Optional<Event> outrank(ServerId primary) {
+    Optional<Membership> list =
+        takeover.isEmpty() || refused.getAsBoolean() || !replica.membership().counts(self)
+            ? Optional.empty()
+            : replica.foundableByForce();
+    list.ifPresent(_ ->
+        log.warn(
+            "server {} was away for longer than the log is kept: server {} founds a later timeline for it to join",
+            primary,
+            self));
+    return list.map(next -> founding(next, true));
+  }
+
+  private Event founding(Membership list, boolean isForced) {
+    return new Event.TimelineFounded(CommandCodec.members(stamp.getAsLong(), list, true), isForced);
+  }
+
+  // ---- requests of operators
+
+  /// Handles an operator's request that this server continue alone. `result` is completed on the
+  /// replica thread.
+  public void survive(CompletableFuture<ChangeResult> result) {
+    Optional<String> refusal = refusal();
+    if (isAlone()) {
+      result.complete(new ChangeResult.Done());
+    } else if (refusal.isPresent()) {
+      result.complete(new ChangeResult.Refused(refusal.get()));
+    } else {
+      operatorRequest =
+          Optional.of(new OperatorRequest(result, nanoTime.getAsLong() + REQUEST_NANOS_MAX));
+    }
+  }
+
+  private Optional<String> refusal() {
+    if (takeover.isEmpty()) {
+      return Optional.of(
+          "survivor.takeover is off at server %s; use `restore` to found a new cluster from the remaining data"
+              .formatted(self));
+    }
+    if (operatorRequest.isPresent()) {
+      return Optional.of("another operator's request is still running");
+    }
+    if (replica.solo()) {
+      return Optional.empty();
+    }
+    return existingPrimary()
+        .or(() ->
+            replica.foundableByForce().isEmpty()
+                ? Optional.of("server %s has not joined its cluster yet".formatted(self))
+                : Optional.empty());
+  }
+
+  /// Whether this server continues alone and its disk has recorded that.
+  private boolean isAlone() {
+    return replica.solo() && replica.committedInOwnTerm();
+  }
+
+  /// The primary, if there is one. Then this server must not continue alone.
+  private Optional<String> existingPrimary() {
+    return replica
+        .superseded()
+        .map("server %s is primary of a later timeline, which this server is joining"::formatted)
+        .or(() ->
+            replica
+                .primary()
+                .map("server %s is primary: no server needs to continue alone"::formatted));
+  }
+
+  private void completeRequest(long now) {
+    operatorRequest
+        .flatMap(wish -> resultOf(wish, now))
+        .ifPresent(result -> {
+          operatorRequest.orElseThrow().result().complete(result);
+          operatorRequest = Optional.empty();
+        });
+  }
+
+  private Optional<ChangeResult> resultOf(OperatorRequest wish, long now) {
+    if (isAlone()) {
+      return Optional.of(new ChangeResult.Done());
+    }
+    boolean late = now - wish.deadlineNanos() >= 0;
+    if (replica.solo()) {
+      return late
+          ? Optional.of(
+              new ChangeResult.Unknown(
+                  "server %s continues alone as soon as its disk accepts writes; see its log"
+                      .formatted(self)))
+          : Optional.empty();
+    }
+    return existingPrimary()
+        .or(() ->
+            late
+                ? Optional.of("server %s cannot continue alone; see its log".formatted(self))
+                : Optional.empty())
+        .<ChangeResult>map(ChangeResult.Refused::new);
+  }
+
+  // ---- warnings
+
+  /// On the primary: warnings about reduced safety.
+  public List<Condition> warnings() {
+    if (takeover.isEmpty() || replica.role() != Role.PRIMARY) {
+      return List.of();
+    }
+    List<ServerId> absent = absent();
+    List<ServerId> voters = replica.membership().voters();
+    if (replica.solo()) {
+      return List.of(new Condition.Alone(self, withoutVote(), absent));
+    }
+    return !absent.isEmpty() && voters.size() == 2
+        ? List.of(new Condition.WithoutVote(self, absent, voters, takeover.get()))
+        : List.of();
+  }
+
+  private List<ServerId> withoutVote() {
+    return replica.membership().members().stream()
+        .filter(member -> !member.voter())
+        .map(Member::id)
+        .toList();
+  }
+
+  /// Members without a vote that are down.
+  private List<ServerId> absent() {
+    return withoutVote().stream().filter(id -> !replica.isUp(id)).toList();
+  }
+
+  /// Advice for an operator who has only this server left. Follows the reason for having no
+  /// primary.
+  public Optional<Condition> advice() {
+    if (takeover.isEmpty() || replica.superseded().isPresent()) {
+      return Optional.empty();
+    }
+    if (replica.foundableOnceSilent()) {
+      List<ServerId> others =
+          replica.membership().voters().stream().filter(voter -> !voter.equals(self)).toList();
+      return Optional.of(new Condition.TakeoverPending(self, others, takeover.get()));
+    }
+    return replica.foundableByForce().map(_ -> new Condition.TakeoverNeedsOperator(self));
+  }
+}

@@ -1,0 +1,100 @@
+package holdfast.server.keys;
+
+import holdfast.config.ClusterSecret;
+import holdfast.config.ClusterSecret.OperatorKey;
+import holdfast.replication.log.ServerId;
+import holdfast.transport.PeerLinks;
+import holdfast.transport.PeerLinks.PeerKeys;
+import holdfast.transport.tls.ClusterAuthority;
+import holdfast.transport.tls.KeySalt;
+import holdfast.transport.tls.PeerEncryption;
+import holdfast.transport.tls.ServerCertificates;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// The keys of this server, derived from the cluster's secret and salt. The salt is part of the
+/// replicated state. Until this server has that, it uses a random one of its own: whoever connects
+/// is told, so that two servers need not agree on one before they have talked. The founder's
+/// becomes the cluster's, and all others have computed the keys for it by then. Thread-safe.
+public final class ServerKeys {
+  /// Bytes queued for one peer; beyond, the link is closed. Greater than the core's replication
+  /// window, so that the window slows a slow backup down first.
+  private static final long PEER_QUEUE_BYTES_MAX = 48L << 20;
+
+  /// The longest frame between servers, in bytes without the newline.
+  private static final int PEER_FRAME_BYTES_MAX = 4 << 20;
+
+  private final ClusterSecret secret;
+  private final String clusterName;
+  private final Supplier<Optional<String>> clusterSalt;
+  private final KeySalt own;
+
+  /// @param own for the time without a cluster
+  /// @param clusterSalt that of the cluster, once this server has its founding entry
+  public ServerKeys(
+      ClusterSecret secret,
+      String clusterName,
+      KeySalt own,
+      Supplier<Optional<String>> clusterSalt) {
+    this.secret = secret;
+    this.clusterName = clusterName;
+    this.own = own;
+    this.clusterSalt = clusterSalt;
+  }
+
+  KeySalt salt() {
+    return clusterSalt.get().map(KeySalt::ofCluster).orElse(own);
+  }
+
+  public byte[] key(ClusterSecret.Use use) {
+    return secret.key(use, salt().text());
+  }
+
+  /// One for each valid secret, the newest first.
+  public List<byte[]> keys(ClusterSecret.Use use) {
+    return keys(use, salt());
+  }
+
+  private List<byte[]> keys(ClusterSecret.Use use, KeySalt salt) {
+    return secret.valid().stream().map(each -> each.key(use, salt.text())).toList();
+  }
+
+  /// The authority that issues this server's certificates, as of now. While a secret is replaced,
+  /// the authority of the one before vouches for it.
+  public ClusterAuthority authority() {
+    List<ClusterAuthority> all = authorities(salt());
+    return all.size() == 1 ? all.getFirst() : all.getFirst().replacing(all.getLast());
+  }
+
+  private List<ClusterAuthority> authorities(KeySalt salt) {
+    return keys(ClusterSecret.Use.AUTHORITY, salt).stream()
+        .map(key -> ClusterAuthority.of(clusterName, salt, key))
+        .toList();
+  }
+
+  public List<OperatorKey> forOperators() {
+    String salt = salt().text();
+    return secret.valid().stream().map(each -> new OperatorKey(each, salt)).toList();
+  }
+
+  PeerKeys forPeers() {
+    return new PeerKeys(
+        this::salt,
+        salt -> keys(ClusterSecret.Use.PEERS, salt),
+        salt -> authorities(salt).stream().map(ClusterAuthority::fingerprint).toList());
+  }
+
+  /// The settings of the links that server `self` makes with these keys.
+  ///
+  /// @param certificates empty: links are not encrypted
+  public PeerLinks.Settings linkSettings(ServerId self, Optional<ServerCertificates> certificates) {
+    return PeerLinks.Settings.of(
+        self.value(),
+        forPeers(),
+        clusterName,
+        new PeerEncryption(certificates),
+        PEER_FRAME_BYTES_MAX,
+        PEER_QUEUE_BYTES_MAX);
+  }
+}

@@ -1,0 +1,470 @@
+package holdfast.service;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ChatService;
+import holdfast.api.service.ChatSession;
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Registration;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import holdfast.service.admin.AdminHandler;
+import holdfast.service.files.FileService;
+import holdfast.service.login.AccountWrites;
+import holdfast.service.login.LoginHandler;
+import holdfast.service.login.LoginWrites;
+import holdfast.service.login.PasswordHasher;
+import holdfast.service.push.WebPush;
+import holdfast.service.read.Queries;
+import holdfast.service.read.ReadHandler;
+import holdfast.service.request.NameResolver;
+import holdfast.service.request.RequestGate;
+import holdfast.service.token.FileLinks;
+import holdfast.service.webhook.WebhookPosts;
+import holdfast.service.write.WriteCommands;
+import holdfast.service.write.WriteHandler;
+import holdfast.session.ClientConnection;
+import holdfast.session.ClientConnections;
+import holdfast.session.Login;
+import holdfast.session.NameCache;
+import holdfast.session.Presence;
+import holdfast.session.Responder;
+import holdfast.session.ResultCounts;
+import holdfast.session.limits.DiskBudget;
+import holdfast.session.limits.RateLimits;
+import holdfast.storage.Reads;
+import holdfast.storage.Reads.RejectedReadException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The chat service of this server. Passes each request to its handler: reads are answered from
+/// this server's copy (`ReadHandler`), writes go through the replica thread (`WriteHandler`).
+/// Thread-safe.
+public final class RequestDispatcher implements ChatService {
+  private static final int PROTOCOL = 1;
+
+  private static final String HELP =
+      """
+      One JSON object per line. Try: {"type":"REGISTER","payload":{"username":"alice","password":"at least 8 characters"}} \
+      then {"type":"LOGIN","payload":{"username":"alice","password":"..."}} \
+      then {"type":"SEND","request_id":"1","payload":{"to":"@bob","text":"hi"}} \
+      and {"type":"HISTORY","payload":{"conversation":"@bob"}}. Bare words: PING STATUS HELP QUIT. Requests:\
+      """;
+
+  private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
+
+  private final Settings settings;
+  private final ClientConnections connections;
+  private final RequestGate gate;
+  private final RateLimits limits;
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+  private final Supplier<List<String>> ownWarnings;
+  private final LoginHandler loginHandler;
+  private final NameResolver names;
+  private final ReadHandler readHandler;
+  private final WriteHandler writeHandler;
+  private final LoginWrites loginWrites;
+  private final AccountWrites accountWrites;
+  private final WebhookPosts webhookPosts;
+  private final WriteCommands commands;
+  private final AdminHandler admin;
+  private final FileService files;
+
+  /// Settings of the request handlers.
+  ///
+  /// @param requestTypes listed by HELP
+  public record Settings(String clusterName, String serverId, String requestTypes) {}
+
+  /// @param ownWarnings this server's warnings for STATUS, in addition to those about the cluster
+  public RequestDispatcher(
+      Settings settings,
+      ClientConnections connections,
+      RequestGate gate,
+      Reads reads,
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      ClusterViews views,
+      NameCache nameCache,
+      Presence presence,
+      Supplier<List<String>> ownWarnings,
+      PasswordHasher hasher,
+      DiskBudget diskBudget,
+      WebPush webPush,
+      LoginHandler loginHandler,
+      AdminHandler admin,
+      FileService files) {
+    this.connections = connections;
+    this.gate = gate;
+    this.admin = admin;
+    this.files = files;
+    this.settings = settings;
+    this.limits = new RateLimits();
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.views = views;
+    this.ownWarnings = ownWarnings;
+    this.loginHandler = loginHandler;
+    this.names = new NameResolver(nameCache, reads);
+    Queries queries = new Queries(reads, nameCache, names, presence, Queries.PageBudget.ofFrame());
+    this.readHandler =
+        new ReadHandler(
+            gate, limits, consistency, loginHandler, queries, webPush, nameCache::isGuest);
+    this.writeHandler =
+        new WriteHandler(gate, diskBudget, replicaExecutor, consistency, loginHandler::token);
+    this.loginWrites =
+        new LoginWrites(loginHandler, writeHandler, limits, diskBudget, reads, presence);
+    this.accountWrites =
+        new AccountWrites(
+            gate,
+            diskBudget,
+            replicaExecutor,
+            consistency,
+            writeHandler,
+            reads,
+            loginHandler.passwords(),
+            loginHandler.registrations(),
+            webPush);
+    this.webhookPosts =
+        new WebhookPosts(
+            Integer.parseInt(settings.serverId()),
+            reads,
+            consistency,
+            writeHandler,
+            limits,
+            diskBudget,
+            presence,
+            views::time);
+    this.commands = new WriteCommands(names, nameCache, reads, files);
+  }
+
+  @Override
+  public ChatSession open(ClientChannel channel, ClientProtocol protocol) {
+    return new ClientSession(
+        connections.open(channel, protocol, limits.allowance(channel.origin())));
+  }
+
+  private void invitation(Responder responder, ClientRequest.Invitation request) {
+    responder.answer(() -> {
+      gate.refuseWhenStopping();
+      responder.ok(
+          loginHandler
+              .registrations()
+              .invitation(request.inviteCode(), responder.connection().origin()));
+    });
+  }
+
+  private void post(Responder responder, ClientRequest.PostWebhook request) {
+    responder.answer(() -> {
+      gate.refuseWhenStopping();
+      responder.ok(webhookPosts.post(responder.connection(), request));
+    });
+  }
+
+  /// Handles an operator's request, which may take long and delays only its own connection.
+  private void answerOperator(Responder responder, ClientRequest.Operator request) {
+    responder.answer(() -> {
+      gate.refuseWhenStopping();
+      responder.ok(admin.answer(responder.connection(), request));
+    });
+  }
+
+  /// Runs a request after the earlier ones of its connection. Returns whether more requests may be
+  /// read.
+  private boolean dispatch(Responder responder, ClientRequest request) {
+    ClientConnection connection = responder.connection();
+    switch (request) {
+      case ClientRequest.Ping _ -> responder.ok(new OkPayload.Pong(applied()));
+      case ClientRequest.Hello hello -> {
+        hello.client().ifPresent(connection::setClient);
+        hello.silenceMaxMs().map(Duration::ofMillis).ifPresent(connection::setSilenceMax);
+        answer(responder, this::hello);
+      }
+      case ClientRequest.Status _ -> answer(responder, this::status);
+      case ClientRequest.Elections _ -> answer(responder, () -> views.elections().payload());
+      case ClientRequest.Help _ -> answer(responder, this::help);
+      case ClientRequest.Exists exists ->
+          connection.run(() -> readHandler.exists(responder, exists), false);
+      case ClientRequest.Invitation invitation ->
+          connection.run(() -> invitation(responder, invitation), false);
+      case ClientRequest.PostWebhook post -> connection.run(() -> post(responder, post), false);
+      case ClientRequest.Quit _ -> {
+        // Wait for all requests except QUIT itself, which is answered last.
+        connection.endAfterReplies(
+            1,
+            () -> {
+              responder.ok(new OkPayload.Empty());
+              connection.closeAfterFlush();
+            });
+        return false;
+      }
+      case ClientRequest.Login login -> connection.run(() -> login(responder, login), false);
+      case ClientRequest.Operator operator ->
+          connection.run(() -> answerOperator(responder, operator), false);
+      case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing), false);
+      case ClientRequest.Upload upload -> connection.run(() -> upload(responder, upload), false);
+      case ClientRequest.Links links -> connection.run(() -> links(responder, links), true);
+      case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read), true);
+      // While stopping, a refused write may be a repeat. Checking that blocks.
+      case ClientRequest.Write write ->
+          connection.run(
+              () -> write(responder, write), !gate.isStopping() && commands.isQuick(write));
+    }
+    return connection.allowsMore();
+  }
+
+  /// The results of all logins.
+  public ResultCounts logins() {
+    return loginHandler.results();
+  }
+
+  // ---- without login
+
+  /// Answers a request from memory, without blocking.
+  private void answer(Responder responder, Supplier<OkPayload> answer) {
+    responder.answer(() -> responder.ok(answer.get()));
+  }
+
+  private OkPayload hello() {
+    ClusterView view = views.shown();
+    return new OkPayload.Hello(
+        PROTOCOL,
+        settings.clusterName(),
+        settings.serverId(),
+        view.role().name(),
+        view.term(),
+        // Clients avoid a server that names no primary.
+        view.avoided() ? Optional.empty() : ClusterViews.name(view.primary()),
+        view.addresses(),
+        view.solo(),
+        applied(),
+        views.registration() == Registration.GUESTS,
+        Optional.of(views.registration().text()));
+  }
+
+  /// What this server has applied, for clients to send as `since`.
+  private Optional<String> applied() {
+    return consistency.appliedIndexToken();
+  }
+
+  private OkPayload status() {
+    return views.shown().status(ownWarnings.get());
+  }
+
+  private OkPayload help() {
+    return new OkPayload.HelpText(HELP + " " + settings.requestTypes());
+  }
+
+  private void login(Responder responder, ClientRequest.Login request) {
+    responder.answer(() -> {
+      gate.refuseWhenStopping();
+      if (request.guest()) {
+        checkNewName(responder.connection(), request.username().orElseThrow());
+      }
+      if (request.guest() || request.ticket().isPresent()) {
+        loginWrites.login(responder, request);
+      } else {
+        loginHandler.login(responder, request);
+      }
+    });
+  }
+
+  // ---- with login
+
+  /// Signs and verifies the links to files.
+  public FileLinks fileLinks() {
+    return loginHandler.fileLinks();
+  }
+
+  /// Stores a piece in the order of the connection's requests. The wait for the other servers
+  /// happens on a thread of its own, so that it delays no message.
+  private void upload(Responder responder, ClientRequest.Upload request) {
+    ClientConnection connection = responder.connection();
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(connection);
+      gate.refuseWhenStopping();
+      FileService.Receipt receipt = files.upload(login.account(), request);
+      connection.beginRead();
+      Thread.ofVirtual()
+          .name("client-" + connection.number() + "-upload")
+          .start(() -> {
+            responder.answer(() -> responder.ok(receipt.await()));
+            connection.endRead();
+          });
+    });
+  }
+
+  private void links(Responder responder, ClientRequest.Links request) {
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(responder.connection());
+      responder.ok(
+          new OkPayload.Links(
+              request.files().stream()
+                  .map(file -> new OkPayload.Link(file, fileLinks().path(login, file)))
+                  .toList()));
+    });
+  }
+
+  /// Handles TYPING: notifies the others if the account may write in the conversation.
+  private void typing(Responder responder, ClientRequest.Typing request) {
+    ClientConnection connection = responder.connection();
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(connection);
+      gate.refuseWhenStopping();
+      ConversationId conversation =
+          consistency.confirmed(() -> names.place(request.conversation(), login));
+      replicaExecutor.run((_, sessions) -> {
+        sessions.typingNotifier().onRequest(connection, conversation);
+        responder.ok(new OkPayload.Empty());
+      });
+    });
+  }
+
+  private void write(Responder responder, ClientRequest.Write write) {
+    ClientConnection connection = responder.connection();
+    if (gate.isHanging()) {
+      // The order of this connection's writes is known only to the blocked replica thread. Close
+      // the connection, so that no later write overtakes an earlier one.
+      responder.refuse(RequestGate.diskHangs());
+      connection.closeWith(
+          ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
+      return;
+    }
+    responder.answer(() -> {
+      Login login =
+          write instanceof ClientRequest.Open
+              ? connection.login().orElse(Login.NONE)
+              : RequestGate.requireLogin(connection);
+      try {
+        checkLimits(connection, write, login);
+        switch (write) {
+          case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
+          case ClientRequest.PlainWrite plain ->
+              writeHandler.submit(
+                  responder, plain, login, key -> commands.command(plain, login, key));
+        }
+      } catch (RequestRefused e) {
+        if (!e.code().retry()) {
+          throw e;
+        }
+        writeHandler.refuse(responder, write, e);
+      } catch (RejectedReadException e) {
+        writeHandler.refuse(responder, write, Responder.refusalOf(e));
+      }
+    });
+  }
+
+  private void checkLimits(ClientConnection connection, ClientRequest.Write write, Login login)
+      throws RequestRefused {
+    switch (write) {
+      case ClientRequest.Register register -> checkNewName(connection, register.username());
+      case ClientRequest.CreateRoom _ -> limits.checkNames(connection.allowance());
+      case ClientRequest.Invite _ -> limits.onInvitation(login.account());
+      case ClientRequest.Write _ -> {}
+    }
+  }
+
+  /// Refuses the name under which servers speak to IRC clients.
+  private void checkNewName(ClientConnection connection, String username) throws RequestRefused {
+    if (username.equals(NameSyntax.fold(settings.clusterName()))) {
+      throw new RequestRefused(
+          ErrorCode.USERNAME_TAKEN, username + " is the name of this chat; choose another name");
+    }
+    limits.checkNames(connection.allowance());
+  }
+
+  /// The session of one client.
+  private final class ClientSession implements ChatSession {
+    private final ClientConnection connection;
+
+    ClientSession(ClientConnection connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    public boolean submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder) {
+      return dispatch(connection.beginRequest(bytes, encoder), request);
+    }
+
+    @Override
+    public boolean submitAfterEvents(int bytes, Function<Answer, byte[]> encoder) {
+      Responder responder = connection.beginRequest(bytes, encoder);
+      return connection.run(
+          () ->
+              responder.answer(
+                  () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))),
+          false);
+    }
+
+    @Override
+    public boolean isReady() {
+      return connection.allowsMore();
+    }
+
+    @Override
+    public boolean refuse(
+        Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder) {
+      Responder responder = connection.beginRequest(bytes, encoder);
+      return connection.run(
+          () ->
+              responder.refuse(
+                  needsLogin && connection.login().isEmpty()
+                      ? RequestGate.loginFirst().answer()
+                      : refusal),
+          true);
+    }
+
+    @Override
+    public Optional<String> fileLink(String file) {
+      return views.current().addresses().stream()
+          .sorted(Comparator.comparing(server -> !server.serverId().equals(settings.serverId())))
+          .flatMap(server -> server.web().stream())
+          .findFirst()
+          .flatMap(web -> connection.login().map(login -> web + fileLinks().path(login, file)));
+    }
+
+    @Override
+    public void end() {
+      connection.endAfterReplies(0, connection::closeAfterFlush);
+    }
+
+    @Override
+    public void endWith(Answer.Refused last, Function<Answer, byte[]> encoder) {
+      connection.endAfterReplies(0, () -> connection.closeWith(last, encoder));
+    }
+
+    @Override
+    public byte[] onEvicted() {
+      return connection.notice(
+          ErrorCode.BUSY,
+          "this server is short of memory and closes the connections that use most of it; reconnect later, or use another server");
+    }
+
+    @Override
+    public void onClosed(String why) {
+      connection.onClosed();
+      log.debug("client {} disconnected: {}", connection.number(), why);
+      admin.onClosed(connection);
+      replicaExecutor.post((driver, sessions) -> {
+        sessions.logOut(connection);
+        driver.pendingWrites().drop(connection.session());
+      });
+      connections.onClosed(connection);
+    }
+  }
+}

@@ -1,0 +1,306 @@
+package holdfast.service.admin;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerAdmin;
+import holdfast.api.UserAdmin;
+import holdfast.api.service.RequestRefused;
+import holdfast.config.ClusterSecret.OperatorKey;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.node.log.Applier;
+import holdfast.node.repair.Scrubber;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.Event;
+import holdfast.replication.log.ServerId;
+import holdfast.service.files.FileService;
+import holdfast.service.login.PasswordHasher;
+import holdfast.service.request.AuditLog;
+import holdfast.session.ClientConnection;
+import holdfast.session.NameCache;
+import holdfast.session.Presence;
+import holdfast.storage.DatabaseCheck;
+import holdfast.storage.SqliteStore;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles operators' requests: authentication, transfer of the primary role and database check;
+/// the others go to classes of their own. Thread-safe; blocks the calling (virtual) thread.
+public final class AdminHandler {
+  /// Time for the target of a transfer to catch up.
+  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
+
+  /// Time for the target to be elected after that.
+  private static final Duration ELECTED_MAX = Duration.ofSeconds(3);
+
+  /// Time for this server to apply the log up to the index to be checked.
+  private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
+
+  private static final Duration POLL = Duration.ofMillis(5);
+  private static final int NONCE_BYTES = 32;
+
+  private static final Logger log = LoggerFactory.getLogger(AdminHandler.class);
+
+  private final ServerId self;
+  private final Supplier<List<OperatorKey>> keys;
+  private final SqliteStore store;
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+  private final MemberRequests members;
+  private final SurvivorRequests survivor;
+  private final UserRequests users;
+  private final SecureRandom random = new SecureRandom();
+  private final OperatorThread operatorThread = new OperatorThread();
+  private final Semaphore checkSlot = new Semaphore(1);
+  private final BackupRequests backups;
+  private final FileService files;
+
+  /// @param isShared whether servers on other machines may have the cluster's secret
+  public AdminHandler(
+      ServerId self,
+      Supplier<List<OperatorKey>> keys,
+      boolean isShared,
+      SqliteStore store,
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      ClusterViews views,
+      PasswordHasher hasher,
+      NameCache nameCache,
+      Presence presence,
+      FileService files) {
+    this.self = self;
+    this.keys = keys;
+    this.files = files;
+    this.store = store;
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.views = views;
+    this.members =
+        new MemberRequests(
+            change ->
+                replicaExecutor.change(
+                    (driver, result) -> driver.members().request(change, result)),
+            isShared);
+    this.backups = new BackupRequests(store, views, operatorThread);
+    this.survivor = new SurvivorRequests(self, replicaExecutor, views);
+    this.users =
+        new UserRequests(replicaExecutor, consistency, store.reads(), hasher, nameCache, presence);
+  }
+
+  public OkPayload answer(ClientConnection connection, ClientRequest.Operator request)
+      throws RequestRefused, InterruptedException {
+    if (request instanceof ClientRequest.Admin admin) {
+      return authenticate(connection, admin);
+    }
+    if (!connection.operatorAuth().isProven()) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only for operators; authenticate with ADMIN first");
+    }
+    return AuditLog.logged(connection, request, () -> handle(connection, request));
+  }
+
+  private OkPayload handle(ClientConnection connection, ClientRequest.Operator request)
+      throws RequestRefused, InterruptedException {
+    return switch (request) {
+      case ClientRequest.Admin admin -> authenticate(connection, admin);
+      case UserAdmin.Change change -> users.change(connection, change);
+      case UserAdmin.ExportAccount export -> users.export(export);
+      case UserAdmin.AccountSessions sessions -> users.sessions(sessions);
+      case UserAdmin.AllInviteCodes codes -> users.inviteCodes(codes);
+      case UserAdmin.Accounts accounts -> users.accounts(accounts);
+      case ServerAdmin.MemberRequest change -> changeMembers(change);
+      case ServerAdmin.BackupFile piece ->
+          new OkPayload.BackupPiece(
+              Base64.getEncoder()
+                  .encodeToString(
+                      files.piece(piece.file(), piece.at(), ClientRequest.PIECE_BYTES_MAX)));
+      case ServerAdmin.TransferPrimary transfer -> transfer(transfer.serverId());
+      case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup.after());
+      case ServerAdmin.Check check -> check(check);
+      case ServerAdmin.FoundCluster _ ->
+          members.found(
+              () -> replicaExecutor.change((driver, result) -> driver.founding().order(result)));
+      case ServerAdmin.Survive _ -> survivor.survive();
+      case ServerAdmin.Unreplayable lost -> survivor.unreplayable(lost);
+    };
+  }
+
+  private OkPayload changeMembers(ServerAdmin.MemberRequest request)
+      throws RequestRefused, InterruptedException {
+    boolean removes =
+        request instanceof ServerAdmin.RemoveServer || request instanceof ServerAdmin.ReplaceServer;
+    if (removes && !request.loseFiles()) {
+      files.checkRemoval(request.change().subject());
+    }
+    return members.answer(request.change());
+  }
+
+  private OkPayload authenticate(ClientConnection connection, ClientRequest.Admin request)
+      throws RequestRefused {
+    if (request.proof().isEmpty()) {
+      byte[] bytes = new byte[NONCE_BYTES];
+      random.nextBytes(bytes);
+      String nonce = HexFormat.of().formatHex(bytes);
+      List<OperatorKey> now = keys.get();
+      connection.operatorAuth().challenge(now.stream().map(key -> key.proof(nonce, self)).toList());
+      return new OkPayload.AdminChallenge(nonce, now.getFirst().salt());
+    }
+    boolean isChallenged = connection.operatorAuth().isChallenged();
+    if (!connection.operatorAuth().accept(request.proof().get())) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN,
+          isChallenged
+              ? "invalid proof: wrong secret, wrong server, or expired nonce"
+              : "request a nonce first: ADMIN without `proof`");
+    }
+    connection.trustOperator();
+    log.info("client {}: authenticated as operator", connection.number());
+    return new OkPayload.Empty();
+  }
+
+  // ---- transfer of the primary role
+
+  private OkPayload transfer(ServerId target) throws RequestRefused, InterruptedException {
+    if (isPrimary(target)) {
+      return primaryMoved();
+    }
+    checkTarget(target);
+    awaitInSync(target);
+    replicaExecutor.run(
+        (driver, _) -> driver.add(new Event.TakeOverRequested(Optional.of(target))));
+    if (!await(() -> isPrimary(target), ELECTED_MAX)) {
+      throw new RequestRefused(
+          ErrorCode.TIMEOUT,
+          "timed out: server %s is not primary yet; %s"
+              .formatted(
+                  target,
+                  views
+                      .current()
+                      .primary()
+                      .map(primary -> "server " + primary + " is primary")
+                      .orElse("an election is running")));
+    }
+    return primaryMoved();
+  }
+
+  private boolean isPrimary(ServerId server) {
+    return views.current().primary().equals(Optional.of(server));
+  }
+
+  private OkPayload primaryMoved() {
+    ClusterView view = views.current();
+    return new OkPayload.PrimaryMoved(ClusterViews.name(view.primary()).orElse(""), view.term());
+  }
+
+  private void checkTarget(ServerId target) throws RequestRefused {
+    ClusterView view = views.current();
+    if (!view.isPrimary()) {
+      throw new RequestRefused(
+          ErrorCode.NO_PRIMARY,
+          "no transfer: server %s is not primary; %s"
+              .formatted(
+                  self,
+                  view.primary()
+                      .map(primary -> "ask server " + primary + ", which is primary")
+                      .orElse("there is no primary at the moment")));
+    }
+    if (!view.membership().isVoter(target)) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "server %s is not a voter of this cluster; the voters are %s"
+              .formatted(target, view.membership().voters()));
+    }
+  }
+
+  /// Clients' writes wait during a transfer, so the target must have nearly the whole log.
+  private void awaitInSync(ServerId target) throws RequestRefused, InterruptedException {
+    if (!await(
+        () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)), CATCH_UP_MAX)) {
+      throw new RequestRefused(
+          ErrorCode.BEHIND,
+          "no transfer: server %s is not in sync with the primary; `status` shows why, and its progress"
+              .formatted(target));
+    }
+  }
+
+  private interface Condition {
+    boolean holds() throws RequestRefused, InterruptedException;
+  }
+
+  private static boolean await(Condition condition, Duration within)
+      throws RequestRefused, InterruptedException {
+    long deadline = System.nanoTime() + within.toNanos();
+    while (!condition.holds()) {
+      if (System.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+    }
+    return true;
+  }
+
+  // ---- check
+
+  private OkPayload check(ServerAdmin.Check request) throws RequestRefused, InterruptedException {
+    long logIndex =
+        request.logIndex().isPresent()
+            ? request.logIndex().get()
+            : replicaExecutor.call((driver, _) -> driver.appliedIndex());
+    consistency.awaitIndex(logIndex, APPLIED_MAX);
+    long digestIndex = logIndex - logIndex % Applier.DIGEST_EVERY;
+    Optional<String> digest =
+        replicaExecutor
+            .call((driver, _) -> driver.applier().digestAt(digestIndex))
+            .map(HexFormat.of()::formatHex);
+    DatabaseCheck.Result result = runCheck(logIndex);
+    // A difference that the operator is about to see should be repaired soon.
+    replicaExecutor.post((driver, _) -> driver.scrubber().ifPresent(Scrubber::hurry));
+    return new OkPayload.Checked(
+        logIndex,
+        digestIndex,
+        digest,
+        result.tables().stream()
+            .map(t -> new OkPayload.TableCheck(t.name(), t.logIndex(), t.rows(), t.digest()))
+            .toList(),
+        result.faults());
+  }
+
+  private DatabaseCheck.Result runCheck(long logIndex) throws RequestRefused, InterruptedException {
+    if (!checkSlot.tryAcquire()) {
+      throw new RequestRefused(ErrorCode.BUSY, "busy with another check; try again later");
+    }
+    try {
+      return operatorThread.run(() -> {
+        // The check reads the database file, so everything must be committed.
+        store.reads().awaitAnnounced();
+        return store.check().run(logIndex);
+      });
+    } finally {
+      checkSlot.release();
+    }
+  }
+
+  /// The connection is closed: its backup ends.
+  public void onClosed(ClientConnection connection) {
+    backups.onClosed(connection);
+  }
+
+  /// Ends the operator thread, which reads the store, and waits for it.
+  public void close(Duration atMost) {
+    if (operatorThread.close(atMost)) {
+      backups.end();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package holdfast.service.admin;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.service.RequestRefused;
+import holdfast.config.ConfigException;
+import holdfast.config.ConfigValue;
+import holdfast.config.MemberReader;
+import holdfast.node.members.ChangeResult;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.member.MemberChange;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Handles operators' membership changes: validates the change, submits it to the primary, and
+/// waits for the result. Thread-safe; blocks the calling (virtual) thread.
+final class MemberRequests {
+  /// Time to wait for a result. There may be none if a server stops meanwhile.
+  static final Duration ANSWER_MAX = Duration.ofSeconds(12);
+
+  private final Function<MemberChange, CompletableFuture<ChangeResult>> requestChange;
+  private final boolean hasSecret;
+
+  /// @param asking submits a change to the current primary
+  /// @param hasSecret whether there is a cluster secret; without it, servers must be on loopback
+  MemberRequests(
+      Function<MemberChange, CompletableFuture<ChangeResult>> asking, boolean hasSecret) {
+    this.requestChange = asking;
+    this.hasSecret = hasSecret;
+  }
+
+  /// Returns OK when the change is committed.
+  OkPayload answer(MemberChange change) throws RequestRefused, InterruptedException {
+    switch (change) {
+      case MemberChange.Add(Member member) -> checkAddress(member);
+      case MemberChange.Replace(_, Member successor) -> checkAddress(successor);
+      case MemberChange.Move(ServerId id, String host, int clientPort, int peerPort) ->
+          checkAddress(id, host, clientPort, peerPort);
+      case MemberChange.Remove _, MemberChange.Transfer _ -> {}
+    }
+    awaitDone(requestChange.apply(change));
+    return new OkPayload.Empty();
+  }
+
+  /// Returns OK when this server has founded a cluster.
+  OkPayload found(Supplier<CompletableFuture<ChangeResult>> order)
+      throws RequestRefused, InterruptedException {
+    awaitDone(order.get());
+    return new OkPayload.Empty();
+  }
+
+  /// Waits until the change is done.
+  ///
+  /// @throws RequestRefused the change was refused, or its outcome is unknown (TIMEOUT)
+  static void awaitDone(CompletableFuture<ChangeResult> result)
+      throws RequestRefused, InterruptedException {
+    switch (await(result)) {
+      case ChangeResult.Done _ -> {}
+      case ChangeResult.Refused(String sentence) ->
+          throw new RequestRefused(ErrorCode.BAD_REQUEST, sentence);
+      case ChangeResult.Unknown(String sentence) ->
+          throw new RequestRefused(ErrorCode.TIMEOUT, sentence);
+    }
+  }
+
+  private static ChangeResult await(CompletableFuture<ChangeResult> result)
+      throws InterruptedException {
+    try {
+      return result.get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return new ChangeResult.Unknown(
+          "timed out; the change may still take effect: check `status` before repeating it");
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("membership change failed", e.getCause());
+    }
+  }
+
+  private void checkAddress(Member member) throws RequestRefused {
+    checkAddress(member.id(), member.host(), member.clientPort(), member.peerPort());
+  }
+
+  /// Refuses invalid addresses. All members would keep dialling an address once it is in the log.
+  private void checkAddress(ServerId id, String host, int clientPort, int peerPort)
+      throws RequestRefused {
+    String address = "%s:%d:%d".formatted(bracketed(host), clientPort, peerPort);
+    try {
+      MemberReader.newMember(new ConfigValue("server " + id, address, "not done"), id, hasSecret);
+    } catch (ConfigException e) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
+    }
+  }
+
+  private static String bracketed(String host) {
+    return host.contains(":") ? "[" + host + "]" : host;
+  }
+}

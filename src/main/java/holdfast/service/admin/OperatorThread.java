@@ -1,0 +1,73 @@
+package holdfast.service.admin;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A platform thread for operators' requests that read much of the database, one at a time.
+final class OperatorThread {
+  private static final Logger log = LoggerFactory.getLogger(OperatorThread.class);
+
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("operator").factory());
+
+  /// Runs `work` on the thread, after what waits there, and returns its result.
+  <T> T run(Callable<T> work) throws RequestRefused, InterruptedException {
+    Future<T> future = thread.submit(work);
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RequestRefused refused) {
+        throw refused;
+      }
+      throw failed(e.getCause());
+    }
+  }
+
+  private static RequestRefused failed(Throwable cause) {
+    return switch (cause) {
+      case DiskFullException e ->
+          new RequestRefused(ErrorCode.DISK_FULL, "disk full: " + e.getMessage());
+      case RejectedReadException e -> new RequestRefused(ErrorCode.BUSY, e.getMessage());
+      case IOException e -> unreadable(e);
+      case DiskFailedException e -> unreadable(e);
+      case InterruptedException e -> RequestRefused.shuttingDown();
+      default -> throw new IllegalStateException("operator request failed", cause);
+    };
+  }
+
+  private static RequestRefused unreadable(Exception cause) {
+    log.error("operator request failed: cannot read the database", cause);
+    return new RequestRefused(ErrorCode.INTERNAL, "cannot read the database; see the server log");
+  }
+
+  /// Runs `work` on the thread after what waits there. Does not wait for it.
+  void later(Runnable work) {
+    if (!thread.isShutdown()) {
+      thread.execute(work);
+    }
+  }
+
+  /// Ends the thread and waits for it. Returns whether it has ended.
+  boolean close(Duration atMost) {
+    thread.shutdownNow();
+    try {
+      return thread.awaitTermination(atMost.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package holdfast.service.admin;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerAdmin;
+import holdfast.api.service.RequestRefused;
+import holdfast.node.ReplicaExecutor;
+import holdfast.node.members.ChangeResult;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerFrame;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles operators' requests about the last survivor: let this server continue alone, and list or
+/// delete writes that could not be logged again. Thread-safe; blocks the calling (virtual) thread.
+final class SurvivorRequests {
+  /// Limits of one reply: commands, and their bytes. They fit into a frame.
+  private static final int PAGE_COMMANDS = 16;
+
+  private static final int PAGE_BYTES = 48 << 10;
+
+  private static final Logger log = LoggerFactory.getLogger(SurvivorRequests.class);
+
+  private final ServerId self;
+  private final ReplicaExecutor replicaExecutor;
+  private final ClusterViews views;
+
+  SurvivorRequests(ServerId self, ReplicaExecutor replicaExecutor, ClusterViews views) {
+    this.self = self;
+    this.replicaExecutor = replicaExecutor;
+    this.views = views;
+  }
+
+  /// Returns OK when this server continues alone.
+  OkPayload survive() throws RequestRefused, InterruptedException {
+    log.warn("operator requested that server {} continue alone", self);
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    replicaExecutor.run((driver, _) -> driver.takeover().survive(result));
+    MemberRequests.awaitDone(result);
+    return new OkPayload.PrimaryMoved(self.toString(), views.current().term());
+  }
+
+  /// Returns a page of writes that could not be logged again. Deletes those up to `forget` first.
+  OkPayload unreplayable(ServerAdmin.Unreplayable request)
+      throws RequestRefused, InterruptedException {
+    if (request.forget().isPresent()) {
+      long upTo = request.forget().get();
+      log.warn(
+          "operator deletes the unreplayable writes of server {} up to position {}", self, upTo);
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      replicaExecutor.run((driver, _) -> driver.rescue().forget(upTo, done));
+      ReplicaExecutor.await(done, Duration.ZERO);
+    }
+    long position = request.after().orElse(0L);
+    record Found(PeerFrame.Rescue counts, List<UnreplayableWrite> writes) {}
+    Found found =
+        replicaExecutor.call((driver, _) ->
+            new Found(
+                driver.rescue().counts(),
+                driver.rescue().unreplayable(position, PAGE_COMMANDS + 1)));
+    List<OkPayload.UnreplayableCommand> page = new ArrayList<>();
+    int bytes = 0;
+    boolean more = false;
+    for (UnreplayableWrite one : found.writes()) {
+      byte[] command = CommandCodec.stamp(CommandCodec.body(one.command()), one.command().time());
+      bytes += command.length;
+      more = page.size() == PAGE_COMMANDS || (!page.isEmpty() && bytes > PAGE_BYTES);
+      if (more) {
+        break;
+      }
+      page.add(
+          new OkPayload.UnreplayableCommand(
+              one.position(),
+              one.command().time(),
+              new String(command, StandardCharsets.UTF_8),
+              one.reason()));
+    }
+    return new OkPayload.Unreplayables(
+        found.counts().waiting(), found.counts().unreplayable(), page, more);
+  }
+}

@@ -1,0 +1,258 @@
+package holdfast.service.admin;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.PayloadDigest;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.RoomRoles;
+import holdfast.api.UserAdmin;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Registration;
+import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Room;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.service.login.PasswordHasher;
+import holdfast.service.read.Queries;
+import holdfast.service.request.NameResolver;
+import holdfast.service.write.WriteFuture;
+import holdfast.service.write.WriteHandler;
+import holdfast.session.ClientConnection;
+import holdfast.session.Login;
+import holdfast.session.NameCache;
+import holdfast.session.PendingWrite;
+import holdfast.session.Presence;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ExportReads.ExportPage;
+import holdfast.storage.chat.Page;
+import holdfast.wire.CommandCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/// Handles operators' requests about users: passwords, disabled accounts, announcements and
+/// exports. Changes go through the log, so every server takes them, and a repeat with the same
+/// request_id has no second effect. Thread-safe; blocks the calling (virtual) thread.
+final class UserRequests {
+  /// Messages on one page of an export.
+  private static final int PAGE_MESSAGES = 200;
+
+  /// Operators take turns with addresses when passwords are hashed.
+  private static final String OPERATOR = "operator";
+
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final Reads reads;
+  private final PasswordHasher hasher;
+  private final Queries.PageBudget budget;
+  private final Queries messages;
+  private final NameCache nameCache;
+  private final Presence presence;
+
+  UserRequests(
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      Reads reads,
+      PasswordHasher hasher,
+      NameCache nameCache,
+      Presence presence) {
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.reads = reads;
+    this.hasher = hasher;
+    this.nameCache = nameCache;
+    this.presence = presence;
+    this.budget = Queries.PageBudget.ofFrame();
+    this.messages =
+        new Queries(reads, nameCache, new NameResolver(nameCache, reads), presence, budget);
+  }
+
+  /// Logs the change and waits until it is applied here.
+  OkPayload change(ClientConnection connection, UserAdmin.Change request)
+      throws RequestRefused, InterruptedException {
+    long begun = System.nanoTime();
+    Optional<String> requestId = request.header().requestId();
+    RequestKey key =
+        new RequestKey(
+            0,
+            Optional.empty(),
+            requestId.orElseGet(() -> "~" + UUID.randomUUID()),
+            PayloadDigest.of(request),
+            consistency.since(request.header()));
+    WriteFuture pending = new WriteFuture();
+    replicaExecutor.submit(
+        connection.session(),
+        new PendingWrite(
+            key,
+            CommandCodec.body(command(request, key)),
+            AckLevel.MAJORITY,
+            requestId.isPresent(),
+            pending,
+            begun));
+    Outcome outcome = pending.await().outcome();
+    if (outcome instanceof Outcome.Refused refused) {
+      throw RequestRefused.of(refused);
+    }
+    return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
+  }
+
+  private Command.Write command(UserAdmin.Change request, RequestKey key)
+      throws RequestRefused, InterruptedException {
+    return switch (request) {
+      case UserAdmin.ResetPassword reset ->
+          new Command.ResetPassword(
+              WriteHandler.UNSTAMPED,
+              key,
+              account(reset.username()).id(),
+              hasher.hash(reset.password(), OPERATOR));
+      case UserAdmin.DisableAccount disable ->
+          new Command.DisableAccount(
+              WriteHandler.UNSTAMPED, key, account(disable.username()).id(), true);
+      case UserAdmin.EnableAccount enable ->
+          new Command.DisableAccount(
+              WriteHandler.UNSTAMPED, key, account(enable.username()).id(), false);
+      case UserAdmin.EndAccountSession end ->
+          new Command.EndAccountSession(
+              WriteHandler.UNSTAMPED, key, account(end.username()).id(), end.session());
+      case UserAdmin.CreateAccount create ->
+          new Command.CreateAccount(
+              WriteHandler.UNSTAMPED,
+              key,
+              create.username(),
+              hasher.hash(create.password(), OPERATOR));
+      case UserAdmin.SetRegistration set ->
+          new Command.SetRegistration(
+              WriteHandler.UNSTAMPED, key, Registration.of(set.registration()).orElseThrow());
+      case UserAdmin.SetReadOnly set ->
+          new Command.SetReadOnly(WriteHandler.UNSTAMPED, key, set.readOnly());
+      case UserAdmin.IssueInviteCode issue ->
+          new Command.SetInviteCode(
+              WriteHandler.UNSTAMPED,
+              key,
+              issue.uses() == 0
+                  ? InviteCode.ended(issue.inviteCode())
+                  : InviteCode.digest(issue.inviteCode()),
+              issue.room().isPresent() ? room(issue.room().get()) : 0,
+              issue.uses(),
+              issue.days());
+      case UserAdmin.GiveRoom give ->
+          new Command.GiveRoom(
+              WriteHandler.UNSTAMPED, key, room(give.room()), account(give.username()).id());
+      case UserAdmin.Announce announce ->
+          new Command.Announce(WriteHandler.UNSTAMPED, key, announce.text(), announce.seconds());
+    };
+  }
+
+  /// The sessions of an account, including all that were logged before.
+  OkPayload sessions(UserAdmin.AccountSessions request)
+      throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    return Queries.sessions(reads, account(request.username()).id(), 0);
+  }
+
+  /// A page of all accounts, including those that were made before.
+  OkPayload accounts(UserAdmin.Accounts request) throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    Page<Account> page = reads.users(request.pattern(), request.after(), request.limit());
+    return new OkPayload.Accounts(
+        page.items().stream()
+            .map(account ->
+                new OkPayload.AccountState(
+                    account.username(),
+                    account.created(),
+                    account.lastSeen(),
+                    account.isDisabled(),
+                    account.isReset(),
+                    account.isGuest(),
+                    presence.isOnline(account.id())))
+            .toList(),
+        page.more());
+  }
+
+  /// A page of all invite codes, including those that were made before.
+  OkPayload inviteCodes(UserAdmin.AllInviteCodes request)
+      throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    return Queries.codes(reads.inviteCodes(OptionalLong.empty(), request.after(), request.limit()));
+  }
+
+  private long room(String name) throws RequestRefused, InterruptedException {
+    return consistency
+        .confirmed(() -> reads.roomNamed(name).map(Room::id), Optional::isEmpty)
+        .orElseThrow(() -> new RequestRefused(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
+  }
+
+  private Account account(String username) throws RequestRefused, InterruptedException {
+    return consistency
+        .confirmed(() -> reads.accountNamed(username), Optional::isEmpty)
+        .orElseThrow(
+            () -> new RequestRefused(ErrorCode.NO_SUCH_USER, "no account is named " + username));
+  }
+
+  /// Returns a page of what an account wrote and received. Every page includes all that was
+  /// acknowledged before: a server that lags would end the export too soon.
+  OkPayload export(UserAdmin.ExportAccount request) throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    Account account = account(request.username());
+    Login login = new Login(account.id(), account.username(), account.generation());
+    ExportPage page = reads.exported(account.id(), position(request), PAGE_MESSAGES);
+    List<OkPayload.FoundMessage> shown = new ArrayList<>();
+    long last = page.lastId();
+    long before = position(request);
+    long bytes = 0;
+    for (MessageWithReactions message : page.messages()) {
+      OkPayload.FoundMessage next = messages.foundMessage(message, login);
+      bytes += budget.bytesOf(next.message());
+      if (!shown.isEmpty() && bytes > budget.pageBytes()) {
+        last = before;
+        break;
+      }
+      shown.add(next);
+      before = message.message().id();
+    }
+    // The profile has a frame of its own, since it may be large.
+    return request.after().isEmpty()
+        ? new OkPayload.Exported(
+            Optional.of(profile(account)), List.of(), Optional.of(consistency.indexOf(0)))
+        : new OkPayload.Exported(
+            Optional.empty(),
+            shown,
+            page.more() ? Optional.of(consistency.indexOf(last)) : Optional.empty());
+  }
+
+  private long position(UserAdmin.ExportAccount request) throws RequestRefused {
+    if (request.after().isEmpty()) {
+      return 0;
+    }
+    return consistency
+        .idOf(request.after().get())
+        .orElseThrow(() ->
+            new RequestRefused(
+                ErrorCode.BAD_REQUEST,
+                "`after` is of another cluster: this one was restored; begin again without it"));
+  }
+
+  private OkPayload.ExportedAccount profile(Account account) {
+    return new OkPayload.ExportedAccount(
+        account.username(),
+        account.created(),
+        account.lastSeen(),
+        account.isDisabled(),
+        reads.preferences(account.id()),
+        reads.blocked(account.id()).stream().map(nameCache::accountName).toList(),
+        reads.roomsOf(account.id()).stream()
+            .flatMap(room -> reads.member(room, account.id()).stream())
+            .map(member ->
+                new OkPayload.ExportedRoom(
+                    nameCache.roomName(member.room()), RoomRoles.text(member.role())))
+            .toList());
+  }
+}

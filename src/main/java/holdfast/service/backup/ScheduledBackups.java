@@ -1,0 +1,259 @@
+package holdfast.service.backup;
+
+import holdfast.config.ServerConfig.BackupConfig;
+import holdfast.node.host.WorkerThread;
+import holdfast.node.host.Workers;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.SnapshotPart;
+import holdfast.storage.FileDirectory;
+import holdfast.storage.snapshot.BackupFile;
+import holdfast.storage.snapshot.SnapshotStore;
+import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Durations;
+import holdfast.util.FileOwner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes backups by the clock, on a thread of its own, when `BackupSchedule` says so. A backup that
+/// fails costs the server nothing; it is tried again.
+public final class ScheduledBackups {
+  private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
+
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+
+  /// How often the folder is read again: somebody may have deleted or added files.
+  private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
+
+  private static final Duration RETRY_AFTER = Duration.ofMinutes(10);
+
+  private final ServerId self;
+  private final Optional<BackupFolder> folder;
+  private final BackupSchedule schedule;
+  private final InstantSource clock;
+
+  /// Held while the store is read.
+  private final Semaphore reading = new Semaphore(1);
+
+  /// When the newest backup in the folder was begun, ms since the epoch; 0: there is none.
+  private volatile long last;
+
+  private volatile Optional<Condition> failure = Optional.empty();
+  private Optional<Workers.Worker> worker = Optional.empty();
+
+  /// @param config empty: this server makes no backups by the clock
+  public ScheduledBackups(
+      ServerId self, Optional<BackupConfig> config, String clusterName, InstantSource clock) {
+    this.self = self;
+    this.folder = config.map(given -> new BackupFolder(given, clusterName));
+    this.schedule =
+        new BackupSchedule(self, config.map(BackupConfig::hour).orElse(0), clock.millis());
+    this.clock = clock;
+    folder.ifPresent(this::look);
+  }
+
+  /// When the newest backup in this server's folder was begun, ms since the epoch; 0: there is
+  /// none; empty: it makes none. For any thread.
+  public Optional<Long> last() {
+    return folder.map(_ -> last);
+  }
+
+  /// Begins to watch the clock.
+  ///
+  /// @param suspects see `SnapshotManager.suspects`
+  public void start(
+      ClusterViews views,
+      SnapshotStore snapshots,
+      FileDirectory uploads,
+      Supplier<List<ServerId>> suspects) {
+    worker =
+        folder.map(found ->
+            WorkerThread.start("backup", new Watch(found, views, snapshots, uploads, suspects)));
+  }
+
+  /// Ends the thread, and waits until it has closed the store. It may still verify a copy.
+  public void close(Duration atMost) {
+    worker.ifPresent(Workers.Worker::end);
+    try {
+      if (!reading.tryAcquire(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
+        log.warn("the backup under way has not ended after {} ms", atMost.toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Warnings for STATUS. For any thread.
+  public List<String> warnings(ClusterView view) {
+    if (folder.isEmpty()) {
+      return List.of();
+    }
+    return Stream.concat(
+            failure.stream(), schedule.warning(clock.millis(), last, view.servers()).stream())
+        .map(Condition::text)
+        .toList();
+  }
+
+  private void look(BackupFolder found) {
+    try {
+      last = found.newest().map(Instant::toEpochMilli).orElse(0L);
+    } catch (IOException e) {
+      onFailure(e);
+    }
+  }
+
+  private void onFailure(Exception cause) {
+    String reason = cause instanceof IOException e ? FileOwner.sentence(e) : cause.getMessage();
+    warn(new Condition.BackupFailed(self, RETRY_AFTER, reason));
+  }
+
+  private void warn(Condition condition) {
+    failure = Optional.of(condition);
+    log.warn(condition.text());
+  }
+
+  private final class Watch implements Workers.Work {
+    private final BackupFolder files;
+    private final ClusterViews views;
+    private final SnapshotStore snapshots;
+    private final FileDirectory uploads;
+    private final Supplier<List<ServerId>> suspects;
+    private long lookedNanos = System.nanoTime();
+
+    Watch(
+        BackupFolder files,
+        ClusterViews views,
+        SnapshotStore snapshots,
+        FileDirectory uploads,
+        Supplier<List<ServerId>> suspects) {
+      this.suspects = suspects;
+      this.uploads = uploads;
+      this.files = files;
+      this.views = views;
+      this.snapshots = snapshots;
+    }
+
+    @Override
+    public long step() throws InterruptedException {
+      if (System.nanoTime() - lookedNanos >= LOOK_EVERY.toNanos()) {
+        look(files);
+        lookedNanos = System.nanoTime();
+      }
+      if (!isOurTurn()) {
+        return CHECK_EVERY.toNanos();
+      }
+      // It was another server's turn before the primary changed, and that one may have made it.
+      look(files);
+      if (!isOurTurn()) {
+        return CHECK_EVERY.toNanos();
+      }
+      try {
+        make();
+        return CHECK_EVERY.toNanos();
+      } catch (IOException | StoreException e) {
+        onFailure(e);
+        return RETRY_AFTER.toNanos();
+      }
+    }
+
+    private boolean isOurTurn() {
+      ClusterView view = views.current();
+      Optional<String> primary = ClusterViews.name(view.primary());
+      return view.clusterId().isPresent()
+          && schedule.isOurTurn(clock.millis(), last, primary, view.servers(), suspects.get());
+    }
+
+    private void make() throws InterruptedException, IOException, StoreException {
+      Instant begun = clock.instant();
+      long begunNanos = System.nanoTime();
+      Path file = files.file(begun);
+      files.create();
+      StateFile made = copy(file);
+      failure = Optional.empty();
+      last = begun.toEpochMilli();
+      log.info(
+          "backup {}: {} accounts and {} messages, verified, in {}",
+          file,
+          made.accounts(),
+          made.messages(),
+          Durations.text(System.nanoTime() - begunNanos));
+      files.prune();
+      addUploads(file);
+    }
+
+    /// The database is backed up by now, so a failure here is reported and not retried: the next
+    /// backup adds what is missing.
+    private void addUploads(Path backup) {
+      try {
+        int missing = files.addUploads(backup, uploads);
+        if (missing > 0) {
+          warn(new Condition.BackupLacksFiles(self, backup, missing));
+        }
+      } catch (IOException e) {
+        warn(new Condition.BackupFilesFailed(self, backup, FileOwner.sentence(e)));
+      }
+    }
+
+    private StateFile copy(Path file) throws InterruptedException, IOException, StoreException {
+      reading.acquire();
+      Reading store = new Reading(snapshots);
+      try {
+        return BackupFile.<InterruptedException>write(
+            files.draft(self.toString()), file, store::part, (_, _) -> {});
+      } finally {
+        store.close();
+      }
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// The store while it is read. Closed after the last part.
+  private final class Reading {
+    private final SnapshotStore snapshots;
+    private Optional<SnapshotStore.Source> source = Optional.empty();
+    private boolean isClosed;
+
+    Reading(SnapshotStore snapshots) {
+      this.snapshots = snapshots;
+    }
+
+    /// Reads a part, and pauses for as long as that took, to leave disk and processor to the
+    /// server.
+    SnapshotPart part(String reached) throws InterruptedException {
+      long begun = System.nanoTime();
+      if (source.isEmpty()) {
+        source = Optional.of(snapshots.source(0, false));
+      }
+      SnapshotPart part = source.get().next(reached, true).orElseThrow();
+      if (part.last()) {
+        close();
+      }
+      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begun);
+      return part;
+    }
+
+    void close() {
+      if (!isClosed) {
+        isClosed = true;
+        source.ifPresent(SnapshotStore.Source::close);
+        reading.release();
+      }
+    }
+  }
+}

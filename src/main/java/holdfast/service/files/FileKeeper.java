@@ -1,0 +1,572 @@
+package holdfast.service.files;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.StoredFile;
+import holdfast.node.ReadConsistency;
+import holdfast.node.host.Workers;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.FileDirectory;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.FileRows;
+import holdfast.storage.chat.FileRows.SentFile;
+import holdfast.util.LogThrottle;
+import holdfast.wire.peer.PeerFrame;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes this server's file directory match its database, on a thread of its own: fetches what is
+/// offered or lacking, deletes the files of deleted messages and those that were never sent, and
+/// verifies every copy once a month. It polls the database, so the replica thread does no work for
+/// it. Methods are for any thread, unless they are private.
+///
+/// One rule covers a new server, one that was away and one with a damaged copy: a *shard* of the
+/// directory is compared with the database whenever either may have changed.
+final class FileKeeper implements Workers.Work {
+  private static final Logger log = LoggerFactory.getLogger(FileKeeper.class);
+
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /// The pause before files that no server has are asked for again doubles up to this.
+  private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+  /// Files that lack for a shorter time are no reason for a warning.
+  private static final long LACKING_QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// Comparisons of all shards in the time for which an unsent file is kept: one per hour. A lease
+  /// lasts for one such interval.
+  private static final int SWEEPS = 24;
+
+  private static final int SHARDS = 256;
+  private static final long SCRUB_SHARD_MS = TimeUnit.DAYS.toMillis(30) / SHARDS;
+  private static final long SCRUB_BYTES_PER_SECOND = 5_000_000;
+
+  private static final int PAGE_ROWS = 500;
+  private static final int URGENT_MAX = 256;
+
+  /// Free space that files leave, in addition to twice the database: a snapshot must always fit.
+  private static final long RESERVE_BYTES = 1L << 30;
+
+  private static final int PIECE_BYTES_MIN = 4 << 10;
+
+  /// Pieces grow while one takes at most this much longer than the fastest. That bounds the time
+  /// for which a heartbeat or a log entry waits behind a piece.
+  private static final long PIECE_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final FileService.Settings settings;
+  private final FileDirectory directory;
+  private final Reads reads;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+  private final FilePeers peers;
+  private final LogThrottle failureLog = new LogThrottle(Duration.ofMinutes(1));
+
+  /// Shards to be compared with the database.
+  private final Set<String> dirty = ConcurrentHashMap.newKeySet();
+
+  /// Files that somebody waits for, with the server that has offered them.
+  private final Map<StoredFile, Optional<ServerId>> urgent = new ConcurrentHashMap<>();
+
+  /// Files on disk that no message names, with the begin of their lease, as System.nanoTime.
+  private final Map<StoredFile, Long> unsent = new ConcurrentHashMap<>();
+
+  /// Makes `lease` and the deletion of an unsent file exclude each other.
+  private final ReentrantLock leases = new ReentrantLock();
+
+  /// One download is verified at a time, so that they leave the other processors to the chat.
+  private final Semaphore hashing = new Semaphore(1, true);
+
+  /// The charge of the messages' files by shard, whether this server has them or not.
+  private final Map<String, Long> sentBytes = new ConcurrentHashMap<>();
+
+  /// What this server lacks of the files of all commands up to `asOf`.
+  private volatile PeerFrame.FileReport report = new PeerFrame.FileReport(0, 0);
+
+  private volatile List<String> warnings = List.of();
+
+  // The rest belongs to the keeper's thread.
+
+  /// Files of messages that this server lacks, the newest first. Bounded by the quota.
+  private final NavigableSet<Lacking> lacking =
+      new TreeSet<>(
+          Comparator.comparingLong(Lacking::message).reversed().thenComparing(l -> l.file().id()));
+
+  /// Lacking files that no linked server had when last asked.
+  private final List<Lacking> unavailable = new ArrayList<>();
+
+  private final Map<StoredFile, Fetch> fetches = new HashMap<>();
+  private final Deque<StoredFile> toScrub = new ArrayDeque<>();
+
+  /// Shards that commands up to this id have changed are in `dirty`, or are compared already.
+  private long followedId;
+
+  private List<ServerId> linked = List.of();
+  private Optional<ServerId> lastSource = Optional.empty();
+  private long pollDue = System.nanoTime();
+  private long sweepDue = pollDue;
+  private long retryDue = pollDue;
+  private long scrubDue = pollDue;
+  private long retryNanos = POLL_NANOS;
+  private long completeNanos = pollDue;
+  private long scrubbedSlot;
+
+  private record Lacking(long message, StoredFile file) {}
+
+  FileKeeper(
+      FileService.Settings settings,
+      Reads reads,
+      ReadConsistency consistency,
+      ClusterViews views,
+      FilePeers peers) {
+    this.settings = settings;
+    this.directory = FileDirectory.in(settings.dataDirectory());
+    this.reads = reads;
+    this.consistency = consistency;
+    this.views = views;
+    this.peers = peers;
+    this.scrubbedSlot = settings.clock().millis() / SCRUB_SHARD_MS;
+  }
+
+  /// Promises to keep the copy of `file` for an hour even if no message names it, which is time
+  /// enough for a SEND to be committed or lost. Returns false if there is no copy. Otherwise it is
+  /// durable.
+  boolean lease(StoredFile file) throws IOException {
+    leases.lock();
+    try {
+      if (!directory.has(file)) {
+        return false;
+      }
+      unsent.put(file, System.nanoTime());
+    } finally {
+      leases.unlock();
+    }
+    dirty.add(FileDirectory.shardOf(file.id()));
+    // The thread or the process that renamed the file may not have synced the directory.
+    directory.sync(file);
+    return true;
+  }
+
+  /// Fetches `file` before those that nobody waits for. The caller wakes the thread.
+  void hurry(StoredFile file, Optional<ServerId> offeredBy) {
+    if (urgent.size() < URGENT_MAX) {
+      urgent.merge(file, offeredBy, (before, now) -> now.or(() -> before));
+    }
+  }
+
+  /// Whether this server has an intact copy. A damaged one is set aside, and is fetched again.
+  boolean verify(StoredFile file) throws IOException {
+    if (directory.isIntact(file)) {
+      return true;
+    }
+    if (directory.markDamaged(file)) {
+      log.warn("{} is damaged: fetching it from another server", directory.path(file));
+      dirty.add(FileDirectory.shardOf(file.id()));
+    }
+    return false;
+  }
+
+  /// As `verify`, for a client's download. Downloads take turns, and other servers' fetches never
+  /// wait behind them.
+  boolean verifyInTurn(StoredFile file) throws IOException {
+    hashing.acquireUninterruptibly();
+    try {
+      return verify(file);
+    } finally {
+      hashing.release();
+    }
+  }
+
+  /// The files that are on disk and not sent.
+  List<StoredFile> unsent() {
+    return List.copyOf(unsent.keySet());
+  }
+
+  /// What the files of all messages count against the quota.
+  long sentBytes() {
+    return sentBytes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// Whether `bytes` more leave the space that the log and a snapshot need.
+  boolean hasRoom(long bytes) {
+    Path data = settings.dataDirectory();
+    long database = data.resolve("holdfast.db").toFile().length();
+    return data.toFile().getUsableSpace() - bytes >= RESERVE_BYTES + 2 * database;
+  }
+
+  PeerFrame.FileReport report() {
+    return report;
+  }
+
+  List<String> warnings() {
+    return warnings;
+  }
+
+  // ---- the keeper's thread
+
+  @Override
+  public long step() throws InterruptedException {
+    try {
+      if (isDue(pollDue)) {
+        poll();
+      }
+      boolean compared = compareNext();
+      boolean worked = fetchUrgent() || compared || fetchLacking() || scrubNext();
+      return worked ? 0 : Math.max(0, pollDue - System.nanoTime());
+    } catch (IOException | RuntimeException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        return OVER;
+      }
+      failureLog
+          .next(System.nanoTime())
+          .ifPresent(more -> log.warn("cannot maintain {}{}", directory.folder(), more, e));
+      close();
+      return FAILURE_PAUSE_NANOS;
+    }
+  }
+
+  private static boolean isDue(long nanos) {
+    return System.nanoTime() - nanos >= 0;
+  }
+
+  private void poll() throws IOException, InterruptedException {
+    pollDue = System.nanoTime() + POLL_NANOS;
+    long appliedId = reads.appliedId();
+    if (isDue(sweepDue)) {
+      dirty.addAll(reads.files(FileRows::prefixes));
+      dirty.addAll(directory.shards());
+      deleteExpired();
+      sweepDue = System.nanoTime() + leaseNanos();
+    } else if (appliedId != followedId) {
+      dirty.addAll(reads.files(rows -> rows.prefixesChangedAfter(followedId)));
+    }
+    followedId = appliedId;
+    retryUnavailable();
+    long slot = settings.clock().millis() / SCRUB_SHARD_MS;
+    if (slot != scrubbedSlot && toScrub.isEmpty()) {
+      // The shard follows from the clock, so restarts do not begin anew.
+      scrubbedSlot = slot;
+      toScrub.addAll(directory.list(HexFormat.of().toHexDigits((byte) (slot % SHARDS))));
+    }
+    publishReport();
+    warnings = presentWarnings();
+  }
+
+  private long leaseNanos() {
+    return settings.unsentKept().toNanos() / SWEEPS;
+  }
+
+  private void retryUnavailable() {
+    List<ServerId> now = peers.linked();
+    boolean hasNewPeer = !linked.containsAll(now);
+    linked = now;
+    if (hasNewPeer || unavailable.isEmpty()) {
+      retryNanos = POLL_NANOS;
+    }
+    if (hasNewPeer || (lacking.isEmpty() && isDue(retryDue))) {
+      lacking.addAll(unavailable);
+      unavailable.clear();
+      retryDue = System.nanoTime() + retryNanos;
+      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+    }
+  }
+
+  private void publishReport() {
+    if (dirty.isEmpty()) {
+      report = new PeerFrame.FileReport(followedId, lacking.size() + unavailable.size());
+    }
+  }
+
+  private List<String> presentWarnings() {
+    List<String> found = new ArrayList<>();
+    List<Lacking> all = new ArrayList<>(lacking);
+    all.addAll(unavailable);
+    boolean hasRoom = hasRoom(StoredFile.BYTES_MAX);
+    if (all.isEmpty()) {
+      completeNanos = System.nanoTime();
+    } else if (isDue(completeNanos + LACKING_QUIET_NANOS)) {
+      found.add(
+          String.format(
+              Locale.ROOT,
+              "server %s lacks %d file%s (%.1f MB), %s",
+              settings.self(),
+              all.size(),
+              all.size() == 1 ? "" : "s",
+              all.stream().mapToLong(one -> one.file().size()).sum() / 1e6,
+              unavailable.isEmpty() && hasRoom
+                  ? "and is fetching them"
+                  : "and cannot fetch them now"));
+    }
+    if (!hasRoom && !sentBytes.isEmpty()) {
+      found.add(
+          "server %s stores no more files: it keeps 1 GiB and twice its database free for the log"
+              .formatted(settings.self()));
+    }
+    if (views.current().isPrimary() && settings.isNearlyFull(sentBytes())) {
+      found.add(
+          "files use %d%% of files.limit: raise it on all servers"
+              .formatted(100 * sentBytes() / settings.limitBytes()));
+    }
+    return List.copyOf(found);
+  }
+
+  // ---- comparing with the database
+
+  private boolean compareNext() throws IOException {
+    Optional<String> shard = dirty.stream().findAny();
+    if (shard.isEmpty()) {
+      return false;
+    }
+    dirty.remove(shard.get());
+    try {
+      compare(shard.get());
+    } catch (IOException | RuntimeException e) {
+      dirty.add(shard.get());
+      throw e;
+    }
+    publishReport();
+    return true;
+  }
+
+  private void compare(String shard) throws IOException {
+    Map<String, SentFile> sent = sentFiles(shard);
+    for (StoredFile file : directory.list(shard)) {
+      SentFile row = sent.get(file.id());
+      if (row == null) {
+        unsent.putIfAbsent(file, System.nanoTime());
+      } else if (!row.live().equals(Optional.of(file))) {
+        // An id is sent once, so no other message can name this file.
+        directory.delete(file);
+      }
+    }
+    unsent.keySet().removeIf(file -> sent.containsKey(file.id()));
+    lacking.removeIf(one -> one.file().id().startsWith(shard));
+    unavailable.removeIf(one -> one.file().id().startsWith(shard));
+    long bytes = 0;
+    for (SentFile row : sent.values()) {
+      if (row.live().isPresent()) {
+        bytes += StoredFile.charge(row.live().get().size());
+        if (!directory.has(row.live().get())) {
+          lacking.add(new Lacking(row.message(), row.live().get()));
+        }
+      }
+    }
+    sentBytes.put(shard, bytes);
+    discardUnwanted();
+  }
+
+  private Map<String, SentFile> sentFiles(String shard) {
+    Map<String, SentFile> sent = new HashMap<>();
+    List<SentFile> page = List.of();
+    do {
+      String after = page.isEmpty() ? "" : page.getLast().id();
+      page = reads.files(rows -> rows.page(shard, after, PAGE_ROWS));
+      page.forEach(row -> sent.put(row.id(), row));
+    } while (page.size() == PAGE_ROWS);
+    return sent;
+  }
+
+  /// Deletes files that were uploaded a day ago and never sent. That this server knows no message
+  /// proves nothing by itself: the SEND may be in a log that it lacks, or in another timeline.
+  private void deleteExpired() throws IOException, InterruptedException {
+    List<StoredFile> expired = unsent().stream().filter(this::isExpired).toList();
+    if (expired.isEmpty()) {
+      return;
+    }
+    try {
+      consistency.confirm(ReadConsistency.CATCH_UP);
+    } catch (RequestRefused e) {
+      log.debug("unsent files are kept: {}", e.getMessage());
+      return;
+    }
+    if (views.hasRescuedWrites() || reads.files(rows -> rows.mayReplay(views.time()))) {
+      return;
+    }
+    for (StoredFile file : expired) {
+      if (!reads.files(rows -> rows.isSent(file.id()))) {
+        deleteUnlessLeased(file);
+      }
+    }
+  }
+
+  /// Leases use the monotonic clock, so a wrong wall clock deletes no file that is being sent.
+  private boolean isExpired(StoredFile file) {
+    return isDue(unsent.getOrDefault(file, System.nanoTime()) + leaseNanos())
+        && directory.written(file).plus(settings.unsentKept()).isBefore(settings.clock().instant());
+  }
+
+  private void deleteUnlessLeased(StoredFile file) throws IOException {
+    leases.lock();
+    try {
+      if (isExpired(file)) {
+        directory.delete(file);
+        unsent.remove(file);
+      }
+    } finally {
+      leases.unlock();
+    }
+  }
+
+  private boolean scrubNext() throws IOException {
+    if (toScrub.isEmpty() || !isDue(scrubDue)) {
+      return false;
+    }
+    StoredFile file = toScrub.remove();
+    verify(file);
+    long pause = TimeUnit.SECONDS.toNanos(file.size()) / SCRUB_BYTES_PER_SECOND;
+    scrubDue = Math.max(scrubDue, System.nanoTime() - POLL_NANOS) + pause;
+    return true;
+  }
+
+  // ---- fetching
+
+  /// Fetches a piece of the urgent file with the fewest bytes left, so that a screenshot does not
+  /// wait for a large file.
+  private boolean fetchUrgent() throws IOException, InterruptedException {
+    Optional<StoredFile> next =
+        urgent.keySet().stream().min(Comparator.comparingLong(this::bytesLeft));
+    if (next.isEmpty()) {
+      return false;
+    }
+    StoredFile file = next.get();
+    Optional<ServerId> offeredBy = urgent.get(file);
+    if (!fetchPiece(file, offeredBy)) {
+      urgent.remove(file);
+      if (lease(file)) {
+        offeredBy.ifPresent(peer -> peers.send(peer, new PeerFrame.FileHeld(file)));
+      }
+    }
+    return true;
+  }
+
+  private long bytesLeft(StoredFile file) {
+    return file.size() - (fetches.containsKey(file) ? fetches.get(file).draft.length() : 0);
+  }
+
+  private boolean fetchLacking() throws IOException, InterruptedException {
+    if (lacking.isEmpty()) {
+      return false;
+    }
+    Lacking next = lacking.getFirst();
+    if (!fetchPiece(next.file(), Optional.empty())) {
+      lacking.remove(next);
+      if (!directory.has(next.file())) {
+        unavailable.add(next);
+      }
+      publishReport();
+    }
+    return true;
+  }
+
+  /// Fetches one piece; only one is on its way to this server at a time. Returns false when the
+  /// fetch has ended, with or without a copy.
+  private boolean fetchPiece(StoredFile file, Optional<ServerId> offeredBy)
+      throws IOException, InterruptedException {
+    if (!fetches.containsKey(file)) {
+      if (directory.has(file) || !hasRoom(file.size()) || peers.linked().isEmpty()) {
+        return false;
+      }
+      fetches.put(file, new Fetch(file, offeredBy.or(() -> lastSource)));
+    }
+    if (fetches.get(file).advance()) {
+      return true;
+    }
+    fetches.remove(file).draft.discard();
+    return false;
+  }
+
+  /// Ends the fetches of files whose messages were deleted meanwhile.
+  private void discardUnwanted() {
+    Set<StoredFile> unwanted = new HashSet<>(fetches.keySet());
+    unwanted.removeAll(urgent.keySet());
+    if (!unwanted.isEmpty()) {
+      lacking.forEach(one -> unwanted.remove(one.file()));
+      unwanted.forEach(file -> fetches.remove(file).draft.discard());
+    }
+  }
+
+  /// The transfer of one file, from one source after the other.
+  private final class Fetch {
+    private final StoredFile file;
+    private final Deque<ServerId> sources = new ArrayDeque<>(peers.linked());
+    private FileDirectory.Draft draft = directory.draft();
+    private int pieceBytes = PIECE_BYTES_MIN;
+    private long fastestNanos = Long.MAX_VALUE;
+
+    Fetch(StoredFile file, Optional<ServerId> preferred) throws IOException {
+      this.file = file;
+      preferred.filter(sources::remove).ifPresent(sources::addFirst);
+    }
+
+    /// Returns false when the file is complete, or no source is left.
+    boolean advance() throws IOException, InterruptedException {
+      if (sources.isEmpty()) {
+        return false;
+      }
+      long begun = System.nanoTime();
+      Optional<byte[]> piece = peers.piece(sources.element(), file, draft.length(), pieceBytes);
+      if (piece.isEmpty()) {
+        return nextSource();
+      }
+      adaptPieceSize(System.nanoTime() - begun);
+      draft.append(piece.get());
+      if (draft.length() < file.size()) {
+        return true;
+      }
+      if (draft.complete(file)) {
+        lastSource = Optional.of(sources.element());
+        return false;
+      }
+      log.warn("file {} from server {} has a wrong SHA-256", file.id(), sources.element());
+      draft.discard();
+      draft = directory.draft();
+      return nextSource();
+    }
+
+    private boolean nextSource() {
+      sources.remove();
+      pieceBytes = PIECE_BYTES_MIN;
+      fastestNanos = Long.MAX_VALUE;
+      return !sources.isEmpty();
+    }
+
+    private void adaptPieceSize(long tookNanos) {
+      fastestNanos = Math.min(fastestNanos, tookNanos);
+      boolean isQuick = tookNanos - fastestNanos <= PIECE_DELAY_NANOS_MAX;
+      pieceBytes =
+          Math.clamp(
+              isQuick ? pieceBytes * 3L / 2 : pieceBytes * 2L / 3,
+              PIECE_BYTES_MIN,
+              ClientRequest.PIECE_BYTES_MAX);
+    }
+  }
+
+  /// Discards the drafts.
+  @Override
+  public void close() {
+    fetches.values().forEach(fetch -> fetch.draft.discard());
+    fetches.clear();
+  }
+}

@@ -1,0 +1,174 @@
+package holdfast.service.files;
+
+import holdfast.chat.model.StoredFile;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.Membership.JointMembership;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.peer.PeerFrame;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/// Asks the other servers about files and waits for their answers. Frames may be lost, so every
+/// question is repeated, or fails after a timeout. Thread-safe.
+final class FilePeers {
+  /// How long FILE_HELD counts. The sender keeps the file much longer: see `FileKeeper.lease`.
+  private static final long HELD_VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /// Pause before a question is repeated.
+  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(3);
+
+  private final ServerId self;
+  private final ClusterViews views;
+  private final FileService.Links links;
+
+  // Guarded by `this`.
+  private final Map<StoredFile, Offer> offers = new HashMap<>();
+  private final Map<ServerId, PeerFrame.FileReport> reports = new HashMap<>();
+  private final Map<ServerId, PeerFrame.FilePiece> pieces = new HashMap<>();
+
+  /// A file that this server has and offers to the others.
+  private static final class Offer {
+    final long begunNanos = System.nanoTime();
+
+    /// The servers that have confirmed a durable copy since `begunNanos`.
+    final Set<ServerId> holders = new HashSet<>();
+
+    long sentNanos = begunNanos - REPEAT_NANOS;
+  }
+
+  FilePeers(ServerId self, ClusterViews views, FileService.Links links) {
+    this.self = self;
+    this.views = views;
+    this.links = links;
+  }
+
+  /// The other members that can be asked now.
+  List<ServerId> linked() {
+    return views.current().views().members().stream()
+        .map(Member::id)
+        .filter(id -> !id.equals(self) && links.isLinked(id))
+        .toList();
+  }
+
+  void send(ServerId to, PeerFrame.FileFrame frame) {
+    links.send(to, frame);
+  }
+
+  // ---- copies
+
+  /// Offers a file of which this server has a durable copy, and waits until a majority of the
+  /// voters has one, or until `deadlineNanos`.
+  FileService.Copies replicate(StoredFile file, long deadlineNanos) throws InterruptedException {
+    while (true) {
+      for (ServerId peer : dueOffers(file)) {
+        links.send(peer, new PeerFrame.FileOffer(file));
+      }
+      long leftNanos = deadlineNanos - System.nanoTime();
+      await(() -> copies(file).isMajority(), Math.min(leftNanos, REPEAT_NANOS));
+      FileService.Copies copies = copies(file);
+      if (copies.isMajority() || leftNanos <= REPEAT_NANOS) {
+        return copies;
+      }
+    }
+  }
+
+  /// The servers to which `file` must be offered now.
+  private synchronized List<ServerId> dueOffers(StoredFile file) {
+    long now = System.nanoTime();
+    offers.values().removeIf(offer -> now - offer.begunNanos > HELD_VALID_NANOS);
+    Offer offer = offers.computeIfAbsent(file, _ -> new Offer());
+    offer.holders.add(self);
+    if (now - offer.sentNanos < REPEAT_NANOS) {
+      return List.of();
+    }
+    offer.sentNanos = now;
+    return linked().stream().filter(peer -> !offer.holders.contains(peer)).toList();
+  }
+
+  /// While the voters change, a file needs a majority of both lists, as a commit does.
+  private synchronized FileService.Copies copies(StoredFile file) {
+    Set<ServerId> holders = offers.containsKey(file) ? offers.get(file).holders : Set.of(self);
+    JointMembership lists = views.current().views();
+    FileService.Copies before = count(holders, lists.before());
+    return before.isMajority() ? count(holders, lists.latest()) : before;
+  }
+
+  private static FileService.Copies count(Set<ServerId> holders, Membership members) {
+    return new FileService.Copies(
+        (int) holders.stream().filter(members::counts).count(), members.quorum());
+  }
+
+  synchronized void onHeld(ServerId from, StoredFile file) {
+    if (offers.containsKey(file)) {
+      offers.get(file).holders.add(from);
+      notifyAll();
+    }
+  }
+
+  // ---- pieces
+
+  /// Fetches up to `length` bytes. Empty if `source` has no intact copy or does not answer. For one
+  /// thread.
+  Optional<byte[]> piece(ServerId source, StoredFile file, long at, int length)
+      throws InterruptedException {
+    synchronized (this) {
+      pieces.clear();
+    }
+    links.send(source, new PeerFrame.FileAsk(file, at, length));
+    await(() -> arrived(source, file, at).isPresent(), PIECE_TIMEOUT.toNanos());
+    return arrived(source, file, at).filter(bytes -> bytes.length > 0);
+  }
+
+  private synchronized Optional<byte[]> arrived(ServerId source, StoredFile file, long at) {
+    return Optional.ofNullable(pieces.get(source))
+        .filter(piece -> piece.file().equals(file) && piece.at() == at)
+        .map(PeerFrame.FilePiece::bytes);
+  }
+
+  synchronized void onPiece(ServerId from, PeerFrame.FilePiece piece) {
+    pieces.put(from, piece);
+    notifyAll();
+  }
+
+  // ---- reports
+
+  /// Asks `peer` what it lacks. Empty if it does not answer in time.
+  Optional<PeerFrame.FileReport> report(ServerId peer) throws InterruptedException {
+    synchronized (this) {
+      reports.remove(peer);
+    }
+    if (links.isLinked(peer)) {
+      links.send(peer, new PeerFrame.FileQuery());
+      await(() -> reports.containsKey(peer), PIECE_TIMEOUT.toNanos());
+    }
+    synchronized (this) {
+      return Optional.ofNullable(reports.get(peer));
+    }
+  }
+
+  synchronized void onReport(ServerId from, PeerFrame.FileReport report) {
+    reports.put(from, report);
+    notifyAll();
+  }
+
+  private synchronized void await(BooleanSupplier condition, long nanos)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + nanos;
+    for (long left = nanos;
+        left > 0 && !condition.getAsBoolean();
+        left = deadline - System.nanoTime()) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+  }
+}

@@ -1,0 +1,386 @@
+package holdfast.service.files;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.StoredFile;
+import holdfast.node.ReadConsistency;
+import holdfast.node.host.WorkerThread;
+import holdfast.node.host.Workers;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.FileDirectory;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.FileRows;
+import holdfast.util.FileOwner;
+import holdfast.wire.peer.PeerFrame;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The files of one server: takes uploads, replicates them to a majority before their message is
+/// proposed, and answers the other servers. Thread-safe; most methods block the calling (virtual)
+/// thread.
+public final class FileService {
+  /// The type of everything that is not known to be a picture.
+  public static final String OTHER_TYPE = "application/octet-stream";
+
+  private static final Logger log = LoggerFactory.getLogger(FileService.class);
+
+  /// The pictures that browsers show and never execute, by their first bytes.
+  private static final Map<String, Pattern> PICTURE_TYPES =
+      Map.of(
+          "image/png", Pattern.compile("\\x89PNG\r\n\\x1a\n"),
+          "image/jpeg", Pattern.compile("\\xff\\xd8\\xff"),
+          "image/gif", Pattern.compile("GIF8[79]a"),
+          "image/webp", Pattern.compile("RIFF....WEBP", Pattern.DOTALL));
+
+  private static final int SIGNATURE_BYTES = 12;
+
+  /// How long UPLOAD waits for a majority before it reports how far it is.
+  private static final Duration UPLOAD_WAIT = Duration.ofSeconds(1);
+
+  /// How long SEND waits for a majority. Later writes of its connection wait, too.
+  private static final Duration SEND_WAIT = Duration.ofSeconds(2);
+
+  /// How long a download waits for this server to fetch the file.
+  private static final Duration FETCH_WAIT = Duration.ofSeconds(10);
+
+  /// How long a removal waits for the other servers to fetch the newest files.
+  private static final Duration REMOVAL_WAIT = Duration.ofSeconds(3);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  /// Questions of other servers that are answered at a time. Further ones are dropped.
+  private static final int ANSWERS_MAX = 64;
+
+  private static final int NEARLY_FULL_PERCENT = 80;
+
+  private final Settings settings;
+  private final FileDirectory directory;
+  private final Reads reads;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+  private final FilePeers peers;
+  private final FileKeeper keeper;
+  private final Uploads uploads;
+  private final Semaphore answerSlots = new Semaphore(ANSWERS_MAX);
+  private volatile Optional<Workers.Worker> worker = Optional.empty();
+
+  /// The settings of a server's files.
+  ///
+  /// @param limitBytes from `files.limit`; 0: no uploads
+  /// @param unsentKept how long a file is kept that no message names
+  public record Settings(
+      ServerId self,
+      Path dataDirectory,
+      long limitBytes,
+      Duration unsentKept,
+      InstantSource clock) {
+    boolean isNearlyFull(long bytes) {
+      return limitBytes > 0 && 100 * bytes >= NEARLY_FULL_PERCENT * limitBytes;
+    }
+  }
+
+  /// The links to the other servers.
+  public interface Links {
+    /// Whether there is a link to `peer`.
+    boolean isLinked(ServerId peer);
+
+    /// Sends a frame at once, if `isLinked`. Never blocks.
+    void send(ServerId peer, PeerFrame.FileFrame frame);
+  }
+
+  /// How many voters have confirmed a durable copy, and how many must.
+  record Copies(int held, int needed) {
+    boolean isMajority() {
+      return held >= needed;
+    }
+  }
+
+  /// The answer to an UPLOAD whose piece is stored.
+  public interface Receipt {
+    /// Returns the answer. For a complete file, waits up to a second for a majority.
+    OkPayload.Uploaded await() throws InterruptedException;
+  }
+
+  public FileService(
+      Settings settings,
+      Reads reads,
+      ReadConsistency consistency,
+      ClusterViews views,
+      Links links) {
+    this.settings = settings;
+    this.directory = FileDirectory.in(settings.dataDirectory());
+    this.reads = reads;
+    this.consistency = consistency;
+    this.views = views;
+    this.peers = new FilePeers(settings.self(), views, links);
+    this.keeper = new FileKeeper(settings, reads, consistency, views, peers);
+    this.uploads = new Uploads(settings, reads, views, keeper);
+  }
+
+  /// Starts the keeper's thread. Call it before clients can connect.
+  public void start() throws IOException {
+    directory.deleteDrafts();
+    worker = Optional.of(WorkerThread.start("files", keeper));
+  }
+
+  public void close() {
+    worker.ifPresent(running -> running.close(CLOSE_MAX));
+  }
+
+  /// Warnings for STATUS. Does not block.
+  public List<String> warnings() {
+    return keeper.warnings();
+  }
+
+  // ---- clients
+
+  /// Stores the piece of an UPLOAD.
+  public Receipt upload(long account, ClientRequest.Upload request) throws RequestRefused {
+    Uploads.Progress progress;
+    try {
+      progress =
+          uploads.append(account, request.file(), request.size(), request.at(), request.piece());
+    } catch (IOException e) {
+      throw diskFailure(e);
+    }
+    return () -> {
+      int quorum = views.current().membership().quorum();
+      boolean isSent = progress.held() == request.size();
+      Copies copies =
+          progress.complete().isPresent()
+              ? peers.replicate(progress.complete().get(), deadline(UPLOAD_WAIT))
+              : new Copies(isSent ? quorum : 0, quorum);
+      return new OkPayload.Uploaded(
+          progress.held(), ClientRequest.PIECE_BYTES_MAX, copies.held(), copies.needed());
+    };
+  }
+
+  /// Describes the files of a SEND by `account`. Returns when a majority of the voters has them on
+  /// disk, and has promised to keep them until the message is committed.
+  public List<Attachment> attach(long account, List<ClientRequest.SentFile> files)
+      throws RequestRefused, InterruptedException {
+    List<Attachment> attachments = new ArrayList<>();
+    try {
+      for (ClientRequest.SentFile file : files) {
+        attachments.add(attachment(account, file));
+      }
+    } catch (IOException e) {
+      throw diskFailure(e);
+    }
+    List<StoredFile> all = Attachment.stored(attachments);
+    long deadline = deadline(SEND_WAIT);
+    for (StoredFile file : all) {
+      // Offers all files first, so that they need one round trip together.
+      peers.replicate(file, System.nanoTime());
+    }
+    for (StoredFile file : all) {
+      Copies copies = peers.replicate(file, deadline);
+      if (!copies.isMajority()) {
+        throw new RequestRefused(
+            ErrorCode.BUSY,
+            "not done: file %s is on %d of the %d servers needed; repeat the request"
+                .formatted(file.id(), copies.held(), copies.needed()));
+      }
+    }
+    return attachments;
+  }
+
+  private Attachment attachment(long account, ClientRequest.SentFile file)
+      throws RequestRefused, IOException {
+    StoredFile content = uploaded(account, file.file());
+    String type = typeOf(content);
+    Optional<StoredFile> preview = Optional.empty();
+    if (file.preview().isPresent()) {
+      preview = Optional.of(uploaded(account, file.preview().get()));
+      if (type.equals(OTHER_TYPE) || typeOf(preview.get()).equals(OTHER_TYPE)) {
+        throw new RequestRefused(
+            ErrorCode.BAD_REQUEST, "only a picture has a `preview`, which is a picture, too");
+      }
+    }
+    return new Attachment(content, file.name(), type, preview, file.width(), file.height());
+  }
+
+  private StoredFile uploaded(long account, String id) throws RequestRefused, IOException {
+    if (reads.files(rows -> rows.isSent(id))) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, Attachment.SENT_ALREADY);
+    }
+    Optional<StoredFile> file = directory.find(id, account);
+    if (file.isEmpty() || !keeper.lease(file.get())) {
+      throw new RequestRefused(
+          ErrorCode.FILE_MISSING,
+          "this server has no complete file %s of yours; UPLOAD it here".formatted(id));
+    }
+    return file.get();
+  }
+
+  /// The media type of a file that this server has. Its first bytes decide, never the sender.
+  public String typeOf(StoredFile file) throws IOException {
+    String begin =
+        new String(directory.read(file, 0, SIGNATURE_BYTES), StandardCharsets.ISO_8859_1);
+    return PICTURE_TYPES.entrySet().stream()
+        .filter(type -> type.getValue().matcher(begin).lookingAt())
+        .map(Map.Entry::getKey)
+        .findAny()
+        .orElse(OTHER_TYPE);
+  }
+
+  /// The verified copy of a message's file. Fetches it first if it is missing or damaged here.
+  /// Empty if that takes too long.
+  public Optional<Path> verified(StoredFile file) throws IOException, InterruptedException {
+    if (!keeper.verifyInTurn(file)) {
+      long deadline = deadline(FETCH_WAIT);
+      while (!directory.has(file)) {
+        if (System.nanoTime() - deadline >= 0) {
+          return Optional.empty();
+        }
+        hurry(file, Optional.empty());
+        Thread.sleep(POLL);
+      }
+    }
+    return Optional.of(directory.path(file));
+  }
+
+  private void hurry(StoredFile file, Optional<ServerId> offeredBy) {
+    keeper.hurry(file, offeredBy);
+    worker.ifPresent(Workers.Worker::wake);
+  }
+
+  private RequestRefused diskFailure(IOException e) {
+    log.warn("cannot store a file in {}: {}", directory.folder(), FileOwner.sentence(e));
+    return new RequestRefused(ErrorCode.INTERNAL, "the file cannot be stored; see the server log");
+  }
+
+  private static long deadline(Duration within) {
+    return System.nanoTime() + within.toNanos();
+  }
+
+  // ---- operators
+
+  /// Reads a piece for a backup or another server. Empty if there is no copy, or it is damaged.
+  public byte[] piece(StoredFile file, long at, int length) {
+    try {
+      boolean isThere = at == 0 ? keeper.verify(file) : directory.has(file);
+      return isThere
+          ? directory.read(file, at, Math.min(length, ClientRequest.PIECE_BYTES_MAX))
+          : new byte[0];
+    } catch (IOException e) {
+      log.warn("cannot read {}: {}", directory.path(file), FileOwner.sentence(e));
+      return new byte[0];
+    }
+  }
+
+  /// Refuses to remove the member `leaving` unless a majority of the other voters has every file.
+  public void checkRemoval(ServerId leaving) throws RequestRefused, InterruptedException {
+    Membership before = views.current().membership();
+    Membership after = before.without(leaving);
+    if (before.member(leaving).isEmpty() || after.voters().isEmpty() || !hasFiles()) {
+      return;
+    }
+    long asOf = reads.appliedId();
+    long deadline = deadline(REMOVAL_WAIT);
+    while (true) {
+      List<String> gaps = new ArrayList<>();
+      for (ServerId voter : after.voters()) {
+        gapOf(voter, asOf).ifPresent(gaps::add);
+      }
+      if (after.voters().size() - gaps.size() >= after.quorum()) {
+        return;
+      }
+      if (System.nanoTime() - deadline >= 0) {
+        throw new RequestRefused(
+            ErrorCode.BAD_REQUEST,
+            "not done: server %s may have the last copy of a file: %s. Repeat the command when `status` shows no lacking files, or accept the loss with --lose-files"
+                .formatted(leaving, String.join(", ", gaps)));
+      }
+      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+    }
+  }
+
+  /// Without a primary the local copy decides: the removal then fails for a better reason.
+  private boolean hasFiles() throws InterruptedException {
+    if (views.current().primary().isPresent()) {
+      try {
+        consistency.confirm(ReadConsistency.CATCH_UP);
+      } catch (RequestRefused e) {
+        log.debug("no read index before a removal: {}", e.getMessage());
+      }
+    }
+    return !reads.files(FileRows::prefixes).isEmpty();
+  }
+
+  /// Why `server` is not known to have the files of all commands up to `asOf`.
+  private Optional<String> gapOf(ServerId server, long asOf) throws InterruptedException {
+    Optional<PeerFrame.FileReport> report =
+        server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);
+    if (report.isEmpty()) {
+      return Optional.of("server %s does not answer".formatted(server));
+    }
+    long lacking = report.get().lacking();
+    if (lacking > 0) {
+      return Optional.of(
+          "server %s lacks %d file%s".formatted(server, lacking, lacking == 1 ? "" : "s"));
+    }
+    return Optional.of("server %s has not caught up".formatted(server))
+        .filter(_ -> report.get().asOf() < asOf);
+  }
+
+  // ---- other servers
+
+  /// Handles a frame on the replica thread. What needs the disk runs on a virtual thread.
+  public void onFrame(ServerId from, PeerFrame.FileFrame frame) {
+    switch (frame) {
+      case PeerFrame.FileOffer(StoredFile file) -> answer(() -> onOffer(from, file));
+      case PeerFrame.FileHeld(StoredFile file) -> peers.onHeld(from, file);
+      case PeerFrame.FileAsk(StoredFile file, long at, int length) ->
+          answer(
+              () -> peers.send(from, new PeerFrame.FilePiece(file, at, piece(file, at, length))));
+      case PeerFrame.FilePiece piece -> peers.onPiece(from, piece);
+      case PeerFrame.FileQuery _ -> answer(() -> peers.send(from, keeper.report()));
+      case PeerFrame.FileReport report -> peers.onReport(from, report);
+    }
+  }
+
+  private void answer(Runnable work) {
+    if (worker.isPresent() && answerSlots.tryAcquire()) {
+      Thread.ofVirtual()
+          .name("file-answer")
+          .start(() -> {
+            try {
+              work.run();
+            } finally {
+              answerSlots.release();
+            }
+          });
+    }
+  }
+
+  private void onOffer(ServerId from, StoredFile file) {
+    try {
+      if (keeper.lease(file)) {
+        peers.send(from, new PeerFrame.FileHeld(file));
+      } else {
+        hurry(file, Optional.of(from));
+      }
+    } catch (IOException e) {
+      log.warn("cannot sync {}: {}", directory.path(file), FileOwner.sentence(e));
+    }
+  }
+}

@@ -1,0 +1,252 @@
+package holdfast.service.files;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.StoredFile;
+import holdfast.node.status.ClusterViews;
+import holdfast.storage.FileDirectory;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.FileRows;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The uploads under way at this server, and the quotas. An upload counts with its full size from
+/// its first piece on. Servers check the quotas independently, so uploads at the same moment can
+/// exceed them slightly. Thread-safe.
+final class Uploads {
+  private static final long ACCOUNT_DAY_BYTES_MAX = 200L << 20;
+
+  /// One account may use this fraction (1/n) of the limit.
+  private static final int ACCOUNT_SHARE = 10;
+
+  /// Uploads of one account under way. A further one ends the one that has been idle longest.
+  private static final int ACCOUNT_UPLOADS_MAX = 4;
+
+  /// Files that one account has uploaded within a day and not sent.
+  private static final int ACCOUNT_UNSENT_MAX = 200;
+
+  /// With this many uploads and unsent files in all, uninvited accounts may have only a few.
+  private static final int UNINVITED_PENDING_MAX = 10_000;
+
+  /// The files of one message, with their previews.
+  private static final int CROWDED_UNSENT_MAX = 20;
+
+  private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+  private final FileService.Settings settings;
+  private final FileDirectory directory;
+  private final Reads reads;
+  private final ClusterViews views;
+  private final FileKeeper keeper;
+  private final Map<Key, Upload> uploads = new ConcurrentHashMap<>();
+
+  /// Makes checking the quotas and counting the new upload one step.
+  private final ReentrantLock admission = new ReentrantLock();
+
+  private record Key(long account, String id) {}
+
+  /// An account can send pieces of one file on several connections: the draft is guarded by `this`.
+  private static final class Upload {
+    final long size;
+    final FileDirectory.Draft draft;
+    volatile long activeNanos = System.nanoTime();
+
+    Upload(long size, FileDirectory.Draft draft) {
+      this.size = size;
+      this.draft = draft;
+    }
+  }
+
+  /// How far an upload is.
+  ///
+  /// @param held bytes that this server has
+  /// @param complete the file, once all of it is on this server's disk
+  record Progress(long held, Optional<StoredFile> complete) {}
+
+  Uploads(FileService.Settings settings, Reads reads, ClusterViews views, FileKeeper keeper) {
+    this.settings = settings;
+    this.directory = FileDirectory.in(settings.dataDirectory());
+    this.reads = reads;
+    this.views = views;
+    this.keeper = keeper;
+  }
+
+  /// Appends `piece` if the upload has got exactly as far as `at`. Other pieces are ignored, so a
+  /// repeat is harmless.
+  Progress append(long account, String id, long size, long at, byte[] piece)
+      throws RequestRefused, IOException {
+    Key key = new Key(account, id);
+    Upload upload = uploads.get(key);
+    if (upload == null) {
+      Optional<StoredFile> stored = directory.find(id, account);
+      if (stored.isPresent()) {
+        requireSize(stored.get().size(), size);
+        return new Progress(size, stored);
+      }
+      if (reads.files(rows -> rows.isSent(id))) {
+        // A repeated SEND needs no bytes, and any other is refused.
+        return new Progress(size, Optional.empty());
+      }
+      upload = begin(key, size);
+    }
+    requireSize(upload.size, size);
+    try {
+      return append(key, upload, at, piece);
+    } catch (IOException e) {
+      end(key);
+      throw e;
+    }
+  }
+
+  private Progress append(Key key, Upload upload, long at, byte[] piece) throws IOException {
+    synchronized (upload) {
+      FileDirectory.Draft draft = upload.draft;
+      upload.activeNanos = System.nanoTime();
+      if (!upload.equals(uploads.get(key))) {
+        // Completed or ended meanwhile: the next request finds out which.
+        return new Progress(0, Optional.empty());
+      }
+      if (at == draft.length()) {
+        draft.append(piece);
+      }
+      if (draft.length() < upload.size) {
+        return new Progress(draft.length(), Optional.empty());
+      }
+      StoredFile file = new StoredFile(key.id(), key.account(), upload.size, draft.sha256Hex());
+      draft.complete(file);
+      keeper.lease(file);
+      uploads.remove(key);
+      return new Progress(upload.size, Optional.of(file));
+    }
+  }
+
+  private static void requireSize(long known, long size) throws RequestRefused {
+    if (known != size) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "this `file` was begun with a `size` of %d; choose a new id".formatted(known));
+    }
+  }
+
+  private Upload begin(Key key, long size) throws RequestRefused, IOException {
+    Account account = reads.account(key.account()).orElseThrow();
+    if (account.isGuest() || account.isDeleted()) {
+      throw new RequestRefused(ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
+    }
+    long dayAgo = views.time() - TimeUnit.DAYS.toMillis(1);
+    FileRows.Usage usage = reads.files(rows -> rows.usage(account.id(), dayAgo));
+    List<StoredFile> unsent = unsentOf(account.id());
+    admission.lock();
+    try {
+      Upload upload = uploads.get(key);
+      if (upload == null) {
+        endIdle(account.id());
+        checkQuotas(account, usage, unsent, StoredFile.charge(size));
+        upload = new Upload(size, directory.draft());
+        uploads.put(key, upload);
+      }
+      return upload;
+    } finally {
+      admission.unlock();
+    }
+  }
+
+  /// What the account has uploaded and not sent. The keeper learns of a SEND up to a second late.
+  private List<StoredFile> unsentOf(long account) {
+    List<StoredFile> own =
+        keeper.unsent().stream()
+            .filter(file -> file.account() == account && directory.has(file))
+            .toList();
+    return reads.files(rows -> own.stream().filter(file -> !rows.isSent(file.id())).toList());
+  }
+
+  private void endIdle(long account) {
+    long now = System.nanoTime();
+    List<Map.Entry<Key, Long>> own = new ArrayList<>();
+    uploads.forEach((key, upload) -> {
+      long idleNanos = now - upload.activeNanos;
+      if (idleNanos > IDLE_NANOS_MAX) {
+        end(key);
+      } else if (key.account() == account) {
+        own.add(Map.entry(key, idleNanos));
+      }
+    });
+    if (own.size() >= ACCOUNT_UPLOADS_MAX) {
+      end(own.stream().max(Comparator.comparing(Map.Entry::getValue)).orElseThrow().getKey());
+    }
+  }
+
+  private void end(Key key) {
+    Upload upload = uploads.remove(key);
+    if (upload != null) {
+      synchronized (upload) {
+        upload.draft.discard();
+      }
+    }
+  }
+
+  /// Bytes and number of files that are uploaded, or are being uploaded, and not sent.
+  private static final class Pending {
+    long bytes;
+    int files;
+
+    void add(long size) {
+      bytes += StoredFile.charge(size);
+      files++;
+    }
+  }
+
+  private void checkQuotas(
+      Account account, FileRows.Usage usage, List<StoredFile> unsent, long bytes)
+      throws RequestRefused {
+    Pending all = new Pending();
+    Pending own = new Pending();
+    uploads.forEach((key, upload) -> {
+      all.add(upload.size);
+      if (key.account() == account.id()) {
+        own.add(upload.size);
+      }
+    });
+    long unwritten = all.bytes;
+    keeper.unsent().forEach(file -> all.add(file.size()));
+    // Older files stay while their lease is renewed or a member is outside. They count against the
+    // account's share, but not against its day.
+    Instant recent = settings.clock().instant().minus(settings.unsentKept());
+    Pending older = new Pending();
+    unsent.forEach(
+        file -> (directory.written(file).isAfter(recent) ? own : older).add(file.size()));
+    long total = keeper.sentBytes() + all.bytes + bytes;
+    refuseIf(settings.limitBytes() == 0, "files are turned off here");
+    refuseIf(
+        total > settings.limitBytes() || !keeper.hasRoom(unwritten + bytes),
+        "the space for files is full; ask whoever runs the servers");
+    boolean isCrowded = all.files >= UNINVITED_PENDING_MAX && own.files >= CROWDED_UNSENT_MAX;
+    // Anybody can sign up a thousand times.
+    refuseIf(
+        account.uninvited() && (settings.isNearlyFull(total) || isCrowded),
+        "the space for files is nearly full, and the rest is kept for invited accounts; ask whoever"
+            + " runs the servers");
+    refuseIf(
+        usage.stored() + older.bytes + own.bytes + bytes > settings.limitBytes() / ACCOUNT_SHARE,
+        "your files would exceed your share of the space; delete some of your messages with files");
+    refuseIf(
+        usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX
+            || own.files >= ACCOUNT_UNSENT_MAX,
+        "you have reached the limit for uploads in one day; try again tomorrow");
+  }
+
+  private static void refuseIf(boolean isExceeded, String sentence) throws RequestRefused {
+    if (isExceeded) {
+      throw new RequestRefused(ErrorCode.LIMIT, sentence);
+    }
+  }
+}

@@ -1,0 +1,316 @@
+package holdfast.service.login;
+
+import static holdfast.service.write.WriteHandler.UNSTAMPED;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.ChatMachine;
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RequestKey;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.service.push.WebPush;
+import holdfast.service.request.RequestGate;
+import holdfast.service.write.WriteFuture;
+import holdfast.service.write.WriteHandler;
+import holdfast.session.Login;
+import holdfast.session.Responder;
+import holdfast.session.limits.DiskBudget;
+import holdfast.storage.Reads;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/// Handles the writes that need more than a command: they check a password or a code, or end a
+/// login. Thread-safe; blocks the calling virtual thread.
+public final class AccountWrites {
+  private final RequestGate gate;
+  private final DiskBudget diskBudget;
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final WriteHandler writeHandler;
+  private final Reads reads;
+  private final PasswordVerifier passwords;
+  private final RegistrationGate registrations;
+  private final WebPush webPush;
+
+  public AccountWrites(
+      RequestGate gate,
+      DiskBudget diskBudget,
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      WriteHandler writeHandler,
+      Reads reads,
+      PasswordVerifier passwords,
+      RegistrationGate registrations,
+      WebPush webPush) {
+    this.webPush = webPush;
+    this.gate = gate;
+    this.diskBudget = diskBudget;
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.writeHandler = writeHandler;
+    this.reads = reads;
+    this.passwords = passwords;
+    this.registrations = registrations;
+  }
+
+  /// @param login who is logged in; `Login.NONE` only for requests that need no login
+  public void write(Responder responder, ClientRequest.AccountWrite write, Login login)
+      throws RequestRefused, InterruptedException {
+    switch (write) {
+      case ClientRequest.Register register -> register(responder, register, login);
+      case ClientRequest.Logout logout when (logout.all() || logout.end()) && isGuest(login) ->
+          deleteGuest(responder, logout, login);
+      case ClientRequest.Logout logout when logout.all() -> {
+        writeHandler.submit(responder, logout, login, key -> new Command.LogoutAll(UNSTAMPED, key));
+        WriteHandler.awaitAnswered(responder.connection().lastWrite());
+      }
+      case ClientRequest.Logout logout when logout.end() -> endOwnSession(responder, logout, login);
+      case ClientRequest.Logout _ -> logout(responder);
+      case ClientRequest.SetPassword set -> setPassword(responder, set);
+      case ClientRequest.DeleteAccount delete -> deleteAccount(responder, delete, login);
+      case ClientRequest.SetPush set -> setPush(responder, set, login);
+      case ClientRequest.UseInviteCode use -> useInviteCode(responder, use, login);
+    }
+  }
+
+  private void setPush(Responder responder, ClientRequest.SetPush set, Login login)
+      throws RequestRefused, InterruptedException {
+    Optional<LoginSession.Subscription> subscription =
+        set.endpoint()
+            .map(endpoint ->
+                new LoginSession.Subscription(
+                    endpoint, set.p256dh().orElseThrow(), set.auth().orElseThrow()));
+    awaitLogged(responder, login);
+    writeHandler.submit(
+        responder,
+        set,
+        login,
+        key -> {
+          if (subscription.isPresent()) {
+            webPush.check(subscription.get());
+          }
+          return new Command.SetPush(UNSTAMPED, key, login.session(), subscription);
+        });
+  }
+
+  /// Checks for a repeat first, because the code may be used up by then.
+  private void useInviteCode(Responder responder, ClientRequest.UseInviteCode use, Login login)
+      throws RequestRefused, InterruptedException {
+    if (!writeHandler.answerRepeat(responder, use, login)) {
+      writeHandler.submit(
+          responder,
+          use,
+          login,
+          key -> {
+            registrations.checkCode(use.inviteCode(), responder.connection().origin());
+            return new Command.UseInviteCode(UNSTAMPED, key, InviteCode.digest(use.inviteCode()));
+          });
+    }
+  }
+
+  /// Checks for a repeat before the password, because the old password is no longer valid by then.
+  private void setPassword(Responder responder, ClientRequest.SetPassword set)
+      throws RequestRefused, InterruptedException {
+    String origin = responder.connection().origin();
+    Login owner =
+        set.username().isPresent()
+            ? named(set.username().get(), set, origin)
+            : RequestGate.requireLogin(responder.connection());
+    PasswordVerifier.Attempt attempt = passwords.attempt(set.old(), origin);
+    if (set.username().isPresent() && set.header().requestId().isPresent()) {
+      requireEitherPassword(owner, attempt, passwords.attempt(set.password(), origin));
+    }
+    if (!writeHandler.answerRepeat(responder, set, owner)) {
+      writeHandler.submit(
+          responder,
+          set,
+          owner,
+          key -> {
+            Account account = attempt.check(owner);
+            return new Command.SetPassword(
+                UNSTAMPED, key, passwords.hash(set.password(), origin), account.passwordDigest());
+          });
+    }
+    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+  }
+
+  /// Without a login, only who knows the account's password may learn which requests it has made.
+  /// After the change that is the new one.
+  private void requireEitherPassword(
+      Login owner, PasswordVerifier.Attempt old, PasswordVerifier.Attempt next)
+      throws RequestRefused, InterruptedException {
+    try {
+      consistency.confirmed(() -> old.check(owner));
+    } catch (RequestRefused e) {
+      if (e.code() != ErrorCode.BAD_CREDENTIALS) {
+        throw e;
+      }
+      consistency.confirmed(() -> next.check(owner));
+    }
+  }
+
+  /// The account that a request without a login is about. Its password is checked next.
+  private Login named(String username, ClientRequest.SetPassword set, String origin)
+      throws RequestRefused, InterruptedException {
+    Optional<Account> found =
+        consistency.confirmed(
+            () -> reads.accountNamed(username).filter(a -> !a.isDeleted() && !a.isGuest()),
+            Optional::isEmpty);
+    if (found.isEmpty()) {
+      passwords.compareWithNobody(set.old(), username, origin);
+      if (set.header().requestId().isPresent()) {
+        passwords.compareWithNobody(set.password(), username, origin);
+      }
+      throw LoginHandler.badCredentials();
+    }
+    return new Login(found.get().id(), username, found.get().generation());
+  }
+
+  private void deleteAccount(Responder responder, ClientRequest.DeleteAccount delete, Login login)
+      throws RequestRefused, InterruptedException {
+    PasswordVerifier.Attempt attempt =
+        passwords.attempt(delete.password(), responder.connection().origin());
+    writeHandler.submit(
+        responder,
+        delete,
+        login,
+        key -> new Command.DeleteAccount(UNSTAMPED, key, attempt.check(login).passwordDigest()));
+    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+  }
+
+  private boolean isGuest(Login login) {
+    return reads.account(login.account()).filter(Account::isGuest).isPresent();
+  }
+
+  /// A guest leaves.
+  private void deleteGuest(Responder responder, ClientRequest.Logout logout, Login login)
+      throws RequestRefused, InterruptedException {
+    writeHandler.submit(
+        responder,
+        logout,
+        login,
+        key -> new Command.DeleteAccount(UNSTAMPED, key, Digest.of(Digest.bytesOf(""))));
+    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+  }
+
+  /// Waits until the login session is in the replicated state. LOGIN does not wait for that.
+  private void awaitLogged(Responder responder, Login login)
+      throws RequestRefused, InterruptedException {
+    CompletableFuture<Void> logged =
+        replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
+    if (!logged.isDone()) {
+      // Without a primary the session is never logged, and the refusal must name that cause.
+      consistency.confirm(ReadConsistency.CATCH_UP);
+      ReplicaExecutor.await(logged, Duration.ZERO);
+    }
+  }
+
+  private void endOwnSession(Responder responder, ClientRequest.Logout logout, Login login)
+      throws RequestRefused, InterruptedException {
+    awaitLogged(responder, login);
+    writeHandler.submit(
+        responder,
+        logout,
+        login,
+        key -> new Command.EndSession(UNSTAMPED, key, login.session(), login.session()));
+    WriteHandler.awaitAnswered(responder.connection().lastWrite());
+  }
+
+  /// Logs out one connection. That changes no replicated state.
+  private void logout(Responder responder) throws RequestRefused, InterruptedException {
+    replicaExecutor.call((_, sessions) -> {
+      sessions.logOut(responder.connection());
+      responder.ok(new OkPayload.Empty());
+      return true;
+    });
+  }
+
+  /// Hashes the password once, on this server, and waits for the outcome, so that a LOGIN sent
+  /// right after it finds the account.
+  ///
+  /// @param login that of a guest, who keeps everything if the name is theirs
+  private void register(Responder responder, ClientRequest.Register register, Login login)
+      throws RequestRefused, InterruptedException {
+    String origin = responder.connection().origin();
+    long begun = System.nanoTime();
+    gate.refuseWhenStopping();
+    RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
+    boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
+    // A name that exists here is taken, unless this request is a repeat.
+    if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
+      Optional<ChatMachine.Remembered> remembered =
+          replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().remembered(key));
+      if (remembered.orElse(null) instanceof ChatMachine.Remembered.First(Outcome.Done done)) {
+        answerRepeatedRegister(responder, register, done);
+        return;
+      }
+      Optional<RequestRefused> forgotten =
+          replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().forgotten(key));
+      throw remembered.isEmpty() && forgotten.isPresent()
+          ? forgotten.get()
+          : taken(register.username());
+    }
+    registrations.checkRegistration(register.inviteCode(), origin);
+    if (!isInvited(register)) {
+      diskBudget.checkUninvited();
+    }
+    String hash = passwords.hash(register.password(), origin);
+    WriteFuture.Result result =
+        writeHandler.submitAndWait(
+            responder.connection(),
+            register.header(),
+            key,
+            new Command.Register(
+                UNSTAMPED,
+                key,
+                hash,
+                register.inviteCode().map(InviteCode::digest),
+                isOwnName ? login.account() : 0,
+                register.general()),
+            begun);
+    if (result.repeat() && result.outcome() instanceof Outcome.Done done) {
+      answerRepeatedRegister(responder, register, done);
+    } else {
+      writeHandler.replyOutcome(
+          responder, register, 0, result.outcome(), result.repeat(), result.acked());
+    }
+  }
+
+  /// Whether the account will not be a stranger's, see `InviteRules`.
+  private boolean isInvited(ClientRequest.Register register) {
+    return register
+        .inviteCode()
+        .flatMap(code -> reads.inviteCode(InviteCode.digest(code)))
+        .filter(code ->
+            code.by() == 0
+                || reads.account(code.by()).filter(maker -> !maker.uninvited()).isPresent())
+        .isPresent();
+  }
+
+  /// Answers a repeat with OK if the password matches.
+  private void answerRepeatedRegister(
+      Responder responder, ClientRequest.Register register, Outcome.Done done)
+      throws RequestRefused, InterruptedException {
+    Optional<Account> row = reads.accountNamed(register.username()).filter(a -> !a.isGuest());
+    if (row.isEmpty()
+        || !passwords.matches(register.password(), row.get(), responder.connection().origin())) {
+      throw taken(register.username());
+    }
+    writeHandler.replyOutcome(responder, register, 0, done, true, OptionalInt.empty());
+  }
+
+  private static RequestRefused taken(String username) {
+    return new RequestRefused(
+        ErrorCode.USERNAME_TAKEN, "%s is taken; choose another name".formatted(username));
+  }
+}

@@ -1,0 +1,168 @@
+package holdfast.service.login;
+
+import holdfast.util.OwnerOnly;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Which accounts have logged in at this server from which addresses. Kept in a file, so that a
+/// restart does not make their owners strangers. The file has keyed hashes, not addresses. A login
+/// never waits for the disk. Thread-safe.
+public final class KnownAddresses {
+  /// Pairs of account and address; beyond, those used least recently are forgotten.
+  private static final int PAIRS_MAX = 65_536;
+
+  private static final Pattern LINE = Pattern.compile("[0-9a-f]{16}");
+  private static final Logger log = LoggerFactory.getLogger(KnownAddresses.class);
+
+  private final Path file;
+  private final Supplier<byte[]> key;
+  private final Executor saver;
+
+  // Guarded by `this`.
+
+  /// Hashes of the pairs, least recently used first.
+  private final Map<Long, Boolean> pairs = new LinkedHashMap<>(16, 0.75f, true);
+
+  private List<Long> unsaved = new ArrayList<>();
+  private boolean isSaving;
+
+  /// Lines in the file, some of which may be forgotten.
+  private int lines;
+
+  /// @param key of the hashes
+  public KnownAddresses(Path file, Supplier<byte[]> key) {
+    this(file, key, save -> Thread.ofVirtual().name("known-addresses").start(save));
+  }
+
+  /// @param saver runs what writes to the file
+  KnownAddresses(Path file, Supplier<byte[]> key, Executor saver) {
+    this.file = file;
+    this.key = key;
+    this.saver = saver;
+    try (var stored = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+      // A crash may have torn a line.
+      stored
+          .filter(line -> LINE.matcher(line).matches())
+          .forEach(line -> {
+            lines++;
+            put(HexFormat.fromHexDigitsToLong(line));
+          });
+    } catch (NoSuchFileException e) {
+      log.debug("{} does not exist yet", file);
+    } catch (IOException e) {
+      warn(e);
+    }
+  }
+
+  boolean contains(String username, String origin) {
+    long pair = hash(username, origin);
+    synchronized (this) {
+      return pairs.get(pair) != null;
+    }
+  }
+
+  void add(String username, String origin) {
+    long pair = hash(username, origin);
+    synchronized (this) {
+      if (put(pair) && unsaved.size() < PAIRS_MAX) {
+        unsaved.add(pair);
+        if (!isSaving) {
+          isSaving = true;
+          saver.execute(this::save);
+        }
+      }
+    }
+  }
+
+  /// Returns true if the pair is new.
+  private synchronized boolean put(long pair) {
+    boolean isNew = pairs.put(pair, true) == null;
+    if (pairs.size() > PAIRS_MAX) {
+      pairs.remove(pairs.keySet().iterator().next());
+    }
+    return isNew;
+  }
+
+  private void save() {
+    for (List<Long> next = takeUnsaved(); !next.isEmpty(); next = takeUnsaved()) {
+      try {
+        write(next);
+      } catch (IOException e) {
+        warn(e);
+      }
+    }
+  }
+
+  private synchronized List<Long> takeUnsaved() {
+    List<Long> taken = unsaved;
+    unsaved = new ArrayList<>();
+    isSaving = !taken.isEmpty();
+    return taken;
+  }
+
+  /// Appends, or writes the file anew once half of it may be forgotten.
+  private void write(List<Long> added) throws IOException {
+    List<Long> all = List.of();
+    synchronized (this) {
+      lines += added.size();
+      if (lines > 2 * PAIRS_MAX) {
+        all = List.copyOf(pairs.keySet());
+        lines = all.size();
+      }
+    }
+    if (all.isEmpty()) {
+      OwnerOnly.createFile(file);
+      Files.writeString(file, text(added), StandardOpenOption.APPEND);
+      return;
+    }
+    Path draft = file.resolveSibling(file.getFileName() + ".new");
+    OwnerOnly.createFile(draft);
+    Files.writeString(draft, text(all));
+    Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /// Each line begins with its newline, so that one that was torn spoils no other.
+  private static String text(List<Long> pairs) {
+    return pairs.stream()
+        .map(pair -> "\n" + HexFormat.of().toHexDigits(pair))
+        .collect(Collectors.joining());
+  }
+
+  private long hash(String username, String origin) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key.get(), "HmacSHA256"));
+      byte[] hash = mac.doFinal((username + "\n" + origin).getBytes(StandardCharsets.UTF_8));
+      return ByteBuffer.wrap(hash).getLong();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has HmacSHA256", e);
+    }
+  }
+
+  private void warn(IOException e) {
+    log.warn(
+        "{} cannot be used; after a restart, people may be locked out while others guess their passwords: {}",
+        file,
+        e.toString());
+  }
+}

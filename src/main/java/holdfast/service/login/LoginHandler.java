@@ -1,0 +1,320 @@
+package holdfast.service.login;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.EventCursor;
+import holdfast.api.OkPayload;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Account;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.node.status.ClusterViews;
+import holdfast.service.token.FileLinks;
+import holdfast.service.token.LoginTokens;
+import holdfast.session.Login;
+import holdfast.session.Responder;
+import holdfast.session.ResultCounts;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.ConversationReads.Unread;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Handles LOGIN. A login is a read, so it works without a primary, except that refusals must be
+/// confirmed. Thread-safe; blocks the calling (virtual) thread.
+public final class LoginHandler {
+  /// Logins that use the database or the replica thread at the same time. When all clients of a
+  /// failed server reconnect at once, the others wait here, so that requests of connected clients
+  /// are not delayed.
+  private static final int CONCURRENT_MAX = 16;
+
+  /// Time that a login waits for a slot; then it is refused with BUSY.
+  private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(4);
+
+  /// `last_seen` is set up to this long after a connection ends. So an announcement may be shown
+  /// twice, but not missed.
+  private static final long SEEN_LATE_MS_MAX = TimeUnit.SECONDS.toMillis(5);
+
+  /// The reply to LOGIN has the newest announcements of this time, and no more than these.
+  private static final long ANNOUNCED_MS_MAX = TimeUnit.DAYS.toMillis(7);
+
+  private static final int ANNOUNCEMENTS_MAX = 10;
+
+  private final Reads reads;
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+  private final LoginTokens tokens;
+  private final LoginTickets tickets;
+  private final FileLinks fileLinks;
+  private final LoginThrottle throttle;
+  private final RegistrationGate registrations;
+  private final PasswordVerifier passwords;
+  private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
+  private final long tokenLifetimeMs;
+  private final ResultCounts results = new ResultCounts();
+
+  /// @param tokenKeys derived from the cluster's valid secrets for tokens
+  public LoginHandler(
+      Reads reads,
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      ClusterViews views,
+      PasswordHasher hasher,
+      KnownAddresses known,
+      Supplier<List<byte[]>> tokenKeys,
+      Duration tokenLifetime) {
+    this.reads = reads;
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.views = views;
+    this.throttle = new LoginThrottle(known, System::nanoTime);
+    this.passwords = new PasswordVerifier(reads, hasher, throttle);
+    this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
+    this.tokens = new LoginTokens(tokenKeys);
+    this.tickets = new LoginTickets(tokens, throttle, reads, consistency, views);
+    this.fileLinks = new FileLinks(tokens, reads, consistency, views);
+    this.tokenLifetimeMs = tokenLifetime.toMillis();
+  }
+
+  public PasswordVerifier passwords() {
+    return passwords;
+  }
+
+  public LoginTickets tickets() {
+    return tickets;
+  }
+
+  public FileLinks fileLinks() {
+    return fileLinks;
+  }
+
+  public RegistrationGate registrations() {
+    return registrations;
+  }
+
+  /// Issues a token to whoever just gave the password.
+  ///
+  /// @param login the one to go on with, after a change of the password; `Login.NONE`: a new one
+  /// @param isRepeat the change was made earlier, so that nobody has given a password now: the
+  ///   token ends when the login's own one does
+  public String token(long account, long generation, Login login, boolean isRepeat)
+      throws RequestRefused {
+    return tokens.issue(
+        tokenKey(),
+        new LoginTokens.Claims(
+            account,
+            generation,
+            isRepeat ? login.begin() : views.time(),
+            login.session() == 0 ? tokens.newSession() : login.session()));
+  }
+
+  /// The results of all logins, for monitoring.
+  public ResultCounts results() {
+    return results;
+  }
+
+  /// Logs the connection in, or refuses. The OK is queued before any event.
+  public void login(Responder responder, ClientRequest.Login request)
+      throws RequestRefused, InterruptedException {
+    try {
+      loginOrRefuse(responder, request);
+      results.ok();
+    } catch (RequestRefused e) {
+      results.error(e.code());
+      throw e;
+    }
+  }
+
+  private void loginOrRefuse(Responder responder, ClientRequest.Login request)
+      throws RequestRefused, InterruptedException {
+    if (reads.clusterId().isEmpty()) {
+      throw notFounded();
+    }
+    Optional<EventCursor.Position> cursor =
+        request.cursor().flatMap(text -> EventCursor.positionIn(reads.clusterId(), text));
+    if (request.header().minIndex().isPresent()) {
+      consistency.awaitMinIndex(request.header().minIndex().get());
+    }
+    if (cursor.isPresent() && !reads.timelines().isLost(cursor.get().id())) {
+      consistency.awaitApplied(cursor.get().id(), ReadConsistency.CATCH_UP);
+    }
+    Account account = authenticate(request, responder.connection().origin());
+    boolean loggedIn = inSlot(() -> logIn(responder, request, cursor, account));
+    if (!loggedIn) {
+      throw badCredentials();
+    }
+  }
+
+  /// A part of a login that does work but does not wait for the cluster.
+  private interface Part<T> {
+    T run() throws RequestRefused, InterruptedException;
+  }
+
+  private <T> T inSlot(Part<T> part) throws RequestRefused, InterruptedException {
+    if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new RequestRefused(
+          ErrorCode.BUSY,
+          "too many logins at once; repeat in a few seconds, or use another server");
+    }
+    try {
+      return part.run();
+    } finally {
+      slots.release();
+    }
+  }
+
+  /// Returns false if the account's tokens were voided in the meantime.
+  private boolean logIn(
+      Responder responder,
+      ClientRequest.Login request,
+      Optional<EventCursor.Position> cursor,
+      Account account)
+      throws RequestRefused, InterruptedException {
+    // Unread messages are counted at one position, and events begin right after it: none is missed
+    // or counted twice.
+    reads.awaitAnnounced();
+    long now = reads.appliedId();
+    Unread unread = reads.unread(account.id());
+    Optional<EventCursor.Position> resumed = cursor.filter(this::isOfThisHistory);
+    EventCursor.Position from =
+        resumed.orElseGet(() -> new EventCursor.Position(now, MissedEvents.WHOLE_COMMAND));
+    // A token stays what it is: using it does not make it live longer.
+    String token =
+        request.token().isPresent()
+            ? tokens.renewed(tokenKey(), request.token().get())
+            : token(account.id(), account.generation(), Login.NONE, false);
+    LoginTokens.Claims claims = tokens.verify(tokenKey(), token).orElseThrow();
+    Login login =
+        new Login(
+            account.id(),
+            account.username(),
+            account.generation(),
+            claims.session(),
+            claims.begin());
+    OkPayload ok =
+        new OkPayload.LoggedIn(
+            account.username(),
+            token,
+            EventCursor.text(reads.clusterId(), from.id(), from.part()),
+            new OkPayload.Unread(unread.messages(), unread.conversations()),
+            account.lastSeen(),
+            request.cursor().isPresent() && resumed.isEmpty(),
+            resumed.isPresent() ? Optional.empty() : announcements(account, now),
+            account.isGuest());
+    return replicaExecutor.call((_, sessions) ->
+        sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
+  }
+
+  /// Returns what was announced since the account was last connected, up to the command `until`;
+  /// later ones arrive as events, as for a client that resumes.
+  private Optional<List<OkPayload.Announcement>> announcements(Account account, long until) {
+    long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
+    List<OkPayload.Announcement> found =
+        reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()
+            .filter(announced -> announced.id() <= until)
+            .map(a -> new OkPayload.Announcement(a.text(), a.time()))
+            .toList();
+    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+  }
+
+  private boolean isOfThisHistory(EventCursor.Position cursor) {
+    return !reads.timelines().isLost(cursor.id()) && !reads.timelines().isAhead(cursor.id());
+  }
+
+  private byte[] tokenKey() throws RequestRefused {
+    Optional<byte[]> key = views.tokenKey();
+    if (key.isEmpty()) {
+      throw notFounded();
+    }
+    return key.get();
+  }
+
+  static RequestRefused notFounded() {
+    return new RequestRefused(
+        ErrorCode.BEHIND,
+        "this server has not joined its cluster yet; repeat, or use another server");
+  }
+
+  private Account authenticate(ClientRequest.Login request, String origin)
+      throws RequestRefused, InterruptedException {
+    Optional<Account> seen = accountNamed(request);
+    Optional<Account> account = attempt(request, seen, origin);
+    // The account may have been enabled since.
+    if (account.map(Account::isDisabled).orElse(true)) {
+      // The account may be missing or outdated on this server only: confirm a read index and check
+      // again. The same password hash gives the same result.
+      consistency.confirmAbsence();
+      Optional<Account> now = accountNamed(request);
+      boolean isSame =
+          request.username().isPresent()
+              && now.map(Account::passwordHash).equals(seen.map(Account::passwordHash));
+      account = isSame ? account.flatMap(_ -> now) : attempt(request, now, origin);
+    }
+    if (account.isEmpty()) {
+      throw badCredentials();
+    }
+    // The name of a guest may be another's tomorrow.
+    if (!account.get().isGuest()) {
+      throttle.know(account.get().username(), origin);
+    }
+    refuseUnlessUsable(account.get());
+    return account.get();
+  }
+
+  private void refuseUnlessUsable(Account account) throws RequestRefused {
+    if (account.isDisabled()) {
+      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.DISABLED);
+    }
+    if (account.isResetOver(views.time())) {
+      throw new RequestRefused(ErrorCode.BAD_CREDENTIALS, Account.RESET_OVER);
+    }
+    if (account.isReset()) {
+      throw new RequestRefused(
+          ErrorCode.PASSWORD_EXPIRED,
+          "this one-time password can only be replaced: choose a new password with SET_PASSWORD");
+    }
+  }
+
+  /// The account, if the credentials match. `known` is the row of the given name.
+  private Optional<Account> attempt(
+      ClientRequest.Login request, Optional<Account> known, String origin)
+      throws RequestRefused, InterruptedException {
+    if (request.token().isPresent()) {
+      return inSlot(() -> byToken(request.token().get()));
+    }
+    String password = request.password().orElse("");
+    if (known.isEmpty()) {
+      passwords.compareWithNobody(password, request.username().orElseThrow(), origin);
+      return Optional.empty();
+    }
+    boolean fits = passwords.matches(password, known.get(), origin);
+    return fits ? known : Optional.empty();
+  }
+
+  private Optional<Account> accountNamed(ClientRequest.Login request) {
+    return request
+        .username()
+        .flatMap(reads::accountNamed)
+        .filter(account -> !account.isDeleted() && !account.isGuest());
+  }
+
+  private Optional<Account> byToken(String token) throws RequestRefused {
+    Optional<LoginTokens.Claims> claims = tokens.verify(tokenKey(), token);
+    if (claims.isEmpty() || views.time() - claims.get().begin() > tokenLifetimeMs) {
+      return Optional.empty();
+    }
+    return reads
+        .account(claims.get().account())
+        .filter(account -> account.generation() == claims.get().generation());
+  }
+
+  /// The refusal of a wrong name, password, token or ticket. It does not say which.
+  public static RequestRefused badCredentials() {
+    return new RequestRefused(ErrorCode.BAD_CREDENTIALS, "wrong username, password or token");
+  }
+}

@@ -1,0 +1,180 @@
+package holdfast.service.login;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.PayloadDigest;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RequestKey;
+import holdfast.service.write.WriteHandler;
+import holdfast.session.ClientConnection;
+import holdfast.session.Login;
+import holdfast.session.Presence;
+import holdfast.session.Responder;
+import holdfast.session.limits.DiskBudget;
+import holdfast.session.limits.RateLimits;
+import holdfast.storage.Reads;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Handles the logins that begin with a write and go on as a login by token: of a guest, and with a
+/// ticket. Thread-safe; blocks the calling virtual thread.
+public final class LoginWrites {
+  /// Time to wait for the name of a guest who is not connected. The primary frees it within about a
+  /// second.
+  private static final Duration NAME_WAIT_MAX = Duration.ofSeconds(4);
+
+  /// Time to wait for the end of another guest's connection: who leaves and comes back at once
+  /// finds themselves still here.
+  private static final Duration LEAVING_MAX = Duration.ofMillis(300);
+
+  private static final Duration POLL = Duration.ofMillis(25);
+
+  private final LoginHandler loginHandler;
+  private final WriteHandler writeHandler;
+  private final RateLimits limits;
+  private final DiskBudget diskBudget;
+  private final Reads reads;
+  private final Presence presence;
+
+  public LoginWrites(
+      LoginHandler loginHandler,
+      WriteHandler writeHandler,
+      RateLimits limits,
+      DiskBudget diskBudget,
+      Reads reads,
+      Presence presence) {
+    this.loginHandler = loginHandler;
+    this.writeHandler = writeHandler;
+    this.limits = limits;
+    this.diskBudget = diskBudget;
+    this.reads = reads;
+    this.presence = presence;
+  }
+
+  public void login(Responder responder, ClientRequest.Login request)
+      throws RequestRefused, InterruptedException {
+    long begun = System.nanoTime();
+    ClientConnection connection = responder.connection();
+    String token;
+    try {
+      token =
+          request.guest()
+              ? loginHandler.token(enter(connection, request), 0, Login.NONE, false)
+              : loginHandler
+                  .tickets()
+                  .redeem(
+                      request.ticket().orElseThrow(),
+                      connection.origin(),
+                      valid -> use(connection, request, valid, begun));
+    } catch (RequestRefused e) {
+      loginHandler.results().error(e.code());
+      throw e;
+    }
+    loginHandler.login(
+        responder,
+        new ClientRequest.Login(
+            request.header(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(token),
+            request.cursor()));
+  }
+
+  /// Makes a guest's account, and returns its id. This is no repeat of an earlier attempt, whose
+  /// request_id others could guess: after a lost answer nobody is connected under the name, and it
+  /// is free again soon.
+  private long enter(ClientConnection connection, ClientRequest.Login request)
+      throws RequestRefused, InterruptedException {
+    String username = request.username().orElseThrow();
+    loginHandler.registrations().checkGuests();
+    diskBudget.checkGuest();
+    long deadline = System.nanoTime() + NAME_WAIT_MAX.toNanos();
+    while (true) {
+      Optional<Account> holder = reads.accountNamed(username);
+      boolean isWaiting = holder.isPresent() && isSoonAway(holder.get());
+      if (holder.isPresent() && !isWaiting) {
+        throw new RequestRefused(
+            ErrorCode.USERNAME_TAKEN, username + " is taken; choose another name");
+      }
+      limits.onGuest(connection.origin());
+      switch (submit(connection, request, username)) {
+        case Outcome.Refused refused when isWaiting && refused.code() == Refusal.USERNAME_TAKEN ->
+            awaitEnd(holder.orElseThrow(), deadline, refused);
+        case Outcome.Refused refused -> throw RequestRefused.of(refused);
+        case Outcome done -> {
+          return done.id();
+        }
+      }
+    }
+  }
+
+  private boolean isSoonAway(Account account) throws InterruptedException {
+    long deadline = System.nanoTime() + LEAVING_MAX.toNanos();
+    while (account.isGuest() && !isAway(account) && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL);
+    }
+    return isAway(account);
+  }
+
+  private boolean isAway(Account account) {
+    return account.isGuest() && !presence.isOnline(account.id());
+  }
+
+  /// Waits until the account of another guest is deleted, which the refused command has asked for.
+  private void awaitEnd(Account holder, long deadline, Outcome.Refused refused)
+      throws RequestRefused, InterruptedException {
+    while (reads.account(holder.id()).filter(this::isAway).isPresent()) {
+      if (System.nanoTime() - deadline >= 0) {
+        throw RequestRefused.of(refused);
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  private Outcome submit(ClientConnection connection, ClientRequest.Login request, String username)
+      throws RequestRefused, InterruptedException {
+    RequestKey key =
+        new RequestKey(
+            0, Optional.of(username), writeHandler.newRequestId(), PayloadDigest.of(request));
+    return writeHandler
+        .submitAndWait(
+            connection,
+            RequestHeader.PLAIN,
+            key,
+            new Command.EnterAsGuest(WriteHandler.UNSTAMPED, key),
+            System.nanoTime())
+        .outcome();
+  }
+
+  /// Uses a ticket up. Repeated with its request_id, the write has its first outcome, so that a
+  /// lost answer locks nobody out.
+  private void use(
+      ClientConnection connection,
+      ClientRequest.Login request,
+      LoginTickets.Ticket ticket,
+      long begun)
+      throws RequestRefused, InterruptedException {
+    RequestKey key = writeHandler.key(request, ticket.account(), Optional.empty());
+    Command.Write command =
+        new Command.UseTicket(
+            WriteHandler.UNSTAMPED,
+            key,
+            ticket.generation(),
+            ticket.session(),
+            ticket.asker(),
+            ticket.until(),
+            connection.client());
+    if (writeHandler.submitAndWait(connection, request.header(), key, command, begun).outcome()
+        instanceof Outcome.Refused refused) {
+      // The refusal of a deleted account speaks to a client that is signed in.
+      throw refused.code() == Refusal.NOT_LOGGED_IN
+          ? LoginHandler.badCredentials()
+          : RequestRefused.of(refused);
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package holdfast.service.login;
+
+import holdfast.api.service.RequestRefused;
+import java.lang.ref.SoftReference;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.text.Normalizer;
+import java.text.Normalizer.Form;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
+import org.bouncycastle.crypto.params.Argon2Parameters;
+
+/// Computes and verifies Argon2id password hashes (RFC 9106; 19 MiB, 2 passes, 1 lane: OWASP's
+/// minimum). One thread does all hashing, so that a flood of logins cannot take the processors from
+/// the chat. The server that handles the request computes the hash once; it is stored with salt and
+/// parameters in the usual form `$argon2id$v=19$m=19456,t=2,p=1$salt$hash`.
+public final class PasswordHasher implements AutoCloseable {
+  public static final int MEMORY_KIB = 19 * 1024;
+
+  private static final int PASSES = 2;
+  private static final int LANES = 1;
+  private static final int SALT_BYTES = 16;
+  private static final int HASH_BYTES = 32;
+
+  /// Memory blocks of 1 KiB reused for the next hash: those of one hash, and a few for the
+  /// generator itself.
+  private static final int BLOCKS_KEPT_MAX = MEMORY_KIB + 16;
+
+  private static final Pattern SPACES = Pattern.compile("\\p{Zs}");
+
+  private final int memoryKib;
+  private final SecureRandom random = new SecureRandom();
+  private final HashingThread thread = new HashingThread();
+
+  /// The memory blocks of the last hash, unless the garbage collector needed them. Allocated again
+  /// for each hash, they would cause pauses of 20 to 60 ms in young collections and fill the old
+  /// generation. Owned by the hashing thread.
+  private SoftReference<Blocks> kept = new SoftReference<>(null);
+
+  /// Blocks are cleared when returned, so that no trace of a password remains.
+  private static final class Blocks implements Argon2BytesGenerator.BlockPool {
+    private final ArrayDeque<Argon2BytesGenerator.Block> free = new ArrayDeque<>();
+
+    @Override
+    public Argon2BytesGenerator.Block allocate() {
+      Argon2BytesGenerator.Block block = free.poll();
+      return block == null ? new Argon2BytesGenerator.Block() : block;
+    }
+
+    @Override
+    public void deallocate(Argon2BytesGenerator.Block block) {
+      if (free.size() < BLOCKS_KEPT_MAX) {
+        free.push(block.clear());
+      }
+    }
+  }
+
+  /// @param memoryKib `MEMORY_KIB`, except in tests: less takes less time
+  public PasswordHasher(int memoryKib) {
+    this.memoryKib = memoryKib;
+  }
+
+  /// Hashes `password` with a new salt. Blocks the calling (virtual) thread.
+  ///
+  /// @param origin who asks, see `Origin`
+  public String hash(String password, String origin) throws RequestRefused, InterruptedException {
+    byte[] salt = new byte[SALT_BYTES];
+    random.nextBytes(salt);
+    String normal = normal(password);
+    return thread.create(
+        origin, () -> format(salt, argon2(normal, salt, memoryKib, PASSES, LANES)));
+  }
+
+  /// Whether `password` matches the hash `stored`. Blocks the calling (virtual) thread.
+  boolean verify(String password, String stored, String origin)
+      throws RequestRefused, InterruptedException {
+    String normal = normal(password);
+    return thread.check(origin, () -> matches(normal, stored));
+  }
+
+  /// Normalizes passwords that look the same but were composed differently by the keyboard (RFC
+  /// 8265, OpaqueString).
+  private static String normal(String password) {
+    return Normalizer.normalize(SPACES.matcher(password).replaceAll(" "), Form.NFC);
+  }
+
+  private boolean matches(String password, String stored) {
+    String[] parts = stored.split("\\$", -1);
+    if (parts.length != 6 || !parts[1].equals("argon2id")) {
+      return false;
+    }
+    String[] costs = parts[3].split(",", -1);
+    byte[] salt = Base64.getDecoder().decode(parts[4]);
+    byte[] expected = Base64.getDecoder().decode(parts[5]);
+    byte[] actual = argon2(password, salt, cost(costs[0]), cost(costs[1]), cost(costs[2]));
+    return MessageDigest.isEqual(expected, actual);
+  }
+
+  private static int cost(String field) {
+    return Integer.parseInt(field.substring(2));
+  }
+
+  private String format(byte[] salt, byte[] hash) {
+    Base64.Encoder encoder = Base64.getEncoder().withoutPadding();
+    return "$argon2id$v=19$m=%d,t=%d,p=%d$%s$%s"
+        .formatted(
+            memoryKib, PASSES, LANES, encoder.encodeToString(salt), encoder.encodeToString(hash));
+  }
+
+  private byte[] argon2(String password, byte[] salt, int memoryKib, int passes, int lanes) {
+    Blocks blocks = Optional.ofNullable(kept.get()).orElseGet(Blocks::new);
+    kept = new SoftReference<>(blocks);
+    Argon2BytesGenerator generator = new Argon2BytesGenerator();
+    generator.init(
+        new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
+            .withVersion(Argon2Parameters.ARGON2_VERSION_13)
+            .withMemoryAsKB(memoryKib)
+            .withIterations(passes)
+            .withParallelism(lanes)
+            .withSalt(salt)
+            .withBlockPool(blocks)
+            .build());
+    byte[] hash = new byte[HASH_BYTES];
+    generator.generateBytes(password.getBytes(StandardCharsets.UTF_8), hash);
+    return hash;
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

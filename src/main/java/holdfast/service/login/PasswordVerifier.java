@@ -1,0 +1,100 @@
+package holdfast.service.login;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Account;
+import holdfast.session.Login;
+import holdfast.storage.Reads;
+import java.util.Optional;
+
+/// Compares passwords with those of accounts, and counts the wrong ones. Thread-safe; blocks the
+/// calling virtual thread.
+public final class PasswordVerifier {
+  /// The hash of a random password, with the costs of new ones.
+  private static final String HASH_OF_NOBODY =
+      "$argon2id$v=19$m=19456,t=2,p=1$aG9sZGZhc3Qgbm9ib2R5IQ"
+          + "$7YkMZ3nq1x0Xj0n2mS9m0V2q8f0yV7v1c0s9m2kT3hE";
+
+  private final Reads reads;
+  private final PasswordHasher hasher;
+  private final LoginThrottle throttle;
+
+  public PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle) {
+    this.reads = reads;
+    this.hasher = hasher;
+    this.throttle = throttle;
+  }
+
+  /// Hashes a new password.
+  public String hash(String password, String origin) throws RequestRefused, InterruptedException {
+    return hasher.hash(password, origin);
+  }
+
+  /// Whether the password is the account's.
+  ///
+  /// @param origin the client's address, as `LineChannel.origin`
+  /// @throws RequestRefused RATE_LIMITED after too many wrong ones
+  public boolean matches(String password, Account account, String origin)
+      throws RequestRefused, InterruptedException {
+    try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
+      boolean matches = hasher.verify(password, account.passwordHash(), origin);
+      if (matches) {
+        attempt.succeeded();
+      } else {
+        attempt.failed();
+      }
+      return matches;
+    }
+  }
+
+  /// Compares a password given for a name that nobody has. That takes as long as for others and
+  /// counts as a wrong one, so that a refusal does not tell which names exist.
+  public void compareWithNobody(String password, String username, String origin)
+      throws RequestRefused, InterruptedException {
+    // Under another name: whoever signs up with this one next must not find it locked.
+    try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
+      hasher.verify(password, HASH_OF_NOBODY, origin);
+      attempt.failed();
+    }
+  }
+
+  /// Creates a check of the password that a logged-in user must repeat for sensitive requests, in
+  /// case somebody else uses the terminal. It can run twice: on this server's copy, and again after
+  /// a read index is confirmed, as the copy may lag. Not thread-safe.
+  ///
+  /// @param origin the client's address, as `LineChannel.origin`
+  public Attempt attempt(String password, String origin) {
+    return new Attempt(password, origin);
+  }
+
+  /// A password to check; see `attempt`.
+  public final class Attempt {
+    private final String password;
+    private final String origin;
+    private Optional<String> refusedBy = Optional.empty();
+    private Optional<String> acceptedBy = Optional.empty();
+
+    private Attempt(String password, String origin) {
+      this.origin = origin;
+      this.password = password;
+    }
+
+    /// Returns the account if the password matches, else refuses with BAD_CREDENTIALS.
+    public Account check(Login login) throws RequestRefused, InterruptedException {
+      Optional<Account> account = reads.account(login.account()).filter(a -> !a.isDeleted());
+      if (account.filter(Account::isGuest).isPresent()) {
+        throw new RequestRefused(ErrorCode.FORBIDDEN, Account.NO_PASSWORD);
+      }
+      Optional<String> hash = account.map(Account::passwordHash);
+      // The password is not compared with an unchanged hash a second time.
+      if (hash.isPresent()
+          && (hash.equals(acceptedBy)
+              || (!hash.equals(refusedBy) && matches(password, account.get(), origin)))) {
+        acceptedBy = hash;
+        return account.get();
+      }
+      refusedBy = Optional.of(hash.orElse(""));
+      throw LoginHandler.badCredentials();
+    }
+  }
+}

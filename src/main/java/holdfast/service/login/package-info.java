@@ -1,0 +1,3 @@
+/// Sign-up, sign-in and passwords: hashing, the limits on guessing, and tickets for another device.
+/// Start with [LoginHandler]; [AccountWrites] registers accounts and changes passwords.
+package holdfast.service.login;

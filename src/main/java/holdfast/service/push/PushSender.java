@@ -1,0 +1,341 @@
+package holdfast.service.push;
+
+import holdfast.chat.Command;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.LoginSession.Subscription;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.RequestKey;
+import holdfast.node.host.Workers;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import holdfast.service.push.PushQueue.Delivery;
+import holdfast.service.push.PushQueue.Notification;
+import holdfast.session.NameCache;
+import holdfast.session.Presence;
+import holdfast.storage.Reads;
+import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.chat.PushReads.Receiver;
+import holdfast.util.LogThrottle;
+import holdfast.wire.JsonWriter;
+import holdfast.wire.peer.PeerFrame.PushProgress;
+import java.io.IOException;
+import java.net.URI;
+import java.text.BreakIterator;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends push notifications for new messages while this server is primary. It follows the committed
+/// messages in the database, so a write does no work for it. Heartbeats tell the backups how far it
+/// is, and the next primary continues from there. It may repeat the last second; the service worker
+/// shows a repeat without a sound.
+public final class PushSender implements Workers.Work {
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  /// How far a primary goes back if it has heard from no other, as after a restart of all servers.
+  private static final Duration LOOK_BACK = Duration.ofMinutes(2);
+
+  /// The pauses after failed attempts, unless the push service names one.
+  private static final List<Duration> RETRY_PAUSES =
+      List.of(Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofMinutes(3));
+
+  private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
+
+  /// How long STATUS warns after a push service could not be reached.
+  private static final Duration WARNING_LIFETIME = Duration.ofHours(1);
+
+  private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
+  private static final int TEXT_CHARACTERS_MAX = 160;
+  private static final int PAYLOAD_BYTES = 512;
+
+  /// The HTTP statuses of a subscription that has ended.
+  private static final Set<Integer> GONE = Set.of(404, 410);
+
+  private static final int REDIRECTS_FROM = 300;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVER_ERRORS_FROM = 500;
+
+  private static final Logger log = LoggerFactory.getLogger(PushSender.class);
+
+  private final Duration unread;
+  private final Duration tokenLifetime;
+  private final WebPush webPush;
+  private final Reads reads;
+  private final NameCache names;
+  private final Presence presence;
+  private final ClusterViews views;
+  private final Consumer<Command> propose;
+  private final LogThrottle failures = new LogThrottle(LOG_PAUSE);
+  private final ExecutorService deliveries = Executors.newVirtualThreadPerTaskExecutor();
+
+  /// The results of deliveries, which this worker's thread applies to their queue.
+  private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+
+  /// Present while this server is primary in `term`.
+  private Optional<PushQueue> queue = Optional.empty();
+
+  private long term;
+
+  /// Set if the last request got no answer, and was a notification's last attempt.
+  private volatile Optional<Outage> outage = Optional.empty();
+
+  private record Outage(String host, long time) {}
+
+  /// What tests replace.
+  ///
+  /// @param isService whether requests may go to an endpoint
+  /// @param unread how long a message must stay unread if its receiver is connected
+  public record Settings(Predicate<URI> isService, Duration unread) {
+    public static final Settings USUAL =
+        new Settings(WebPush::isKnownService, Duration.ofSeconds(20));
+  }
+
+  /// @param propose submits a command of this server itself
+  public PushSender(
+      Duration unread,
+      Duration tokenLifetime,
+      WebPush webPush,
+      Reads reads,
+      NameCache names,
+      Presence presence,
+      ClusterViews views,
+      Consumer<Command> propose) {
+    this.unread = unread;
+    this.tokenLifetime = tokenLifetime;
+    this.webPush = webPush;
+    this.reads = reads;
+    this.names = names;
+    this.presence = presence;
+    this.views = views;
+    this.propose = propose;
+  }
+
+  /// What an operator should know, for STATUS.
+  public Optional<String> warning() {
+    return outage
+        .filter(last -> views.time() - last.time() < WARNING_LIFETIME.toMillis())
+        .map(last ->
+            "push notifications were lost: the primary cannot reach %s; allow it outgoing HTTPS"
+                .formatted(last.host()));
+  }
+
+  @Override
+  public long step() {
+    while (!results.isEmpty()) {
+      results.remove().run();
+    }
+    ClusterView view = views.current();
+    if (!view.isPrimary() || view.term() != term) {
+      queue = Optional.empty();
+      term = view.term();
+    }
+    try {
+      if (view.isPrimary()) {
+        send();
+      }
+    } catch (RuntimeException e) {
+      onFailure(e);
+    }
+    return POLL.toNanos();
+  }
+
+  private void send() {
+    long applied = reads.appliedId();
+    if (queue.isEmpty()) {
+      queue = Optional.of(new PushQueue(inherited(applied), unread));
+    }
+    PushQueue own = queue.get();
+    while (own.cursor() < applied) {
+      own.add(reads.pushReceivers(own.cursor(), applied));
+    }
+    for (Delivery delivery : own.start(views.time(), presence::isOnline)) {
+      deliveries.execute(() -> {
+        Optional<Notification> retry = deliver(delivery);
+        results.add(() -> own.finish(delivery, retry));
+      });
+    }
+    views.onPushProgress(own.progress());
+  }
+
+  private PushProgress inherited(long applied) {
+    long since = views.time() - LOOK_BACK.toMillis();
+    return views
+        .pushProgress()
+        .orElseGet(() -> new PushProgress(reads.lastIdBefore(since, applied), List.of()));
+  }
+
+  // ---- on the virtual thread of a delivery
+
+  /// Sends the newest notification that still applies. Returns what has to be sent again.
+  private Optional<Notification> deliver(Delivery delivery) {
+    try {
+      for (Notification notification : delivery.notifications()) {
+        Optional<byte[]> payload = payload(notification.receiver());
+        if (payload.isPresent()) {
+          return sendToDevices(notification, payload.get());
+        }
+      }
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    } catch (RuntimeException e) {
+      onFailure(e);
+      Notification newest = delivery.notifications().getFirst();
+      return retry(newest, newest.served(), Optional.empty());
+    }
+  }
+
+  /// What the service worker gets. Empty if the message is read, deleted, muted, from a blocked
+  /// account, or in a room that the receiver has left.
+  private Optional<byte[]> payload(Receiver receiver) {
+    long account = receiver.account();
+    ConversationId conversation = receiver.conversation();
+    if (views.time() - receiver.time() > WebPush.TTL.toMillis()
+        || reads.readSeq(account, conversation) >= receiver.seq()
+        || (conversation.isRoom() && reads.member(conversation.roomId(), account).isEmpty())) {
+      return Optional.empty();
+    }
+    String name =
+        conversation.isRoom()
+            ? names.roomName(conversation.roomId())
+            : "@" + names.accountName(conversation.other(account));
+    Map<String, String> preferences = reads.preferences(account);
+    if (preferences.containsKey("mute." + name)) {
+      return Optional.empty();
+    }
+    boolean hasText = !"off".equals(preferences.get("notify.text"));
+    return reads
+        .messageAt(conversation, receiver.seq())
+        .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))
+        .map(message -> payload(account, name, message, hasText));
+  }
+
+  private byte[] payload(long account, String conversation, Message message, boolean hasText) {
+    String sender = names.accountName(message.sender());
+    JsonWriter json =
+        new JsonWriter(PAYLOAD_BYTES)
+            .open()
+            .field("conversation", conversation)
+            .field("seq", message.seq())
+            .field("sender", sender)
+            .field("time", message.time());
+    reads.profiles(account, List.of(sender), false).stream()
+        .flatMap(profile -> profile.name().stream())
+        .forEach(name -> json.field("name", name));
+    if (hasText) {
+      json.field("text", shortened(message.text()));
+    }
+    return json.close().toBytes();
+  }
+
+  private static String shortened(String text) {
+    if (text.length() <= TEXT_CHARACTERS_MAX) {
+      return text;
+    }
+    BreakIterator graphemes = BreakIterator.getCharacterInstance(Locale.ROOT);
+    graphemes.setText(text);
+    return text.substring(0, graphemes.preceding(TEXT_CHARACTERS_MAX)) + "…";
+  }
+
+  private Optional<Notification> sendToDevices(Notification notification, byte[] payload)
+      throws InterruptedException {
+    Receiver receiver = notification.receiver();
+    String topic = receiver.conversation().low() + " " + receiver.conversation().high();
+    Set<Long> served = new HashSet<>(notification.served());
+    Optional<Duration> retryAfter = Optional.empty();
+    boolean hasFailed = false;
+    for (LoginSession session : reads.sessions(receiver.account())) {
+      boolean isExpired = views.time() - session.begin() > tokenLifetime.toMillis();
+      if (session.subscription().isEmpty() || isExpired || served.contains(session.id())) {
+        continue;
+      }
+      Subscription device = session.subscription().get();
+      try {
+        WebPush.Response response = webPush.send(device, topic, payload, views.time());
+        if (isFinal(response.status(), receiver.account(), device)) {
+          served.add(session.id());
+        } else {
+          hasFailed = true;
+          retryAfter = response.retryAfter();
+        }
+      } catch (IOException e) {
+        hasFailed = true;
+        logFailure(device, e.getMessage());
+        if (notification.failures() == RETRY_PAUSES.size()) {
+          // Users choose the first label of some services' hosts. Operators must not read their
+          // words.
+          String service = host(device).replaceFirst("^[^.]+(?=\\.(push|notify)\\.)", "*");
+          outage = Optional.of(new Outage(service, views.time()));
+        }
+      }
+    }
+    return hasFailed ? retry(notification, served, retryAfter) : Optional.empty();
+  }
+
+  /// Handles the answer of a push service. Returns false if another attempt may succeed.
+  private boolean isFinal(int status, long account, Subscription device) {
+    outage = Optional.empty();
+    if (GONE.contains(status)) {
+      Digest digest = Digest.of(Digest.bytesOf(device.endpoint()));
+      RequestKey key = new RequestKey(account, Optional.empty(), "~" + UUID.randomUUID(), digest);
+      // Time 0: the primary sets it. If the proposal is lost, the next message repeats it.
+      propose.accept(new Command.EndPush(0, key, device.endpoint()));
+    } else if (status >= REDIRECTS_FROM) {
+      logFailure(device, "HTTP status " + status);
+    }
+    return status != TOO_MANY_REQUESTS && status < SERVER_ERRORS_FROM;
+  }
+
+  private Optional<Notification> retry(
+      Notification failed, Set<Long> served, Optional<Duration> retryAfter) {
+    if (failed.failures() >= RETRY_PAUSES.size()) {
+      return Optional.empty();
+    }
+    Duration pause = retryAfter.orElse(RETRY_PAUSES.get(failed.failures()));
+    long notBefore = views.time() + Math.min(pause.toMillis(), RETRY_AFTER_MAX.toMillis());
+    return Optional.of(
+        new Notification(failed.receiver(), failed.failures() + 1, notBefore, served));
+  }
+
+  /// The rest of an endpoint identifies a device, and stays out of the log.
+  private static String host(Subscription device) {
+    return URI.create(device.endpoint()).getHost();
+  }
+
+  private void logFailure(Subscription device, String why) {
+    failures
+        .next(System.nanoTime())
+        .ifPresent(more -> log.warn("push to {} failed: {}{}", host(device), why, more));
+  }
+
+  /// Reads are rejected while the server is busy or stopping, which needs no log line.
+  private void onFailure(RuntimeException failure) {
+    if (!(failure instanceof RejectedReadException) && !Thread.currentThread().isInterrupted()) {
+      failures
+          .next(System.nanoTime())
+          .ifPresent(more -> log.warn("push notifications are delayed{}", more, failure));
+    }
+  }
+
+  @Override
+  public void close() {
+    deliveries.shutdownNow();
+    webPush.close();
+  }
+}

@@ -1,0 +1,347 @@
+package holdfast.service.push;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.LoginSession.Subscription;
+import holdfast.transport.tls.ClusterAuthority;
+import holdfast.wire.JsonWriter;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.ECPoint;
+import java.security.spec.ECPublicKeySpec;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.crypto.Cipher;
+import javax.crypto.KDF;
+import javax.crypto.KeyAgreement;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/// A client of the browsers' push services (RFC 8030). It encrypts each message for its device (RFC
+/// 8291) and signs the request with the cluster's VAPID key (RFC 8292). Thread-safe.
+///
+/// Browsers bind a subscription to that key, so it must outlive a change of `cluster.secret`. It is
+/// derived from the random key in the founding entry, which only `restore` replaces.
+public final class WebPush implements AutoCloseable {
+  /// How long a push service keeps a message for a device that is offline.
+  static final Duration TTL = Duration.ofDays(1);
+
+  /// The push services of Google, Mozilla, Apple and Microsoft. Users choose the endpoint, so any
+  /// other host would let them send requests into the servers' network.
+  private static final Pattern SERVICE_HOSTS =
+      Pattern.compile(
+          "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
+              + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com");
+
+  private static final int HTTPS_PORT = 443;
+
+  /// Apple refuses a token whose contact is missing, or is a local name.
+  private static final Pattern PUBLIC_URL =
+      Pattern.compile("https://([a-z0-9-]+\\.)+(?!(local|localhost)$)[a-z][a-z0-9-]*");
+
+  private static final String NO_CONTACT = "mailto:holdfast@example.org";
+
+  private static final Duration REQUEST_MAX = Duration.ofSeconds(15);
+
+  /// RFC 8292 allows 24 hours. Half of that tolerates a wrong clock in both directions.
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
+
+  /// Messages are padded to this size, which hides the length of their text.
+  private static final int PADDED_BYTES = 1_024;
+
+  private static final int RECORD_BYTES = 4_096;
+  private static final byte LAST_RECORD = 2;
+  private static final byte UNCOMPRESSED = 4;
+  private static final int COORDINATE_BYTES = 32;
+  private static final int POINT_BYTES = 1 + 2 * COORDINATE_BYTES;
+  private static final int KEY_SEED_BYTES = 48;
+  private static final int AUTH_BYTES = 16;
+  private static final int SALT_BYTES = 16;
+  private static final int IKM_BYTES = 32;
+  private static final int KEY_BYTES = 16;
+  private static final int NONCE_BYTES = 12;
+  private static final int TAG_BITS = 128;
+
+  /// The 32 characters that a `Topic` may have.
+  private static final int TOPIC_BYTES = 24;
+
+  private final Supplier<Optional<byte[]>> foundingKey;
+  private final Predicate<URI> isService;
+  private final String contact;
+  private final SecureRandom random = new SecureRandom();
+
+  // Both are created at their first use, under the lock of this object.
+  private Optional<KeyPair> key = Optional.empty();
+  private Optional<HttpClient> http = Optional.empty();
+
+  /// The answer of a push service.
+  ///
+  /// @param retryAfter its `Retry-After`, if given in seconds
+  record Response(int status, Optional<Duration> retryAfter) {}
+
+  /// @param foundingKey empty until this server has applied the founding entry
+  /// @param isService whether requests may go to an endpoint
+  /// @param url the address of the page, which tells a push service who sends
+  public WebPush(
+      Supplier<Optional<byte[]>> foundingKey, Predicate<URI> isService, Optional<String> url) {
+    this.foundingKey = foundingKey;
+    this.isService = isService;
+    this.contact = url.filter(PUBLIC_URL.asMatchPredicate()).orElse(NO_CONTACT);
+  }
+
+  /// Whether `endpoint` belongs to the push service of a browser vendor.
+  public static boolean isKnownService(URI endpoint) {
+    return "https".equals(endpoint.getScheme())
+        && endpoint.getRawUserInfo() == null
+        && (endpoint.getPort() == -1 || endpoint.getPort() == HTTPS_PORT)
+        && endpoint.getHost() != null
+        && SERVICE_HOSTS.matcher(endpoint.getHost()).matches();
+  }
+
+  /// The public VAPID key, which a browser needs to subscribe. Somebody must be logged in.
+  public String publicKey() {
+    return text(bytes(key().getPublic()));
+  }
+
+  private synchronized KeyPair key() {
+    if (key.isEmpty()) {
+      byte[] seed =
+          hkdf(new byte[SALT_BYTES], foundingKey.get().orElseThrow(), "VAPID", KEY_SEED_BYTES);
+      key = Optional.of(ClusterAuthority.keyPair(seed));
+    }
+    return key.get();
+  }
+
+  /// Refuses a subscription to which no message can be sent.
+  public void check(Subscription subscription) throws RequestRefused {
+    if (endpoint(subscription).isEmpty()) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN,
+          "the servers send only to the push services of Google, Mozilla, Apple and Microsoft");
+    }
+    try {
+      encrypt(subscription, new byte[0]);
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "`p256dh` must be an uncompressed P-256 point and `auth` 16 bytes, both in base64url");
+    }
+  }
+
+  private Optional<URI> endpoint(Subscription subscription) {
+    try {
+      return Optional.of(new URI(subscription.endpoint())).filter(isService);
+    } catch (URISyntaxException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// Sends a message and waits for the answer. Follows no redirect.
+  ///
+  /// @param topic a message replaces one with the same topic that still waits for the device
+  /// @param nowMs since the epoch
+  Response send(Subscription to, String topic, byte[] message, long nowMs)
+      throws IOException, InterruptedException {
+    URI endpoint = endpoint(to).orElseThrow(() -> new IOException("not a known push service"));
+    HttpRequest request;
+    try {
+      long expiry = Duration.ofMillis(nowMs).plus(TOKEN_LIFETIME).toSeconds();
+      request =
+          HttpRequest.newBuilder(endpoint)
+              .header("Authorization", authorization(key(), endpoint, contact, expiry))
+              .header("Content-Encoding", "aes128gcm")
+              .header("Content-Type", "application/octet-stream")
+              .header("TTL", Long.toString(TTL.toSeconds()))
+              .header("Urgency", "high")
+              // Keyed, so that the push service cannot guess the conversation.
+              .header("Topic", text(hkdf(bytes(to.auth()), bytes(to.p256dh()), topic, TOPIC_BYTES)))
+              .POST(HttpRequest.BodyPublishers.ofByteArray(encrypt(to, message)))
+              .build();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the subscription was checked when it was stored", e);
+    }
+    return exchange(request);
+  }
+
+  private Response exchange(HttpRequest request) throws IOException, InterruptedException {
+    CompletableFuture<HttpResponse<Void>> exchange =
+        http().sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    try {
+      HttpResponse<Void> response = exchange.get(REQUEST_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      return new Response(
+          response.statusCode(),
+          response
+              .headers()
+              .firstValue("Retry-After")
+              .filter(value -> value.matches("\\d{1,9}"))
+              .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))));
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException("no answer within " + REQUEST_MAX.toSeconds() + " s", e);
+    } finally {
+      exchange.cancel(true);
+    }
+  }
+
+  private synchronized HttpClient http() {
+    if (http.isEmpty()) {
+      http =
+          Optional.of(
+              HttpClient.newBuilder()
+                  .followRedirects(HttpClient.Redirect.NEVER)
+                  .connectTimeout(REQUEST_MAX)
+                  .build());
+    }
+    return http.get();
+  }
+
+  @Override
+  public synchronized void close() {
+    http.ifPresent(HttpClient::shutdownNow);
+  }
+
+  // ---- RFC 8292
+
+  /// The `Authorization` header: a JSON Web Token for the endpoint's origin, and the public key.
+  ///
+  /// @param expiry seconds since the epoch
+  static String authorization(KeyPair key, URI endpoint, String contact, long expiry)
+      throws GeneralSecurityException {
+    String port =
+        endpoint.getPort() == -1 || endpoint.getPort() == HTTPS_PORT
+            ? ""
+            : ":" + endpoint.getPort();
+    byte[] claims =
+        new JsonWriter(PADDED_BYTES)
+            .open()
+            .field("aud", endpoint.getScheme() + "://" + endpoint.getHost() + port)
+            .field("exp", expiry)
+            .field("sub", contact)
+            .close()
+            .toBytes();
+    String signed =
+        text("{\"typ\":\"JWT\",\"alg\":\"ES256\"}".getBytes(UTF_8)) + "." + text(claims);
+    Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
+    signature.initSign(key.getPrivate());
+    signature.update(signed.getBytes(UTF_8));
+    return "vapid t=%s.%s, k=%s"
+        .formatted(signed, text(signature.sign()), text(bytes(key.getPublic())));
+  }
+
+  // ---- RFC 8291
+
+  private byte[] encrypt(Subscription to, byte[] message) throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"), random);
+    byte[] salt = new byte[SALT_BYTES];
+    random.nextBytes(salt);
+    int padding = Math.max(0, PADDED_BYTES - message.length);
+    return encrypt(to, message, padding, generator.generateKeyPair(), salt);
+  }
+
+  /// Encrypts a message as one `aes128gcm` record (RFC 8188).
+  ///
+  /// @param own a key pair for this message alone, as is `salt`
+  static byte[] encrypt(Subscription to, byte[] message, int padding, KeyPair own, byte[] salt)
+      throws GeneralSecurityException {
+    byte[] auth = bytes(to.auth());
+    if (auth.length != AUTH_BYTES) {
+      throw new InvalidKeyException("an authentication secret of " + auth.length + " bytes");
+    }
+    byte[] devicePoint = bytes(to.p256dh());
+    byte[] ownPoint = bytes(own.getPublic());
+    KeyAgreement ecdh = KeyAgreement.getInstance("ECDH");
+    ecdh.init(own.getPrivate());
+    // Refuses a point that is not on the curve.
+    ecdh.doPhase(publicKey(devicePoint, ((ECPublicKey) own.getPublic()).getParams()), true);
+    byte[] label = "WebPush: info\0".getBytes(UTF_8);
+    ByteBuffer info = ByteBuffer.allocate(label.length + 2 * POINT_BYTES);
+    info.put(label).put(devicePoint).put(ownPoint);
+    byte[] ikm = hkdf(auth, ecdh.generateSecret(), info.array(), IKM_BYTES);
+
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        new SecretKeySpec(hkdf(salt, ikm, "Content-Encoding: aes128gcm\0", KEY_BYTES), "AES"),
+        new GCMParameterSpec(TAG_BITS, hkdf(salt, ikm, "Content-Encoding: nonce\0", NONCE_BYTES)));
+    byte[] padded = Arrays.copyOf(message, message.length + 1 + padding);
+    padded[message.length] = LAST_RECORD;
+    byte[] encrypted = cipher.doFinal(padded);
+    return ByteBuffer.allocate(SALT_BYTES + Integer.BYTES + 1 + POINT_BYTES + encrypted.length)
+        .put(salt)
+        .putInt(RECORD_BYTES)
+        .put((byte) POINT_BYTES)
+        .put(ownPoint)
+        .put(encrypted)
+        .array();
+  }
+
+  private static byte[] hkdf(byte[] salt, byte[] secret, String info, int length) {
+    return hkdf(salt, secret, info.getBytes(UTF_8), length);
+  }
+
+  private static byte[] hkdf(byte[] salt, byte[] secret, byte[] info, int length) {
+    try {
+      return KDF.getInstance("HKDF-SHA256")
+          .deriveData(
+              HKDFParameterSpec.ofExtract().addSalt(salt).addIKM(secret).thenExpand(info, length));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java platform lacks HKDF", e);
+    }
+  }
+
+  private static PublicKey publicKey(byte[] point, ECParameterSpec curve)
+      throws GeneralSecurityException {
+    if (point.length != POINT_BYTES || point[0] != UNCOMPRESSED) {
+      throw new InvalidKeyException("not an uncompressed point of P-256");
+    }
+    BigInteger x = new BigInteger(1, point, 1, COORDINATE_BYTES);
+    BigInteger y = new BigInteger(1, point, 1 + COORDINATE_BYTES, COORDINATE_BYTES);
+    return KeyFactory.getInstance("EC")
+        .generatePublic(new ECPublicKeySpec(new ECPoint(x, y), curve));
+  }
+
+  /// The uncompressed point, with which the X.509 encoding ends.
+  private static byte[] bytes(PublicKey key) {
+    byte[] encoded = key.getEncoded();
+    return Arrays.copyOfRange(encoded, encoded.length - POINT_BYTES, encoded.length);
+  }
+
+  private static byte[] bytes(String base64url) {
+    return Base64.getUrlDecoder().decode(base64url);
+  }
+
+  private static String text(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+}

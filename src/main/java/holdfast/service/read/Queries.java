@@ -1,0 +1,627 @@
+package holdfast.service.read;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.EventCursor;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.RoomRoles;
+import holdfast.api.SearchToken;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.ChatEvent;
+import holdfast.chat.SearchQuery;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.Room;
+import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
+import holdfast.service.request.NameResolver;
+import holdfast.session.ClientConnection;
+import holdfast.session.EventEncoder;
+import holdfast.session.Login;
+import holdfast.session.NameCache;
+import holdfast.session.Presence;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.ConversationReads.ConversationRow;
+import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ListReads.BanRow;
+import holdfast.storage.chat.ListReads.InviteCodeRow;
+import holdfast.storage.chat.ListReads.MemberRow;
+import holdfast.storage.chat.ListReads.ProfileRow;
+import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import holdfast.storage.chat.Page;
+import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.wire.ClientCodec;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// Answers reads from this server's copy. The caller confirms refusals that may be due to a lagging
+/// copy. Thread-safe; blocks on the read pool.
+public final class Queries {
+  /// Code points of the last message shown by CONVERSATIONS.
+  private static final int EXCERPT_CODE_POINTS = 200;
+
+  /// After this time a SEARCH is answered with what it has found, so that the first results are on
+  /// the screen within 100 ms. Its work is done in steps of 5 ms, between which others read.
+  private static final long SEARCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(80);
+
+  /// Saved messages that one SAVED looks at.
+  private static final int SAVED_PAGE = 50;
+
+  private static final OkPayload RESET = new OkPayload.Synced(Optional.empty(), false, true);
+
+  private final Reads reads;
+  private final NameCache nameCache;
+  private final NameResolver names;
+  private final Presence presence;
+  private final PageBudget budget;
+  private final EventEncoder events;
+
+  public Queries(
+      Reads reads, NameCache nameCache, NameResolver names, Presence presence, PageBudget budget) {
+    this.reads = reads;
+    this.nameCache = nameCache;
+    this.names = names;
+    this.presence = presence;
+    this.budget = budget;
+    this.events =
+        new EventEncoder(
+            reads::clusterId, nameCache::accountName, nameCache::roomName, nameCache::isGuest);
+  }
+
+  // ---- messages
+
+  OkPayload answer(ClientRequest.MessageRead read, Login login) throws RequestRefused {
+    return switch (read) {
+      case ClientRequest.Conversations conversations -> conversations(conversations, login);
+      case ClientRequest.History history -> history(history, login);
+      case ClientRequest.Search search -> search(search, login);
+      case ClientRequest.Pins pins -> pins(pins, login);
+      case ClientRequest.Saved saved -> saved(saved, login);
+    };
+  }
+
+  private OkPayload conversations(ClientRequest.Conversations request, Login login)
+      throws RequestRefused {
+    Optional<ConversationId> after = Optional.empty();
+    if (request.after().isPresent()) {
+      String name = request.after().get();
+      // A room that the account has left since is missing: the pages begin anew.
+      after =
+          name.startsWith("#")
+              ? names.findRoom(name, login).map(ConversationId::room)
+              : Optional.of(names.conversation(name, login));
+    }
+    Optional<List<String>> invited =
+        Optional.of(login)
+            .filter(_ -> request.after().isEmpty())
+            .map(one -> reads.invitations(one.account()))
+            .filter(rooms -> !rooms.isEmpty());
+    Page<ConversationRow> page = reads.conversations(login.account(), after, request.limit());
+    List<OkPayload.Conversation> rows = new ArrayList<>();
+    long bytes = 0;
+    for (ConversationRow row : page.items()) {
+      OkPayload.Conversation shown = conversation(row, login);
+      bytes += budget.bytesOf(shown);
+      if (!rows.isEmpty() && bytes > budget.pageBytes()) {
+        return new OkPayload.Conversations(rows, true, invited);
+      }
+      rows.add(shown);
+    }
+    return new OkPayload.Conversations(rows, page.more(), invited);
+  }
+
+  private OkPayload.Conversation conversation(ConversationRow row, Login login) {
+    Optional<OkPayload.LastMessage> last =
+        row.last()
+            .map(message ->
+                new OkPayload.LastMessage(
+                    message.seq(),
+                    nameCache.accountName(message.sender()),
+                    excerpt(message.text()),
+                    message.time(),
+                    message.deleted()));
+    return new OkPayload.Conversation(
+        conversationName(row.conversation(), login),
+        row.lastSeq(),
+        row.readSeq(),
+        row.lastSeq() - row.readSeq(),
+        row.mentions(),
+        last,
+        row.peerReadSeq(),
+        row.conversation().isRoom()
+            && reads.room(row.conversation().roomId()).map(Room::isPrivate).orElse(false));
+  }
+
+  private String conversationName(ConversationId conversation, Login login) {
+    return conversation.isRoom()
+        ? nameCache.roomName(conversation.roomId())
+        : "@" + nameCache.accountName(conversation.other(login.account()));
+  }
+
+  private static String excerpt(String text) {
+    return text.codePointCount(0, text.length()) <= EXCERPT_CODE_POINTS
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, EXCERPT_CODE_POINTS));
+  }
+
+  private OkPayload history(ClientRequest.History request, Login login) throws RequestRefused {
+    ConversationId conversation = names.conversation(request.conversation(), login);
+    Page<MessageWithReactions> page =
+        reads.history(
+            login.account(),
+            conversation,
+            toOptionalLong(request.before()),
+            toOptionalLong(request.after()),
+            request.limit());
+    names.requireParty(conversation, request.conversation(), login);
+    boolean forward = request.after().isPresent();
+    List<OkPayload.HistoryMessage> messages = new ArrayList<>();
+    long bytes = 0;
+    boolean cut = false;
+    // An oversized page loses the messages farthest from the starting point: the last ones going
+    // forward, the first ones going back.
+    List<MessageWithReactions> nearestFirst = forward ? page.items() : page.items().reversed();
+    for (MessageWithReactions message : nearestFirst) {
+      OkPayload.HistoryMessage shown = historyMessage(message, login);
+      bytes += budget.bytesOf(shown);
+      if (!messages.isEmpty() && bytes > budget.pageBytes()) {
+        cut = true;
+        break;
+      }
+      messages.add(shown);
+    }
+    return new OkPayload.History(forward ? messages : messages.reversed(), cut || page.more());
+  }
+
+  private OkPayload search(ClientRequest.Search request, Login login) throws RequestRefused {
+    Optional<ConversationId> conversation = Optional.empty();
+    if (request.conversation().isPresent()) {
+      conversation = Optional.of(names.place(request.conversation().get(), login));
+    }
+    SearchQuery query = SearchQuery.parse(request.query()).orElseThrow();
+    OptionalLong next =
+        OptionalLong.of(
+            request.before().isPresent()
+                ? SearchToken.parse(request.before().get())
+                : Long.MAX_VALUE);
+    // One match more than the page has room for shows that there is more.
+    int wanted = request.limit() + 1;
+    List<MessageWithReactions> matches = new ArrayList<>();
+    long begun = System.nanoTime();
+    long characters = 0;
+    do {
+      SearchPage step =
+          reads.search(
+              login.account(), query, conversation, next.getAsLong(), wanted - matches.size());
+      matches.addAll(step.messages());
+      for (MessageWithReactions match : step.messages()) {
+        characters += match.message().text().length();
+      }
+      next = step.next();
+    } while (matches.size() < wanted
+        && characters <= budget.pageBytes()
+        && next.isPresent()
+        && System.nanoTime() - begun < SEARCH_NANOS_MAX);
+    if (conversation.isPresent()) {
+      names.requireParty(conversation.get(), request.conversation().get(), login);
+    }
+    List<OkPayload.FoundMessage> found = new ArrayList<>();
+    long bytes = 0;
+    for (MessageWithReactions message : matches) {
+      OkPayload.FoundMessage shown = foundMessage(message, login);
+      bytes += budget.bytesOf(shown.message());
+      boolean fits = found.isEmpty() || bytes <= budget.pageBytes();
+      if (found.size() == request.limit() || !fits) {
+        long last = matches.get(found.size() - 1).message().id();
+        return new OkPayload.Found(found, Optional.of(SearchToken.text(last)), true, false);
+      }
+      found.add(shown);
+    }
+    boolean unfinished = next.isPresent();
+    return new OkPayload.Found(
+        found,
+        unfinished ? Optional.of(SearchToken.text(next.getAsLong())) : Optional.empty(),
+        unfinished,
+        unfinished);
+  }
+
+  /// The newest pin first, or those that follow `before`. If that is no longer pinned, all of them.
+  private OkPayload pins(ClientRequest.Pins request, Login login) throws RequestRefused {
+    ConversationId conversation = names.conversation(request.room(), login);
+    List<Long> pins =
+        reads.room(conversation.roomId()).map(Room::pins).orElse(List.of()).reversed();
+    int from = request.before().map(SearchToken::parse).map(pins::indexOf).orElse(-1) + 1;
+    List<OkPayload.FoundMessage> found = new ArrayList<>();
+    Optional<String> next = Optional.empty();
+    long bytes = 0;
+    for (long seq : pins.subList(from, pins.size())) {
+      Optional<OkPayload.FoundMessage> pinned = message(conversation, seq, login);
+      bytes += pinned.map(one -> budget.bytesOf(one.message())).orElse(0L);
+      if (!found.isEmpty() && bytes > budget.pageBytes()) {
+        next = Optional.of(SearchToken.text(found.getLast().message().seq()));
+        break;
+      }
+      pinned.ifPresent(found::add);
+    }
+    names.requireParty(conversation, request.room(), login);
+    return new OkPayload.Found(found, next, next.isPresent(), false);
+  }
+
+  /// The newest message first. Those that the account can no longer read are left out, so a page
+  /// may be empty although more follow.
+  private OkPayload saved(ClientRequest.Saved request, Login login) {
+    long last = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
+    List<OkPayload.FoundMessage> found = new ArrayList<>();
+    long bytes = 0;
+    int seen = 0;
+    for (long id : reads.saved(login.account(), last, SAVED_PAGE + 1)) {
+      Optional<OkPayload.FoundMessage> shown = readable(id, login);
+      bytes += shown.map(one -> budget.bytesOf(one.message())).orElse(0L);
+      if (seen++ == SAVED_PAGE || (!found.isEmpty() && bytes > budget.pageBytes())) {
+        return new OkPayload.Found(found, Optional.of(SearchToken.text(last)), true, false);
+      }
+      shown.ifPresent(found::add);
+      last = id;
+    }
+    return new OkPayload.Found(found, Optional.empty(), false, false);
+  }
+
+  /// Checks the membership last, as `NameResolver.requireParty` demands.
+  private Optional<OkPayload.FoundMessage> readable(long id, Login login) {
+    return reads
+        .message(id)
+        .flatMap(row ->
+            message(row.conversation(), row.seq(), login)
+                .filter(shown -> !shown.message().deleted())
+                .filter(_ ->
+                    !row.conversation().isRoom()
+                        || reads.member(row.conversation().roomId(), login.account()).isPresent()));
+  }
+
+  /// The message `seq`, unless the reader has hidden it.
+  private Optional<OkPayload.FoundMessage> message(
+      ConversationId conversation, long seq, Login login) {
+    return reads
+        .history(login.account(), conversation, OptionalLong.of(seq + 1), OptionalLong.empty(), 1)
+        .items()
+        .stream()
+        .filter(shown -> shown.message().seq() == seq)
+        .map(shown -> foundMessage(shown, login))
+        .findFirst();
+  }
+
+  /// A message with its conversation, both as `login` sees them.
+  public OkPayload.FoundMessage foundMessage(MessageWithReactions message, Login login) {
+    return new OkPayload.FoundMessage(
+        conversationName(message.message().conversation(), login), historyMessage(message, login));
+  }
+
+  private static OptionalLong toOptionalLong(Optional<Long> value) {
+    return value.isPresent() ? OptionalLong.of(value.get()) : OptionalLong.empty();
+  }
+
+  private OkPayload.HistoryMessage historyMessage(MessageWithReactions shown, Login login) {
+    Message message = shown.message();
+    Map<String, List<String>> reactions = new LinkedHashMap<>();
+    for (Reaction reaction : shown.reactions()) {
+      reactions
+          .computeIfAbsent(reaction.emoji(), _ -> new ArrayList<>())
+          .add(nameCache.accountName(reaction.account()));
+    }
+    return new OkPayload.HistoryMessage(
+        message.seq(),
+        nameCache.accountName(message.sender()),
+        message.text(),
+        message.time(),
+        message.edited() == 0 ? Optional.empty() : Optional.of(message.edited()),
+        message.deleted(),
+        message.replyToSeq(),
+        reactions,
+        message.sender() == login.account()
+            ? Optional.of(message.request().requestId())
+            : Optional.empty(),
+        nameCache.isDeleted(message.sender()),
+        nameCache.isGuest(message.sender()),
+        message.kind() == Message.Kind.NOTICE,
+        OkPayload.FileInfo.of(message.files()));
+  }
+
+  // ---- rooms
+
+  OkPayload answer(ClientRequest.RoomRead read, Login login) throws RequestRefused {
+    return switch (read) {
+      case ClientRequest.Rooms rooms -> rooms(rooms, login);
+      case ClientRequest.Members members -> members(members, login);
+      case ClientRequest.Bans bans -> bans(bans, login);
+      case ClientRequest.InviteCodes codes -> codes(codes, login);
+      case ClientRequest.Webhooks webhooks -> webhooks(webhooks, login);
+    };
+  }
+
+  private OkPayload rooms(ClientRequest.Rooms request, Login login) {
+    Page<RoomRow> page =
+        reads.rooms(
+            login.account(), roomPattern(request.pattern()), request.after(), request.limit());
+    List<OkPayload.RoomInfo> rooms = new ArrayList<>();
+    long bytes = 0;
+    for (RoomRow row : page.items()) {
+      OkPayload.RoomInfo shown =
+          new OkPayload.RoomInfo(
+              row.room().name(),
+              row.room().topic(),
+              row.room().isPrivate(),
+              row.members(),
+              row.member(),
+              row.invited());
+      bytes += budget.bytesOf(shown);
+      if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
+        return new OkPayload.Rooms(rooms, true);
+      }
+      rooms.add(shown);
+    }
+    return new OkPayload.Rooms(rooms, page.more());
+  }
+
+  private OkPayload members(ClientRequest.Members request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    Page<MemberRow> page = reads.members(room, request.after(), request.limit());
+    // Whoever may join may see who is there.
+    boolean mayJoin =
+        !reads.room(room).map(Room::isPrivate).orElse(false)
+            && !reads.isBanned(room, login.account());
+    if (!mayJoin) {
+      names.requireMember(room, request.room(), login);
+    }
+    List<OkPayload.MemberInfo> members = new ArrayList<>();
+    for (MemberRow row : page.items()) {
+      members.add(
+          new OkPayload.MemberInfo(
+              row.username(),
+              RoomRoles.text(row.role()),
+              presence.isOnline(row.account()),
+              row.guest()));
+    }
+    return new OkPayload.Members(members, page.more());
+  }
+
+  private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    Page<BanRow> page = reads.bans(room, request.after(), request.limit());
+    RoomMember self = names.requireMember(room, request.room(), login);
+    if (self.role().compareTo(RoomRole.MODERATOR) < 0) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only a moderator or an owner of the room can see its bans");
+    }
+    return new OkPayload.Bans(
+        page.items().stream()
+            .map(row -> new OkPayload.BanInfo(row.username(), row.by(), row.time()))
+            .toList(),
+        page.more());
+  }
+
+  private OkPayload webhooks(ClientRequest.Webhooks request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    List<Webhook> webhooks = reads.webhooks(room);
+    if (names.requireMember(room, request.room(), login).role() != RoomRole.OWNER) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only an owner of the room can see its webhooks");
+    }
+    return new OkPayload.Webhooks(
+        webhooks.stream()
+            .map(webhook ->
+                new OkPayload.WebhookInfo(
+                    webhook.id(),
+                    nameCache.accountName(webhook.account()),
+                    nameCache.accountName(webhook.by()),
+                    webhook.used(),
+                    !reads.works(webhook)))
+            .toList());
+  }
+
+  private OkPayload codes(ClientRequest.InviteCodes request, Login login) throws RequestRefused {
+    long room = names.room(request.room(), login);
+    Page<InviteCodeRow> page =
+        reads.inviteCodes(OptionalLong.of(room), request.after(), request.limit());
+    RoomMember self = names.requireMember(room, request.room(), login);
+    if (self.role() != RoomRole.OWNER) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only an owner of the room can see its invite codes");
+    }
+    return codes(page);
+  }
+
+  public static OkPayload codes(Page<InviteCodeRow> page) {
+    return new OkPayload.InviteCodes(
+        page.items().stream()
+            .map(row ->
+                new OkPayload.InviteCodeInfo(
+                    row.id(), row.room(), row.uses(), row.until(), row.by()))
+            .toList(),
+        page.more());
+  }
+
+  /// Room names start with `#`, which a pattern may omit.
+  private static String roomPattern(String pattern) {
+    return pattern.startsWith("#") ? pattern : "#" + pattern;
+  }
+
+  // ---- accounts
+
+  OkPayload answer(ClientRequest.AccountRead read, Login login) {
+    return switch (read) {
+      case ClientRequest.Users users -> users(users, login);
+      case ClientRequest.Profiles profiles -> profiles(profiles, login);
+      case ClientRequest.Preferences preferences ->
+          new OkPayload.Preferences(reads.preferences(login.account()));
+      case ClientRequest.Sessions _ -> sessions(reads, login.account(), login.session());
+    };
+  }
+
+  /// @param current the session of the asking connection; 0: none
+  public static OkPayload.Sessions sessions(Reads reads, long account, long current) {
+    return new OkPayload.Sessions(
+        reads.sessions(account).stream()
+            .map(session ->
+                new OkPayload.SessionInfo(
+                    session.id(),
+                    session.client(),
+                    session.begin(),
+                    session.lastSeen(),
+                    session.id() == current))
+            .toList());
+  }
+
+  /// Where the login session gets push notifications, if it does.
+  Optional<String> pushEndpoint(Login login) {
+    return reads.sessions(login.account()).stream()
+        .filter(session -> session.id() == login.session())
+        .flatMap(session -> session.subscription().stream())
+        .map(LoginSession.Subscription::endpoint)
+        .findFirst();
+  }
+
+  /// The name of a deleted account counts as taken.
+  OkPayload.Existence exists(ClientRequest.Exists request) {
+    return new OkPayload.Existence(reads.accountNamed(request.username()).isPresent());
+  }
+
+  private OkPayload users(ClientRequest.Users request, Login login) {
+    Set<Long> blocked = new TreeSet<>(reads.blocked(login.account()));
+    Page<Account> page =
+        reads.users(
+            request.pattern(),
+            request.name().map(NameSyntax::sought).orElse(""),
+            request.after(),
+            request.limit());
+    List<String> usernames = page.items().stream().map(Account::username).toList();
+    Map<String, ProfileRow> profiles =
+        reads.profiles(login.account(), usernames, false).stream()
+            .collect(Collectors.toMap(ProfileRow::username, row -> row));
+    List<OkPayload.User> users = new ArrayList<>();
+    for (Account account : page.items()) {
+      users.add(
+          new OkPayload.User(
+              account.username(),
+              presence.isOnline(account.id()),
+              account.lastSeen(),
+              blocked.contains(account.id()),
+              account.isGuest(),
+              Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name)));
+    }
+    return new OkPayload.Users(users, page.more());
+  }
+
+  private OkPayload profiles(ClientRequest.Profiles request, Login login) {
+    return new OkPayload.Profiles(
+        reads.profiles(login.account(), request.usernames(), request.faces()).stream()
+            .map(row ->
+                new OkPayload.ProfileInfo(row.username(), row.name(), row.faceId(), row.face()))
+            .toList());
+  }
+
+  // ---- missed events
+
+  /// Queues the missed events. Returns the OK that follows them.
+  OkPayload answer(ClientConnection connection, ClientRequest.Sync sync, Login login) {
+    Optional<EventCursor.Position> cursor =
+        EventCursor.positionIn(reads.clusterId(), sync.cursor());
+    if (cursor.isEmpty()) {
+      return RESET;
+    }
+    EventCursor.Position from = cursor.get();
+    EventCursor.Position until = connection.eventsFrom();
+    if (from.compareTo(until) >= 0 && !reads.timelines().isAhead(from.id())) {
+      return new OkPayload.Synced(Optional.of(text(from)), false, false);
+    }
+    return switch (reads.missed(
+        login.account(), from.id(), from.part(), until.id(), sync.limit())) {
+      case MissedEvents.TooOld() -> RESET;
+      case MissedEvents.Page page -> {
+        for (ChatEvent event : page.events()) {
+          if (new EventCursor.Position(event.id(), event.part()).compareTo(until) > 0) {
+            break; // The rest of the command was pushed already.
+          }
+          events.event(event, login.account()).ifPresent(connection::pushNow);
+        }
+        EventCursor.Position last = new EventCursor.Position(page.lastId(), page.lastPart());
+        EventCursor.Position end = last.compareTo(until) < 0 ? last : until;
+        yield new OkPayload.Synced(Optional.of(text(end)), page.more(), false);
+      }
+    };
+  }
+
+  private String text(EventCursor.Position position) {
+    return EventCursor.text(reads.clusterId(), position.id(), position.part());
+  }
+
+  /// Estimates the size of a page's items on the wire, so that the page ends before its frame is
+  /// too large (DESIGN, rule 21).
+  ///
+  /// @param pageBytes limit for all items of a page
+  public record PageBudget(long pageBytes) {
+    /// Everything around the items: type, id, `more`.
+    private static final int FRAME_BYTES = 1_024;
+
+    /// Field names, numbers and names of one item.
+    private static final int ITEM_BYTES = 512;
+
+    /// A name with quotes and comma, and the JSON around its emoji.
+    private static final int REACTION_BYTES = 40;
+
+    /// The longest JSON escape sequence.
+    private static final int ESCAPE_BYTES = 6;
+
+    public static PageBudget ofFrame() {
+      return new PageBudget(ClientCodec.LINE_BYTES_MAX - FRAME_BYTES);
+    }
+
+    public long bytesOf(OkPayload.HistoryMessage message) {
+      long bytes = ITEM_BYTES + textBytes(message.text());
+      for (OkPayload.FileInfo file : message.files()) {
+        bytes += ITEM_BYTES + textBytes(file.name());
+      }
+      for (Map.Entry<String, List<String>> reaction : message.reactions().entrySet()) {
+        bytes += textBytes(reaction.getKey()) + (long) REACTION_BYTES * reaction.getValue().size();
+      }
+      return bytes;
+    }
+
+    long bytesOf(OkPayload.Conversation conversation) {
+      return ITEM_BYTES + conversation.last().map(last -> textBytes(last.text())).orElse(0L);
+    }
+
+    long bytesOf(OkPayload.RoomInfo room) {
+      return ITEM_BYTES + textBytes(room.topic());
+    }
+
+    /// An upper bound for the length of `text` as a JSON string in UTF-8.
+    private static long textBytes(String text) {
+      long bytes = 0;
+      for (int i = 0; i < text.length(); i++) {
+        char c = text.charAt(i);
+        if (c < ' ' || c == '"' || c == '\\' || c == 0x7f) {
+          bytes += ESCAPE_BYTES;
+        } else if (c < 0x80) {
+          bytes += 1;
+        } else {
+          bytes += 3;
+        }
+      }
+      return bytes;
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package holdfast.service.read;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.RequestHeader.ReadLevel;
+import holdfast.api.service.RequestRefused;
+import holdfast.node.ReadConsistency;
+import holdfast.service.login.LoginHandler;
+import holdfast.service.login.PasswordVerifier;
+import holdfast.service.push.WebPush;
+import holdfast.service.request.RequestGate;
+import holdfast.session.ClientConnection;
+import holdfast.session.Login;
+import holdfast.session.Responder;
+import holdfast.session.limits.RateLimits;
+import holdfast.transport.budget.FairQueue;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles read requests: waits until this server's copy is recent enough, and confirms a read
+/// index before a refusal that may be due to a lagging copy. Thread-safe.
+public final class ReadHandler {
+  /// Time a linearizable read waits for a primary.
+  private static final Duration CONFIRM = Duration.ofSeconds(3);
+
+  /// Time a read waits for earlier writes of its connection.
+  private static final long WRITES_BEFORE_MAX_MS = 250;
+
+  private static final Logger log = LoggerFactory.getLogger(ReadHandler.class);
+
+  private final RequestGate gate;
+  private final RateLimits limits;
+  private final ReadConsistency consistency;
+  private final LoginHandler loginHandler;
+  private final Queries queries;
+  private final WebPush webPush;
+  private final LongPredicate isGuest;
+  private final Turns turns = new Turns();
+
+  /// Limits the reads that run at the same time, each of which may hold a page in memory. Accounts
+  /// take turns; all guests of an address are one, since a guest costs nothing. For any number of
+  /// threads.
+  static final class Turns {
+    static final int RUNNING_MAX = 16;
+
+    /// Reads that may wait for their turn. Beyond, the one with the most is refused.
+    static final int WAITING_MAX = 8_192;
+
+    // Guarded by this object's lock.
+    private final FairQueue<CompletableFuture<Boolean>> waiting = new FairQueue<>(WAITING_MAX);
+    private int running;
+
+    /// Completes when the read may run, and then must `end`; or with false: it is refused.
+    synchronized CompletableFuture<Boolean> await(String reader) {
+      CompletableFuture<Boolean> turn = new CompletableFuture<>();
+      if (running < RUNNING_MAX) {
+        running++;
+        turn.complete(true);
+      } else {
+        waiting.add(reader, turn).ifPresent(refused -> refused.complete(false));
+      }
+      return turn;
+    }
+
+    synchronized void end() {
+      waiting.poll().ifPresentOrElse(next -> next.complete(true), () -> running--);
+    }
+  }
+
+  public ReadHandler(
+      RequestGate gate,
+      RateLimits limits,
+      ReadConsistency consistency,
+      LoginHandler loginHandler,
+      Queries queries,
+      WebPush webPush,
+      LongPredicate isGuest) {
+    this.gate = gate;
+    this.limits = limits;
+    this.consistency = consistency;
+    this.loginHandler = loginHandler;
+    this.queries = queries;
+    this.webPush = webPush;
+    this.isGuest = isGuest;
+  }
+
+  /// Answers on a virtual thread of its own, so that a slow read does not delay later requests.
+  public void read(Responder responder, ClientRequest.Read request) {
+    ClientConnection connection = responder.connection();
+    responder.answer(() -> {
+      Login login = RequestGate.requireLogin(connection);
+      gate.refuseWhenStopping();
+      CompletableFuture<Void> writesBefore = connection.lastWrite();
+      connection.beginRead();
+      Thread.ofVirtual()
+          .name("client-" + connection.number() + "-read")
+          .start(() -> {
+            responder.answer(() -> answerWhenReady(responder, request, login, writesBefore));
+            connection.endRead();
+          });
+    });
+  }
+
+  /// Answers EXISTS, which needs no login. Blocks the calling virtual thread.
+  public void exists(Responder responder, ClientRequest.Exists request) {
+    responder.answer(() -> {
+      limits.onExists(responder.connection().allowance());
+      gate.refuseWhenStopping();
+      awaitState(request.header());
+      responder.ok(
+          consistency.confirmed(() -> queries.exists(request), existence -> !existence.exists()));
+    });
+  }
+
+  private void answerWhenReady(
+      Responder responder,
+      ClientRequest.Read request,
+      Login login,
+      CompletableFuture<Void> writesBefore)
+      throws RequestRefused, InterruptedException {
+    awaitWrites(writesBefore);
+    ClientConnection connection = responder.connection();
+    if (connection.acquireReadSlot()) {
+      try {
+        readNow(responder, request, login);
+      } finally {
+        connection.releaseReadSlot();
+      }
+    }
+  }
+
+  /// Waits briefly for earlier writes, so that a script that writes and then reads sees its write.
+  /// The read goes ahead if the cluster is slow.
+  private static void awaitWrites(CompletableFuture<Void> writes) throws InterruptedException {
+    try {
+      writes.get(WRITES_BEFORE_MAX_MS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      log.trace("read does not wait any longer for earlier writes", e);
+    }
+  }
+
+  private void readNow(Responder responder, ClientRequest.Read request, Login login)
+      throws RequestRefused, InterruptedException {
+    awaitState(request.header());
+    consistency.awaitVisible(responder.connection());
+    String reader =
+        isGuest.test(login.account())
+            ? responder.connection().origin()
+            : Long.toString(login.account());
+    switch (request) {
+      case ClientRequest.AccountRead read ->
+          responder.ok(inTurn(reader, () -> queries.answer(read, login)));
+      case ClientRequest.Push _ ->
+          responder.ok(
+              inTurn(
+                  reader,
+                  () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login))));
+      case ClientRequest.Ticket ticket -> {
+        PasswordVerifier.Attempt attempt =
+            loginHandler.passwords().attempt(ticket.password(), responder.connection().origin());
+        consistency.confirmed(() -> attempt.check(login));
+        responder.ok(new OkPayload.Ticket(loginHandler.tickets().issue(login)));
+      }
+      case ClientRequest.MessageRead read ->
+          responder.ok(
+              consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));
+      case ClientRequest.RoomRead read ->
+          responder.ok(
+              consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));
+      case ClientRequest.Sync sync ->
+          responder.ok(inTurn(reader, () -> queries.answer(responder.connection(), sync, login)));
+    }
+  }
+
+  /// Runs a query when it is the turn of `reader`. It must not wait for anything but the read pool.
+  private <T> T inTurn(String reader, ReadConsistency.Query<T> query)
+      throws RequestRefused, InterruptedException {
+    if (!turns.await(reader).join()) {
+      throw new RequestRefused(ErrorCode.BUSY, "too many reads are waiting; try again");
+    }
+    try {
+      return query.answer();
+    } finally {
+      turns.end();
+    }
+  }
+
+  /// Waits until this server's copy satisfies `min_index` and the read level.
+  private void awaitState(RequestHeader header) throws RequestRefused, InterruptedException {
+    if (header.minIndex().isPresent()) {
+      consistency.awaitMinIndex(header.minIndex().get());
+    }
+    if (header.read() == ReadLevel.LINEARIZABLE) {
+      consistency.confirm(CONFIRM);
+    }
+  }
+}

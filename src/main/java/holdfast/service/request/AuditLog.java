@@ -1,0 +1,164 @@
+package holdfast.service.request;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestTypes;
+import holdfast.api.ServerAdmin;
+import holdfast.api.UserAdmin;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Outcome;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.member.MemberChange;
+import holdfast.session.ClientConnection;
+import holdfast.util.LogThrottle.LineLimit;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs who did what to whom, with the result: one line for each request of an operator, and for
+/// each ban. Thread-safe.
+public final class AuditLog {
+  private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
+
+  /// Lines about requests of those who have not proven to be operators, from one address.
+  private static final LineLimit STRANGERS = new LineLimit(5, 64);
+
+  /// Lines about one account's bans.
+  private static final LineLimit MODERATORS = new LineLimit(60, 1_024);
+
+  private AuditLog() {}
+
+  /// The work of an operator's request.
+  public interface Work {
+    OkPayload run() throws RequestRefused, InterruptedException;
+  }
+
+  /// Does an operator's request and logs it.
+  public static OkPayload logged(
+      ClientConnection connection, ClientRequest.Operator request, Work work)
+      throws RequestRefused, InterruptedException {
+    Optional<String> what = description(request);
+    try {
+      OkPayload reply = work.run();
+      what.ifPresent(text -> log.info("operator from {}: {}: done", connection.remote(), text));
+      return reply;
+    } catch (RequestRefused e) {
+      // An operator's own requests are never FORBIDDEN.
+      Optional<String> end =
+          e.code() == ErrorCode.FORBIDDEN
+              ? STRANGERS.next(connection.origin(), System.nanoTime())
+              : Optional.of("");
+      if (!isRepeated(request, e.code()) && end.isPresent()) {
+        log.info(
+            "{} from {}: {}: {}, {}{}",
+            e.code() == ErrorCode.FORBIDDEN ? "stranger" : "operator",
+            connection.remote(),
+            what.orElseGet(() -> RequestTypes.of(request)),
+            e.code(),
+            e.getMessage(),
+            end.get());
+      }
+      throw e;
+    }
+  }
+
+  /// Whether the request had no effect and the operator's command repeats it by itself.
+  static boolean isRepeated(ClientRequest.Operator request, ErrorCode code) {
+    return request instanceof UserAdmin.Change && code.retry() && code != ErrorCode.TIMEOUT;
+  }
+
+  /// What the request is about, without secrets. Empty for the next piece of something that is
+  /// logged already.
+  private static Optional<String> description(ClientRequest.Operator request) {
+    return switch (request) {
+      case UserAdmin.ResetPassword r -> Optional.of("reset the password of " + r.username());
+      case UserAdmin.DisableAccount r -> Optional.of("disable account " + r.username());
+      case UserAdmin.EnableAccount r -> Optional.of("enable account " + r.username());
+      case UserAdmin.AccountSessions r -> Optional.of("list the sessions of " + r.username());
+      case UserAdmin.EndAccountSession r ->
+          Optional.of("end session " + r.session() + " of " + r.username());
+      case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
+      case UserAdmin.SetRegistration r -> Optional.of("set registration to " + r.registration());
+      case UserAdmin.SetReadOnly r -> Optional.of(r.readOnly() ? "stop writes" : "resume writes");
+      case UserAdmin.IssueInviteCode r ->
+          Optional.of(
+              "set an invite code%s: %d uses, %d days"
+                  .formatted(r.room().map(room -> " for " + room).orElse(""), r.uses(), r.days()));
+      case UserAdmin.GiveRoom r ->
+          Optional.of("make %s an owner of %s".formatted(r.username(), r.room()));
+      case UserAdmin.AllInviteCodes r ->
+          r.after().isPresent() ? Optional.empty() : Optional.of("list invite codes");
+      case UserAdmin.Accounts r ->
+          r.after().isPresent() ? Optional.empty() : Optional.of("list accounts");
+      case UserAdmin.Announce r -> Optional.of("announce \"" + r.text() + '"');
+      case UserAdmin.ExportAccount r ->
+          r.after().isPresent()
+              ? Optional.empty()
+              : Optional.of("export what " + r.username() + " wrote and received");
+      case ServerAdmin.MemberRequest r ->
+          Optional.of(description(r.change()) + (r.loseFiles() ? ", even if files are lost" : ""));
+      case ServerAdmin.TransferPrimary r ->
+          Optional.of("transfer the primary role to server " + r.serverId());
+      case ServerAdmin.BackupDatabase r ->
+          r.after().isPresent() ? Optional.empty() : Optional.of("back up the database");
+      case ServerAdmin.BackupFile _ -> Optional.empty();
+      case ServerAdmin.Check _ -> Optional.of("check the database");
+      case ServerAdmin.FoundCluster _ -> Optional.of("found a cluster");
+      case ServerAdmin.Survive _ -> Optional.of("let this server continue alone");
+      case ServerAdmin.Unreplayable r ->
+          Optional.of(
+              r.forget().isPresent() ? "delete unreplayable writes" : "list unreplayable writes");
+      case ClientRequest.Admin _ -> Optional.empty();
+    };
+  }
+
+  static String description(MemberChange change) {
+    return switch (change) {
+      case MemberChange.Add(Member member) ->
+          "add server %s at %s".formatted(member.id(), address(member));
+      case MemberChange.Remove(ServerId subject) -> "remove server " + subject;
+      case MemberChange.Move(ServerId subject, String host, int clientPort, int peerPort) ->
+          "move server %s to %s".formatted(subject, address(host, clientPort, peerPort));
+      case MemberChange.Replace(ServerId subject, Member successor) ->
+          "replace server %s by server %s at %s"
+              .formatted(subject, successor.id(), address(successor));
+      case MemberChange.Transfer(ServerId subject) ->
+          "transfer the primary role to server " + subject;
+    };
+  }
+
+  private static String address(Member member) {
+    return address(member.host(), member.clientPort(), member.peerPort());
+  }
+
+  private static String address(String host, int clientPort, int peerPort) {
+    return "%s:%d:%d".formatted(host.contains(":") ? "[" + host + "]" : host, clientPort, peerPort);
+  }
+
+  /// Logs a write of an account that concerns another one, once it is applied.
+  public static void onApplied(
+      ClientConnection connection, String username, ClientRequest.Write write, Outcome outcome) {
+    String result =
+        outcome instanceof Outcome.Refused refused ? "refused, " + refused.message() : "done";
+    String who = "%s from %s".formatted(username, connection.remote());
+    switch (write) {
+      case ClientRequest.Ban ban ->
+          moderated(
+              username, "%s: ban %s from %s".formatted(who, ban.username(), ban.room()), result);
+      case ClientRequest.Unban unban ->
+          moderated(
+              username,
+              "%s: lift the ban of %s from %s".formatted(who, unban.username(), unban.room()),
+              result);
+      case ClientRequest.Write _ -> {}
+    }
+  }
+
+  private static void moderated(String username, String what, String result) {
+    MODERATORS
+        .next(username, System.nanoTime())
+        .ifPresent(end -> log.info("{}: {}{}", what, result, end));
+  }
+}

@@ -1,0 +1,71 @@
+package holdfast.service.request;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.session.ClientConnection;
+import holdfast.session.Login;
+import java.util.Optional;
+
+/// Refuses requests while the server stops or its replica thread is blocked, and requests that need
+/// a login. Thread-safe.
+public final class RequestGate {
+  private volatile boolean stopping;
+  private volatile boolean hanging;
+  private final boolean hasDatabase;
+
+  /// @param hasDatabase without one, only requests about the server itself are answered
+  public RequestGate(boolean hasDatabase) {
+    this.hasDatabase = hasDatabase;
+  }
+
+  /// Refuses new requests with SHUTTING_DOWN from now on.
+  public void beginShutdown() {
+    stopping = true;
+  }
+
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /// Whether the replica thread is blocked. Then hardly any request can be answered.
+  public boolean isHanging() {
+    return hanging;
+  }
+
+  public void setHanging(boolean now) {
+    hanging = now;
+  }
+
+  public void refuseWhenStopping() throws RequestRefused {
+    if (stopping) {
+      throw RequestRefused.shuttingDown();
+    }
+    if (hanging) {
+      throw diskHangs();
+    }
+    if (!hasDatabase) {
+      throw new RequestRefused(
+          ErrorCode.SHUTTING_DOWN,
+          "request not processed: this server waits for a copy of the database; use another server");
+    }
+  }
+
+  public static RequestRefused diskHangs() {
+    return new RequestRefused(
+        ErrorCode.SHUTTING_DOWN,
+        "request not processed: the disk of this server does not respond; use another server");
+  }
+
+  /// Returns the login of `connection`, or refuses with NOT_LOGGED_IN.
+  public static Login requireLogin(ClientConnection connection) throws RequestRefused {
+    Optional<Login> login = connection.login();
+    if (login.isEmpty()) {
+      throw loginFirst();
+    }
+    return login.get();
+  }
+
+  public static RequestRefused loginFirst() {
+    return new RequestRefused(ErrorCode.NOT_LOGGED_IN, "LOGIN first");
+  }
+}

@@ -1,0 +1,130 @@
+package holdfast.service.token;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.StoredFile;
+import holdfast.node.ReadConsistency;
+import holdfast.node.status.ClusterViews;
+import holdfast.session.Login;
+import holdfast.storage.Reads;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Links to files, valid on every server: `/f/` + base64url(account id, generation, week, file id,
+/// HMAC-SHA-256), signed like `LoginTokens`. A link only says who asks. Whether that account may
+/// read the file is checked at each download, so signing needs no look-up. Thread-safe.
+public final class FileLinks {
+  public static final String PREFIX = "/f/";
+
+  private static final int ID_BYTES = 16;
+  private static final int FIELDS_BYTES = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
+
+  /// A link stays the same for a week, so that browsers' caches work, and is valid for the next.
+  private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
+
+  private final LoginTokens tokens;
+  private final Reads reads;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+
+  /// The content of an authentic link that has not expired.
+  public record Claims(long account, long generation, String file) {}
+
+  /// A file that the account of a link may read.
+  ///
+  /// @param name as its message has it
+  public record Granted(StoredFile file, String name) {}
+
+  public FileLinks(
+      LoginTokens tokens, Reads reads, ReadConsistency consistency, ClusterViews views) {
+    this.tokens = tokens;
+    this.reads = reads;
+    this.consistency = consistency;
+    this.views = views;
+  }
+
+  /// The path at which `login` gets the file with the id `file`. Does not block.
+  public String path(Login login, String file) {
+    byte[] fields =
+        ByteBuffer.allocate(FIELDS_BYTES)
+            .putLong(login.account())
+            .putLong(login.generation())
+            .putInt(week())
+            .put(HexFormat.of().parseHex(file))
+            .array();
+    // Whoever is logged in has seen the key.
+    return PREFIX + tokens.sign(views.tokenKey().orElseThrow(), fields);
+  }
+
+  private int week() {
+    return Math.toIntExact(views.time() / WEEK_MS);
+  }
+
+  /// Verifies a path that begins with `PREFIX`. A slash and any name may follow the signature. Does
+  /// not block.
+  public Optional<Claims> verify(String path) {
+    String signed = path.substring(PREFIX.length()).split("/", -1)[0];
+    return views
+        .tokenKey()
+        .flatMap(key -> tokens.open(key, signed, FIELDS_BYTES))
+        .map(ByteBuffer::wrap)
+        .flatMap(fields -> {
+          long account = fields.getLong();
+          long generation = fields.getLong();
+          int week = fields.getInt();
+          byte[] id = new byte[ID_BYTES];
+          fields.get(id);
+          return Optional.of(new Claims(account, generation, HexFormat.of().formatHex(id)))
+              .filter(_ -> week() <= week + 1);
+        });
+  }
+
+  /// Returns the file if the account may read its message now.
+  ///
+  /// @throws RequestRefused NO_SUCH_MESSAGE if not; BEHIND if this server cannot tell
+  public Granted authorize(Claims claims) throws RequestRefused, InterruptedException {
+    return consistency.confirmed(() ->
+        granted(claims)
+            .orElseThrow(() -> new RequestRefused(ErrorCode.NO_SUCH_MESSAGE, "no such file")));
+  }
+
+  /// Whether the link is a guest's, or was.
+  public boolean isOfGuest(Claims claims) {
+    return reads.account(claims.account()).filter(Account::isGuest).isPresent();
+  }
+
+  private Optional<Granted> granted(Claims claims) {
+    boolean isSignedIn =
+        reads
+            .account(claims.account())
+            .filter(account -> !account.isDeleted() && !account.isDisabled())
+            .filter(account -> account.generation() == claims.generation())
+            .isPresent();
+    return reads
+        .files(rows -> rows.message(claims.file()))
+        .filter(message -> isSignedIn && isParty(claims.account(), message.conversation()))
+        .flatMap(message ->
+            message.files().stream()
+                .flatMap(attachment -> named(attachment, claims.file()).stream())
+                .findFirst());
+  }
+
+  private static Optional<Granted> named(Attachment attachment, String id) {
+    return attachment
+        .stored()
+        .filter(file -> file.id().equals(id))
+        .findFirst()
+        .map(file -> new Granted(file, attachment.name()));
+  }
+
+  private boolean isParty(long account, ConversationId conversation) {
+    return conversation.isRoom()
+        ? reads.member(conversation.roomId(), account).isPresent()
+        : conversation.isDirectOf(account);
+  }
+}

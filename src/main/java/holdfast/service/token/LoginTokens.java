@@ -1,0 +1,131 @@
+package holdfast.service.token;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Login tokens, valid on every server: `h1.` + base64url(account id, generation, begin, session,
+/// HMAC-SHA-256). While the cluster replaces its secret there are two HMACs, so that servers with
+/// either secret, or both, accept the token. The key is made of one in replicated state and of one
+/// derived from the cluster's secret: neither a copy of the database nor an old secret is enough to
+/// make tokens, and another secret voids all. Tokens are not stored; raising an account's
+/// generation voids all of its.
+public final class LoginTokens {
+  private static final String PREFIX = "h1.";
+  private static final int FIELDS_BYTES = 4 * Long.BYTES;
+  private static final int MAC_BYTES = 32;
+  private static final int MACS_MAX = 2;
+
+  private static final long SESSION_MIN = 100_000_000;
+  private static final long SESSION_END = 1_000_000_000;
+
+  private final SecureRandom random = new SecureRandom();
+  private final Supplier<List<byte[]>> secretKeys;
+
+  /// @param secretKeys derived from the cluster's valid secrets, one each
+  public LoginTokens(Supplier<List<byte[]>> secretKeys) {
+    this.secretKeys = secretKeys;
+  }
+
+  /// The content of an authentic token. The caller checks generation and age.
+  ///
+  /// @param begin cluster time when the password was given, ms since the epoch
+  /// @param session id of the login session
+  public record Claims(long account, long generation, long begin, long session) {}
+
+  /// A random id of nine digits, which people can type. It is no secret.
+  public long newSession() {
+    return random.nextLong(SESSION_MIN, SESSION_END);
+  }
+
+  /// @param key the one in replicated state
+  public String issue(byte[] key, Claims claims) {
+    byte[] fields =
+        ByteBuffer.allocate(FIELDS_BYTES)
+            .putLong(claims.account())
+            .putLong(claims.generation())
+            .putLong(claims.begin())
+            .putLong(claims.session())
+            .array();
+    return PREFIX + sign(key, fields);
+  }
+
+  /// Signs the fields of a token or a ticket. Those of each kind have a length of their own, so
+  /// that none can stand for another.
+  ///
+  /// @param key the one in replicated state
+  public String sign(byte[] key, byte[] fields) {
+    List<byte[]> macs = macs(key, fields);
+    ByteBuffer signed = ByteBuffer.allocate(fields.length + macs.size() * MAC_BYTES).put(fields);
+    macs.forEach(signed::put);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(signed.array());
+  }
+
+  /// The same authentic token, signed with all valid secrets.
+  public String renewed(byte[] key, String token) {
+    byte[] bytes = Base64.getUrlDecoder().decode(token.substring(PREFIX.length()));
+    List<byte[]> macs = macs(key, Arrays.copyOf(bytes, FIELDS_BYTES));
+    return macs.stream().allMatch(mac -> has(bytes, FIELDS_BYTES, mac))
+        ? token
+        : issue(key, verify(key, token).orElseThrow());
+  }
+
+  private static boolean has(byte[] signed, int fieldsBytes, byte[] mac) {
+    boolean found = false;
+    for (int from = fieldsBytes; from < signed.length; from += MAC_BYTES) {
+      found |= MessageDigest.isEqual(mac, Arrays.copyOfRange(signed, from, from + MAC_BYTES));
+    }
+    return found;
+  }
+
+  /// The claims of a token that was signed with `key`; empty for any other text.
+  public Optional<Claims> verify(byte[] key, String token) {
+    if (!token.startsWith(PREFIX)) {
+      return Optional.empty();
+    }
+    return open(key, token.substring(PREFIX.length()), FIELDS_BYTES)
+        .map(ByteBuffer::wrap)
+        .map(values ->
+            new Claims(values.getLong(), values.getLong(), values.getLong(), values.getLong()));
+  }
+
+  /// The fields that `sign` has signed with `key`; empty for any other text.
+  public Optional<byte[]> open(byte[] key, String signed, int fieldsBytes) {
+    byte[] bytes;
+    try {
+      bytes = Base64.getUrlDecoder().decode(signed);
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+    int macs = (bytes.length - fieldsBytes) / MAC_BYTES;
+    if (macs < 1 || macs > MACS_MAX || bytes.length != fieldsBytes + macs * MAC_BYTES) {
+      return Optional.empty();
+    }
+    byte[] fields = Arrays.copyOf(bytes, fieldsBytes);
+    return macs(key, fields).stream().anyMatch(mac -> has(bytes, fieldsBytes, mac))
+        ? Optional.of(fields)
+        : Optional.empty();
+  }
+
+  private List<byte[]> macs(byte[] key, byte[] fields) {
+    return secretKeys.get().stream().map(secret -> hmac(hmac(secret, key), fields)).toList();
+  }
+
+  private static byte[] hmac(byte[] key, byte[] data) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key, "HmacSHA256"));
+      return mac.doFinal(data);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has HmacSHA256", e);
+    }
+  }
+}

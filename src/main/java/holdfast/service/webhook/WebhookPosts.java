@@ -1,0 +1,230 @@
+package holdfast.service.webhook;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Webhook;
+import holdfast.node.ReadConsistency;
+import holdfast.service.write.WriteFuture;
+import holdfast.service.write.WriteHandler;
+import holdfast.session.ClientConnection;
+import holdfast.session.Presence;
+import holdfast.session.limits.DiskBudget;
+import holdfast.session.limits.RateLimits;
+import holdfast.storage.Reads;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Handles POST_WEBHOOK. Thread-safe; blocks the calling virtual thread.
+///
+/// Most senders have no request id. They repeat the same text when they get no answer, but they may
+/// also mean to say the same twice. So an equal text is a repeat only if the earlier attempt may
+/// have gone unanswered: it failed here or lost its connection, or the server that took it is gone.
+/// The repeat is then submitted under the request id of that attempt.
+public final class WebhookPosts {
+  /// A later post with the same text is never a repeat.
+  private static final long REPEAT_MS_MAX = 60_000;
+
+  /// The newest messages of a room, among which an earlier attempt is looked for.
+  private static final int RECENT_MESSAGES = 100;
+
+  /// Attempts that are remembered; beyond, the oldest is forgotten.
+  private static final int ATTEMPTS_MAX = 4_096;
+
+  /// Time to wait for a primary.
+  private static final Duration CONFIRM = Duration.ofSeconds(3);
+
+  /// While the outcome is unknown, a post is submitted again for so long. The sender's own repeat
+  /// may go to another server, which does not know of this attempt.
+  private static final Duration SUBMIT_MAX = Duration.ofSeconds(10);
+
+  /// The request id of a post without one: the server that took it, a random name of that process,
+  /// and a counter.
+  private static final Pattern MADE_ID = Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++");
+
+  private final int server;
+  private final Reads reads;
+  private final ReadConsistency consistency;
+  private final WriteHandler writeHandler;
+  private final RateLimits limits;
+  private final DiskBudget diskBudget;
+  private final Presence presence;
+  private final LongSupplier time;
+  private final String process;
+
+  // Guarded by this object's lock.
+
+  /// Recent attempts at this server by their request ids, oldest first.
+  private final LinkedHashMap<String, Attempt> attempts = new LinkedHashMap<>();
+
+  private long lastNumber;
+
+  /// @param content the digest of the webhook and the text
+  /// @param waiting the connection until the attempt ends
+  private record Attempt(
+      Digest content, long time, Optional<ClientConnection> waiting, boolean isAnswered) {
+    boolean mayBeRepeated() {
+      return waiting.map(ClientConnection::isClosed).orElse(!isAnswered);
+    }
+  }
+
+  /// @param time the cluster's time, ms since the epoch
+  public WebhookPosts(
+      int server,
+      Reads reads,
+      ReadConsistency consistency,
+      WriteHandler writeHandler,
+      RateLimits limits,
+      DiskBudget diskBudget,
+      Presence presence,
+      LongSupplier time) {
+    this.server = server;
+    this.reads = reads;
+    this.consistency = consistency;
+    this.writeHandler = writeHandler;
+    this.limits = limits;
+    this.diskBudget = diskBudget;
+    this.presence = presence;
+    this.time = time;
+    this.process = writeHandler.newRequestId();
+  }
+
+  public OkPayload post(ClientConnection connection, ClientRequest.PostWebhook post)
+      throws RequestRefused, InterruptedException {
+    // Afterwards this server has every webhook, and what a dead server has posted.
+    consistency.confirm(CONFIRM);
+    Webhook webhook =
+        reads
+            .webhook(Webhook.digest(post.secret()))
+            .filter(reads::works)
+            .orElseThrow(() -> new RequestRefused(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
+    limits.onPost(webhook.id());
+    diskBudget.checkWrite(webhook.by());
+    Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
+    if (post.header().requestId().isPresent()) {
+      // Webhooks share accounts, so the id must be one of this webhook alone.
+      Digest id = Digest.of(content.toBytes(), Digest.bytesOf(post.header().requestId().get()));
+      return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
+    }
+    String requestId = begin(connection, content, orphans(webhook, content));
+    boolean isAnswered = false;
+    try {
+      OkPayload written = submit(connection, webhook, post, requestId, content);
+      isAnswered = !connection.isClosed();
+      return written;
+    } finally {
+      end(requestId, connection, isAnswered);
+    }
+  }
+
+  /// The request ids of recent messages with this content whose server has died or lost its link
+  /// since.
+  private List<String> orphans(Webhook webhook, Digest content) {
+    long since = time.getAsLong() - REPEAT_MS_MAX;
+    if (webhook.used() < since) {
+      return List.of();
+    }
+    ConversationId room = ConversationId.room(webhook.room());
+    return reads
+        .history(
+            webhook.account(), room, OptionalLong.empty(), OptionalLong.empty(), RECENT_MESSAGES)
+        .items()
+        .reversed()
+        .stream()
+        .map(row -> row.message())
+        .filter(message -> message.sender() == webhook.account() && message.time() >= since)
+        .filter(message -> message.request().payload().equals(content) && isOrphan(message))
+        .map(message -> message.request().requestId())
+        .toList();
+  }
+
+  private boolean isOrphan(Message message) {
+    Matcher id = MADE_ID.matcher(message.request().requestId());
+    if (!id.matches()) {
+      return false;
+    }
+    int taker = Integer.parseInt(id.group(1));
+    return taker == server
+        ? !id.group(2).equals(process)
+        : !presence.isLinkedSince(taker, message.time());
+  }
+
+  /// Records an attempt, and returns its request id. An earlier attempt is repeated at most once.
+  private synchronized String begin(
+      ClientConnection connection, Digest content, List<String> orphans) {
+    long now = time.getAsLong();
+    while (!attempts.isEmpty()
+        && (attempts.size() >= ATTEMPTS_MAX
+            || now - attempts.firstEntry().getValue().time() > REPEAT_MS_MAX)) {
+      attempts.pollFirstEntry();
+    }
+    String requestId =
+        attempts.entrySet().stream()
+            .filter(
+                one -> one.getValue().content().equals(content) && one.getValue().mayBeRepeated())
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .or(() -> orphans.stream().filter(id -> !attempts.containsKey(id)).findFirst())
+            .orElseGet(() -> server + process + "." + ++lastNumber);
+    attempts.putLast(requestId, new Attempt(content, now, Optional.of(connection), false));
+    return requestId;
+  }
+
+  /// Records the end of an attempt, unless a repeat on another connection has taken its place.
+  private synchronized void end(String requestId, ClientConnection connection, boolean isAnswered) {
+    attempts.computeIfPresent(
+        requestId,
+        (_, attempt) ->
+            attempt.waiting().equals(Optional.of(connection))
+                ? new Attempt(attempt.content(), attempt.time(), Optional.empty(), isAnswered)
+                : attempt);
+  }
+
+  private OkPayload submit(
+      ClientConnection connection,
+      Webhook webhook,
+      ClientRequest.PostWebhook post,
+      String requestId,
+      Digest content)
+      throws RequestRefused, InterruptedException {
+    RequestKey key = new RequestKey(webhook.account(), Optional.empty(), requestId, content);
+    Command.Write command =
+        new Command.PostWebhook(WriteHandler.UNSTAMPED, key, webhook.secret(), post.text());
+    long deadline = System.nanoTime() + SUBMIT_MAX.toNanos();
+    while (true) {
+      WriteFuture pending = new WriteFuture();
+      writeHandler.submitCommand(
+          connection, RequestHeader.PLAIN, key, command, pending, System.nanoTime());
+      try {
+        Outcome outcome = pending.await().outcome();
+        if (outcome instanceof Outcome.Refused refused) {
+          throw RequestRefused.of(refused);
+        }
+        return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
+      } catch (RequestRefused e) {
+        if (e.code() != ErrorCode.TIMEOUT
+            || connection.isClosed()
+            || System.nanoTime() - deadline >= 0) {
+          throw e;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/// Incoming webhooks. [WebhookText] turns a sender's body into text, and [WebhookPosts] posts it.
+package holdfast.service.webhook;

@@ -1,0 +1,248 @@
+package holdfast.service.write;
+
+import static holdfast.service.write.WriteHandler.UNSTAMPED;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.NameSyntax;
+import holdfast.api.RoomRoles;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Webhook;
+import holdfast.service.files.FileService;
+import holdfast.service.request.NameResolver;
+import holdfast.session.Login;
+import holdfast.session.NameCache;
+import holdfast.storage.Reads;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// Builds the command of a write, without its time. Resolves names to ids, because commands refer
+/// to accounts, rooms and messages by immutable ids (DESIGN, "Determinism and time"). Thread-safe;
+/// may block on the read pool.
+public final class WriteCommands {
+  /// Variation selector for the coloured form of the previous character.
+  private static final int PICTURE = 0xFE0F;
+
+  /// Variation selector for the black and white form.
+  private static final int TEXT = 0xFE0E;
+
+  /// Combining character that draws a key around the previous one.
+  private static final int KEYCAP = 0x20E3;
+
+  private static final int ASCII_END = 0x80;
+
+  /// The limit for emoji in requests. Clients can then send back any emoji they receive.
+  private static final int EMOJI_CHARACTERS_MAX = 16;
+
+  private final NameResolver names;
+  private final NameCache nameCache;
+  private final Reads reads;
+  private final FileService files;
+
+  public WriteCommands(NameResolver names, NameCache nameCache, Reads reads, FileService files) {
+    this.names = names;
+    this.nameCache = nameCache;
+    this.reads = reads;
+    this.files = files;
+  }
+
+  /// Whether the command is built without blocking. Only the frequent writes are worth asking.
+  public boolean isQuick(ClientRequest.Write write) {
+    return switch (write) {
+      case ClientRequest.Send send ->
+          send.replyTo().isEmpty()
+              && send.files().isEmpty()
+              && (send.to().startsWith("#")
+                  ? nameCache.cachedRoomId(send.to()).isPresent()
+                  : nameCache.cachedAccountId(send.to().substring(1)).isPresent());
+      case ClientRequest.JoinRoom join -> nameCache.cachedRoomId(join.room()).isPresent();
+      case ClientRequest.LeaveRoom leave -> nameCache.cachedRoomId(leave.room()).isPresent();
+      case ClientRequest.Write _ -> false;
+    };
+  }
+
+  public Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)
+      throws RequestRefused, InterruptedException {
+    return switch (write) {
+      case ClientRequest.MessageWrite message -> aboutMessage(message, login, key);
+      case ClientRequest.RoomWrite room -> aboutRoom(room, login, key);
+      case ClientRequest.EndSession end ->
+          new Command.EndSession(UNSTAMPED, key, end.session(), login.session());
+      case ClientRequest.SetPreference set ->
+          new Command.SetPreference(UNSTAMPED, key, set.name(), set.value());
+      case ClientRequest.SetProfile set ->
+          new Command.SetProfile(
+              UNSTAMPED, key, set.name(), NameSyntax.sought(set.name().orElse("")), set.face());
+      case ClientRequest.Block block ->
+          new Command.Block(UNSTAMPED, key, names.account(block.username()));
+      case ClientRequest.Unblock unblock ->
+          new Command.Unblock(UNSTAMPED, key, names.account(unblock.username()));
+    };
+  }
+
+  private Command.Write aboutMessage(ClientRequest.MessageWrite write, Login login, RequestKey key)
+      throws RequestRefused, InterruptedException {
+    return switch (write) {
+      case ClientRequest.Send send -> send(send, login, key);
+      case ClientRequest.Edit edit -> {
+        ConversationId conversation = names.placeOfMessage(edit.conversation(), login);
+        yield new Command.Edit(
+            UNSTAMPED,
+            key,
+            conversation,
+            names.messageAt(conversation, edit.seq()).id(),
+            edit.text());
+      }
+      case ClientRequest.Delete delete -> delete(delete, login, key);
+      case ClientRequest.React react -> {
+        ConversationId conversation = names.placeOfMessage(react.conversation(), login);
+        yield new Command.React(
+            UNSTAMPED,
+            key,
+            conversation,
+            names.messageAt(conversation, react.seq()).id(),
+            normalForm(react.emoji()),
+            react.remove());
+      }
+      case ClientRequest.Save save -> {
+        ConversationId conversation = names.placeOfMessage(save.conversation(), login);
+        long message = names.messageAt(conversation, save.seq()).id();
+        yield new Command.Save(UNSTAMPED, key, conversation, message, save.remove());
+      }
+      case ClientRequest.MarkRead mark -> markRead(mark, login, key);
+    };
+  }
+
+  private Command.Write delete(ClientRequest.Delete delete, Login login, RequestKey key)
+      throws RequestRefused {
+    ConversationId conversation = names.placeOfMessage(delete.conversation(), login);
+    TreeSet<Long> messages = new TreeSet<>();
+    for (long seq : new TreeSet<>(delete.seqs())) {
+      messages.add(names.messageAt(conversation, seq).id());
+    }
+    return new Command.Delete(
+        UNSTAMPED, key, conversation, List.copyOf(messages), delete.forMe(), delete.reason());
+  }
+
+  private Command.Write send(ClientRequest.Send send, Login login, RequestKey key)
+      throws RequestRefused, InterruptedException {
+    ConversationId conversation;
+    Optional<Long> replyTo = Optional.empty();
+    if (send.replyTo().isEmpty()) {
+      conversation = names.conversation(send.to(), login);
+    } else {
+      conversation = names.placeOfMessage(send.to(), login);
+      replyTo = Optional.of(names.messageAt(conversation, send.replyTo().get()).id());
+    }
+    List<Attachment> attachments =
+        send.files().isEmpty() ? List.of() : files.attach(login.account(), send.files());
+    return new Command.Send(
+        UNSTAMPED, key, conversation, send.text(), replyTo, send.notice(), attachments);
+  }
+
+  private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)
+      throws RequestRefused {
+    ConversationId conversation = names.conversation(mark.conversation(), login);
+    // A seq after the last message means the last message.
+    long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
+    long message = seq == 0 ? 0 : names.messageAt(conversation, seq).id();
+    return new Command.MarkRead(UNSTAMPED, key, conversation, message);
+  }
+
+  private Command.Write aboutRoom(ClientRequest.RoomWrite write, Login login, RequestKey key)
+      throws RequestRefused {
+    return switch (write) {
+      case ClientRequest.CreateRoom create ->
+          new Command.CreateRoom(UNSTAMPED, key, create.room(), create.topic(), create.isPrivate());
+      case ClientRequest.JoinRoom join ->
+          new Command.JoinRoom(UNSTAMPED, key, names.room(join.room(), login));
+      case ClientRequest.LeaveRoom leave ->
+          new Command.LeaveRoom(UNSTAMPED, key, names.room(leave.room(), login), leave.reason());
+      // With two names, the account's is resolved first: that is the order of errors in PROTOCOL.
+      case ClientRequest.Invite invite -> {
+        long account = names.account(invite.username());
+        yield new Command.Invite(UNSTAMPED, key, names.room(invite.room(), login), account);
+      }
+      case ClientRequest.Kick kick -> {
+        long account = names.account(kick.username());
+        yield new Command.Kick(
+            UNSTAMPED, key, names.room(kick.room(), login), account, kick.reason());
+      }
+      case ClientRequest.Ban ban -> {
+        long account = names.account(ban.username());
+        yield new Command.Ban(UNSTAMPED, key, names.room(ban.room(), login), account);
+      }
+      case ClientRequest.Unban unban -> {
+        long account = names.account(unban.username());
+        yield new Command.Unban(UNSTAMPED, key, names.room(unban.room(), login), account);
+      }
+      case ClientRequest.SetRole set -> {
+        long account = names.account(set.username());
+        yield new Command.SetRole(
+            UNSTAMPED,
+            key,
+            names.room(set.room(), login),
+            account,
+            RoomRoles.of(set.role()).orElseThrow());
+      }
+      case ClientRequest.Pin pin -> pin(pin.room(), pin.seq(), false, login, key);
+      case ClientRequest.Unpin unpin -> pin(unpin.room(), unpin.seq(), true, login, key);
+      case ClientRequest.SetTopic set ->
+          new Command.SetTopic(UNSTAMPED, key, names.room(set.room(), login), set.topic());
+      case ClientRequest.SetPrivate set ->
+          new Command.SetPrivate(UNSTAMPED, key, names.room(set.room(), login), set.isPrivate());
+      case ClientRequest.CreateWebhook create ->
+          new Command.CreateWebhook(
+              UNSTAMPED,
+              key,
+              names.room(create.room(), login),
+              Webhook.digest(create.secret()),
+              create.name());
+      case ClientRequest.EndWebhook end ->
+          new Command.EndWebhook(UNSTAMPED, key, names.room(end.room(), login), end.webhook());
+      case ClientRequest.SetInviteCode set ->
+          new Command.SetInviteCode(
+              UNSTAMPED,
+              key,
+              set.uses() == 0
+                  ? InviteCode.ended(set.inviteCode())
+                  : InviteCode.digest(set.inviteCode()),
+              names.room(set.room(), login),
+              set.uses(),
+              set.days());
+    };
+  }
+
+  private Command.Write pin(String room, long seq, boolean remove, Login login, RequestKey key)
+      throws RequestRefused {
+    ConversationId conversation = names.placeOfMessage(room, login);
+    return new Command.Pin(
+        UNSTAMPED, key, conversation.roomId(), names.messageAt(conversation, seq).id(), remove);
+  }
+
+  /// The form that emoji keyboards send ("fully-qualified" in Unicode's emoji-test.txt). So ❤ and
+  /// ❤️, which differ in an invisible character, are one reaction.
+  static String normalForm(String emoji) {
+    int[] signs = emoji.codePoints().filter(sign -> sign != PICTURE).toArray();
+    StringBuilder usual = new StringBuilder();
+    for (int i = 0; i < signs.length; i++) {
+      int next = i + 1 < signs.length ? signs[i + 1] : 0;
+      usual.appendCodePoint(signs[i]);
+      boolean isTextByDefault =
+          signs[i] >= ASCII_END
+              && Character.isEmoji(signs[i])
+              && !Character.isEmojiPresentation(signs[i]);
+      if (next == KEYCAP || (isTextByDefault && next != TEXT && !Character.isEmojiModifier(next))) {
+        usual.appendCodePoint(PICTURE);
+      }
+    }
+    return usual.codePointCount(0, usual.length()) > EMOJI_CHARACTERS_MAX
+        ? emoji
+        : usual.toString();
+  }
+}

@@ -1,0 +1,47 @@
+package holdfast.service.write;
+
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Outcome;
+import holdfast.session.WriteReply;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/// Lets a thread wait for a write's outcome.
+public final class WriteFuture implements WriteReply {
+  private final CompletableFuture<Result> result = new CompletableFuture<>();
+
+  public record Result(Outcome outcome, boolean repeat, OptionalInt acked) {}
+
+  @Override
+  public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+    result.complete(new Result(outcome, repeat, acked));
+  }
+
+  @Override
+  public void accepted() {
+    throw new IllegalStateException("accepted() although needsOutcome() is true");
+  }
+
+  @Override
+  public boolean needsOutcome() {
+    return true;
+  }
+
+  @Override
+  public void failed(RequestRefused refusal) {
+    result.completeExceptionally(refusal);
+  }
+
+  /// Waits for the outcome, at most `requestTimeout`, after which `PendingWrites` fails the write.
+  public Result await() throws RequestRefused, InterruptedException {
+    try {
+      return result.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RequestRefused refused) {
+        throw refused;
+      }
+      throw new IllegalStateException("write failed unexpectedly", e.getCause());
+    }
+  }
+}

@@ -1,0 +1,323 @@
+package holdfast.service.write;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.PayloadDigest;
+import holdfast.api.RequestHeader;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RequestKey;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.service.request.AuditLog;
+import holdfast.service.request.RequestGate;
+import holdfast.session.ClientConnection;
+import holdfast.session.Login;
+import holdfast.session.PendingWrite;
+import holdfast.session.Responder;
+import holdfast.session.WriteReply;
+import holdfast.session.limits.DiskBudget;
+import holdfast.wire.CommandCodec;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Turns a write request into a command, submits it to the replica thread, and sends the reply.
+/// Thread-safe.
+public final class WriteHandler {
+  /// The time of a command until the primary sets it.
+  public static final long UNSTAMPED = 0;
+
+  private static final int NEW_ID_BYTES = 16;
+
+  /// Longer than any write takes to be answered.
+  private static final Duration ANSWERED_MAX = Duration.ofMinutes(2);
+
+  private static final Logger log = LoggerFactory.getLogger(WriteHandler.class);
+
+  private final RequestGate gate;
+  private final DiskBudget diskBudget;
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final TokenIssuer tokens;
+  private final SecureRandom random = new SecureRandom();
+
+  /// Builds a command without its time. May block, and may be called again after a refusal.
+  public interface CommandBuilder {
+    Command.Write build(RequestKey key) throws RequestRefused, InterruptedException;
+  }
+
+  /// Issues the token with which a login goes on after a change of its password.
+  public interface TokenIssuer {
+    String issue(long account, long generation, Login login, boolean isRepeat)
+        throws RequestRefused;
+  }
+
+  public WriteHandler(
+      RequestGate gate,
+      DiskBudget diskBudget,
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      TokenIssuer tokens) {
+    this.gate = gate;
+    this.diskBudget = diskBudget;
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.tokens = tokens;
+  }
+
+  /// Builds the command of a write by `login`, and submits it. The answer follows when the command
+  /// is applied.
+  public void submit(
+      Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
+      throws RequestRefused, InterruptedException {
+    long begun = System.nanoTime();
+    RequestKey key = key(write, login.account(), Optional.empty());
+    CompletableFuture<Void> earlier = responder.connection().lastWrite();
+    WriteReply reply = replyTo(responder, write, key, responder.connection().beginWrite());
+    Command.Write command;
+    try {
+      gate.refuseWhenStopping();
+      if (!protectsAccount(write)) {
+        diskBudget.checkWrite(login.account());
+      }
+      command = resolve(builder, key, earlier);
+    } catch (RequestRefused e) {
+      if (!answerRepeat(write, key, reply)) {
+        replicaExecutor.failEarly(
+            responder.connection().session(), write.header().requestId(), reply, e);
+      }
+      return;
+    }
+    submitCommand(responder.connection(), write.header(), key, command, reply, begun);
+  }
+
+  /// Refuses a write that may be retried, in its place among the connection's writes. Does not
+  /// check whether it is a repeat.
+  public void refuse(Responder responder, ClientRequest.Write write, RequestRefused refusal) {
+    ClientConnection connection = responder.connection();
+    RequestKey key = key(write, connection.accountOrZero(), Optional.empty());
+    replicaExecutor.failEarly(
+        connection.session(),
+        write.header().requestId(),
+        replyTo(responder, write, key, connection.beginWrite()),
+        refusal);
+  }
+
+  /// Answers a repeat of a remembered write. Returns false if it is not one.
+  public boolean answerRepeat(Responder responder, ClientRequest.Write write, Login login)
+      throws RequestRefused, InterruptedException {
+    if (write.header().requestId().isEmpty()) {
+      return false;
+    }
+    RequestKey key = key(write, login.account(), Optional.empty());
+    // No write begins unless it is submitted.
+    return answerRepeat(write, key, replyTo(responder, write, key, new CompletableFuture<>()));
+  }
+
+  /// Waits until a write is answered. If its connection is closed there may be no answer.
+  ///
+  /// @param write from `ClientConnection.lastWrite`
+  public static void awaitAnswered(CompletableFuture<Void> write) throws InterruptedException {
+    try {
+      write.get(ANSWERED_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      log.debug("no answer to a write", e);
+    }
+  }
+
+  /// Submits a command and waits for its outcome.
+  ///
+  /// @param begun as for `submitCommand`
+  public WriteFuture.Result submitAndWait(
+      ClientConnection connection,
+      RequestHeader header,
+      RequestKey key,
+      Command.Write command,
+      long begun)
+      throws RequestRefused, InterruptedException {
+    WriteFuture pending = new WriteFuture();
+    submitCommand(connection, header, key, command, pending, begun);
+    return pending.await();
+  }
+
+  /// Submits a command in its place among the connection's writes.
+  ///
+  /// @param begun start of the request, as System.nanoTime; `requestTimeout` counts from there
+  public void submitCommand(
+      ClientConnection connection,
+      RequestHeader header,
+      RequestKey key,
+      Command.Write command,
+      WriteReply reply,
+      long begun) {
+    boolean needsOutcome = reply.needsOutcome() || voidsTokens(command);
+    if (voidsTokens(command) && connection.accountOrZero() == key.account()) {
+      connection.pendingTokenVoids().add(key.requestId());
+    }
+    replicaExecutor.submit(
+        connection.session(),
+        new PendingWrite(
+            key,
+            CommandCodec.body(command),
+            needsOutcome && header.ack() == AckLevel.PRIMARY ? AckLevel.MAJORITY : header.ack(),
+            header.requestId().isPresent(),
+            reply,
+            begun));
+  }
+
+  /// The key that identifies repeats of `write`.
+  ///
+  /// @param username for REGISTER, which has no account yet
+  public RequestKey key(ClientRequest write, long account, Optional<String> username) {
+    return new RequestKey(
+        account,
+        username,
+        write.header().requestId().orElseGet(this::newRequestId),
+        PayloadDigest.of(write),
+        consistency.since(write.header()));
+  }
+
+  /// Creates a request_id for a write without one, so that this server can safely forward it again.
+  public String newRequestId() {
+    byte[] bytes = new byte[NEW_ID_BYTES];
+    random.nextBytes(bytes);
+    return "~" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  /// Builds the command. What the write names may be the work of the connection's earlier write,
+  /// which is on its way, or be missing on this server only.
+  private Command.Write resolve(
+      CommandBuilder builder, RequestKey key, CompletableFuture<Void> earlier)
+      throws RequestRefused, InterruptedException {
+    if (!earlier.isDone()) {
+      try {
+        return builder.build(key);
+      } catch (RequestRefused e) {
+        if (!e.restsOnAbsence()) {
+          throw e;
+        }
+        awaitAnswered(earlier);
+      }
+    }
+    return consistency.confirmed(() -> builder.build(key));
+  }
+
+  /// Whether one may always do it. Each of these costs a login or a password.
+  private static boolean protectsAccount(ClientRequest.Write write) {
+    return write instanceof ClientRequest.Logout
+        || write instanceof ClientRequest.SetPassword
+        || write instanceof ClientRequest.DeleteAccount;
+  }
+
+  /// Answers a repeat with its first outcome, even if something it names no longer exists.
+  private boolean answerRepeat(ClientRequest.Write write, RequestKey key, WriteReply reply)
+      throws RequestRefused, InterruptedException {
+    if (write.header().requestId().isEmpty()) {
+      return false;
+    }
+    return replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().answer(key, reply));
+  }
+
+  private static boolean voidsTokens(Command.Write command) {
+    return command instanceof Command.LogoutAll
+        || command instanceof Command.SetPassword
+        || command instanceof Command.DeleteAccount;
+  }
+
+  /// @param answered completes with the answer
+  private WriteReply replyTo(
+      Responder responder,
+      ClientRequest.Write write,
+      RequestKey key,
+      CompletableFuture<Void> answered) {
+    ClientConnection connection = responder.connection();
+    String username = connection.login().map(Login::username).orElse("");
+    return new WriteReply() {
+      @Override
+      public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
+        boolean done = outcome instanceof Outcome.Done;
+        if (repeat || !done) {
+          connection.pendingTokenVoids().remove(key.requestId());
+        }
+        boolean endsLogin =
+            write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount;
+        if (done && endsLogin) {
+          replicaExecutor.logOut(connection);
+        }
+        replyOutcome(responder, write, key.account(), outcome, repeat, acked);
+        if (!repeat) {
+          AuditLog.onApplied(connection, username, write, outcome);
+        }
+        answered.complete(null);
+        connection.releaseEvents(this);
+      }
+
+      @Override
+      public void appliedButNotAcked() {
+        connection.holdEvents(this);
+      }
+
+      @Override
+      public void accepted() {
+        responder.ok(new OkPayload.Accepted());
+        answered.complete(null);
+      }
+
+      @Override
+      public void failed(RequestRefused refusal) {
+        if (refusal.code() != ErrorCode.TIMEOUT) {
+          // After a timeout it may still be done.
+          connection.pendingTokenVoids().remove(key.requestId());
+        }
+        responder.refuse(refusal);
+        answered.complete(null);
+        connection.releaseEvents(this);
+      }
+    };
+  }
+
+  /// Answers an applied write of `account` (0 for REGISTER).
+  public void replyOutcome(
+      Responder responder,
+      ClientRequest.Write write,
+      long account,
+      Outcome outcome,
+      boolean isRepeat,
+      OptionalInt acked) {
+    String index = consistency.indexOf(outcome.id());
+    switch (outcome) {
+      case Outcome.Refused refused -> responder.refuse(RequestRefused.of(refused));
+      case Outcome.Sent sent when write instanceof ClientRequest.Send send ->
+          responder.ok(new OkPayload.Sent(send.to(), sent.seq(), sent.time(), index, acked));
+      case Outcome.Done done when write instanceof ClientRequest.Register register ->
+          responder.ok(new OkPayload.Registered(register.username(), index, acked));
+      // Without a login a repeat proves nothing: its token would be for anybody who guesses the id.
+      case Outcome.Done(long generation)
+          when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
+          responder.answer(() ->
+              responder.ok(
+                  new OkPayload.PasswordSet(
+                      tokens.issue(
+                          account,
+                          generation,
+                          responder.connection().login().orElse(Login.NONE),
+                          isRepeat),
+                      index,
+                      acked)));
+      case Outcome.Done done -> responder.ok(new OkPayload.Written(index, acked));
+      case Outcome.Sent sent -> responder.ok(new OkPayload.Written(index, acked));
+    }
+  }
+}

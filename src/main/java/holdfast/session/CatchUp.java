@@ -1,0 +1,167 @@
+package holdfast.session;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.EventCursor;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.ChatEvent;
+import holdfast.storage.Reads;
+import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends missed events from the database to a connection that resumes from far back. Runs on a
+/// virtual thread per connection, at the pace at which the client reads. Then the replica thread
+/// makes the connection live.
+public final class CatchUp {
+  /// Events read from the database at once.
+  private static final int PAGE = 256;
+
+  /// Connections that hold a page in memory at the same time. When many clients reconnect at once,
+  /// the others wait here instead of in the read pool, where they would delay other requests.
+  private static final int CONCURRENT_MAX = 8;
+
+  /// Reading continues while fewer bytes than this are queued for the client.
+  private static final long QUEUED_BYTES_MAX = 64 << 10;
+
+  /// Delay before the next attempt when the read pool is busy.
+  private static final long BUSY_RETRY_MS = 50;
+
+  private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
+
+  private final Reads reads;
+  private final EventEncoder encoder;
+  private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
+  private final Done done;
+
+  /// Called on any thread when every event up to a position has been sent.
+  public interface Done {
+    void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position);
+  }
+
+  public CatchUp(Reads reads, NameCache nameCache, Done done) {
+    this.reads = reads;
+    this.encoder =
+        new EventEncoder(
+            reads::clusterId, nameCache::accountName, nameCache::roomName, nameCache::isGuest);
+    this.done = done;
+  }
+
+  void start(ClientConnection connection, Login login, int epoch, EventCursor.Position from) {
+    Thread.ofVirtual()
+        .name("catch-up-" + connection.number())
+        .start(() -> run(connection, login, epoch, from));
+  }
+
+  private void run(ClientConnection connection, Login login, int epoch, EventCursor.Position from) {
+    EventCursor.Position position = from;
+    long queuedMax = QUEUED_BYTES_MAX;
+    boolean more = true;
+    try {
+      while (more && connection.epoch() == epoch && !connection.isClosed()) {
+        if (!connection.awaitBelow(queuedMax, ClientConnection.STALLED_MAX)) {
+          closeSlow(connection);
+          return;
+        }
+        slots.acquire();
+        try {
+          switch (missed(connection, login, position)) {
+            case MissedEvents.TooOld() -> {
+              connection.closeWith(
+                  ErrorCode.INTERNAL,
+                  "the position to resume from no longer exists; LOGIN without a cursor");
+              return;
+            }
+            case MissedEvents.Page page -> {
+              EventCursor.Position before = position;
+              position = send(connection, login, page, before);
+              if (position.equals(endOf(page))) {
+                more = page.more();
+                queuedMax = QUEUED_BYTES_MAX;
+              } else if (queuedMax > 0 || position.compareTo(before) > 0) {
+                // The memory shared by all client queues is nearly used up, so this client may only
+                // have a little queued. Wait until its queue is empty, and hold no page meanwhile.
+                queuedMax = 0;
+              } else {
+                closeSlow(connection);
+                return;
+              }
+            }
+          }
+        } finally {
+          slots.release();
+        }
+      }
+      if (!more) {
+        done.caughtUp(connection, epoch, position);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (RejectedReadException e) {
+      log.debug("client {} disconnected before its catch-up began", connection.number(), e);
+    } catch (RuntimeException | Error e) {
+      // Close the connection: otherwise it would stay logged in without ever getting another event.
+      log.error("client {}: cannot read its missed events", connection.number(), e);
+      connection.closeWith(
+          ErrorCode.INTERNAL,
+          "this server cannot read the missed events; reconnect to another server and resume with the cursor");
+    }
+  }
+
+  private static void closeSlow(ClientConnection connection) {
+    connection.closeWith(
+        ErrorCode.SLOW_CONSUMER,
+        "the client reads too slowly; reconnect and resume with the cursor");
+  }
+
+  private MissedEvents missed(ClientConnection connection, Login login, EventCursor.Position after)
+      throws InterruptedException {
+    return whenNotBusy(
+        connection,
+        () -> {
+          // The position may lie in a transaction that is not committed yet.
+          reads.awaitAnnounced();
+          return reads.missed(login.account(), after.id(), after.part(), reads.appliedId(), PAGE);
+        });
+  }
+
+  /// Queues the page's events while there is room. Returns the position reached.
+  private EventCursor.Position send(
+      ClientConnection connection, Login login, MissedEvents.Page page, EventCursor.Position before)
+      throws InterruptedException {
+    EventCursor.Position sent = before;
+    for (ChatEvent event : page.events()) {
+      Optional<SharedEvent> shown =
+          whenNotBusy(connection, () -> encoder.event(event, login.account()));
+      if (shown.isPresent() && !connection.offer(shown.get())) {
+        return sent;
+      }
+      sent = new EventCursor.Position(event.id(), event.part());
+    }
+    return endOf(page);
+  }
+
+  private static EventCursor.Position endOf(MissedEvents.Page page) {
+    return new EventCursor.Position(page.lastId(), page.lastPart());
+  }
+
+  /// Repeats `work` while the read pool is busy. Throws RejectedReadException once the connection
+  /// is closed.
+  private static <T> T whenNotBusy(ClientConnection connection, Supplier<T> work)
+      throws InterruptedException {
+    while (true) {
+      try {
+        return work.get();
+      } catch (RejectedReadException e) {
+        if (connection.isClosed()) {
+          throw e;
+        }
+        TimeUnit.MILLISECONDS.sleep(BUSY_RETRY_MS);
+      }
+    }
+  }
+}

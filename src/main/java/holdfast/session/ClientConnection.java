@@ -1,0 +1,746 @@
+package holdfast.session;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.EventCursor;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.SharedEvent;
+import holdfast.session.TypingNotifier.TypingLimit;
+import holdfast.session.limits.RateLimits;
+import holdfast.transport.budget.ConnectionBudget;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client's connection, independent of the protocol: its login, its open requests, and its
+/// queue of answers and events. Each request gets exactly one answer. Thread-safe, except for
+/// methods whose comment names the thread that calls them.
+public final class ClientConnection {
+  /// Reads that one connection may run at the same time; further ones wait.
+  private static final int CONCURRENT_READS_MAX = 8;
+
+  /// A read starts only when fewer bytes than this are queued for the client.
+  private static final long READ_QUEUED_BYTES_MAX = 256 << 10;
+
+  /// A client that reads nothing for this long is disconnected.
+  public static final Duration STALLED_MAX = Duration.ofMinutes(2);
+
+  /// Events held back until the OK of a write with ack=all has been sent.
+  private static final int HELD_EVENTS_MAX = 4_096;
+
+  /// Time for queued frames to leave before the connection closes. Input that arrives meanwhile is
+  /// read and dropped: unread input would make the kernel reset the connection, and the last ERROR
+  /// would be lost.
+  public static final Duration DRAIN = Duration.ofSeconds(1);
+
+  /// Like `DRAIN`, for a client that reads too slowly: data already in its kernel buffers leaves
+  /// first.
+  private static final Duration SLOW_DRAIN = Duration.ofSeconds(10);
+
+  /// Time for open requests to finish after the client has closed its sending side.
+  private static final Duration LAST_REPLIES_MAX = Duration.ofSeconds(10);
+
+  private static final byte[] NOTHING = {};
+
+  private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
+
+  private final long number;
+  private final ClientChannel channel;
+  private final ClientProtocol protocol;
+  private final Function<SharedEvent, byte[]> eventEncoder;
+  private final RateLimits.Allowance allowance;
+  private final FlushQueue flushQueue;
+  private final ResultCounts answers;
+  private final RequestWindow window;
+  private final SerialExecutor executor;
+  private final Semaphore readSlots = new Semaphore(CONCURRENT_READS_MAX, true);
+  private final WriteSession session = new WriteSession();
+  private final OperatorAuth operatorAuth = new OperatorAuth();
+  private final TypingLimit typingLimit = new TypingLimit();
+
+  /// Written by the replica thread.
+  private volatile String client = "";
+
+  private volatile Optional<Login> login = Optional.empty();
+
+  /// Number of logouts. Written by the replica thread; a running catch-up compares it to detect
+  /// that its login has ended.
+  private final AtomicInteger epoch = new AtomicInteger();
+
+  /// Replica thread: this connection is in the `FlushQueue`.
+  private boolean awaitsFlush;
+
+  /// Written by the replica thread: see `visibleId()`.
+  private volatile long visibleId;
+
+  /// Replica thread: events are pushed as they happen. Before that, missed events are sent, and
+  /// `position` is the last one sent.
+  private boolean live;
+
+  /// Replica thread.
+  private EventCursor.Position position = new EventCursor.Position(0, 0);
+
+  /// Written by the replica thread.
+  private volatile EventCursor.Position eventsFrom = position;
+
+  private final Set<String> pendingTokenVoids = ConcurrentHashMap.newKeySet();
+
+  /// Replica thread: writes with ack=all that are applied but not yet answered, and the events held
+  /// back until then.
+  private final Set<WriteReply> unansweredWrites = new HashSet<>();
+
+  private final List<byte[]> heldEvents = new ArrayList<>();
+
+  /// Completes when the newest write is answered. Replaced only by the connection's serial
+  /// executor.
+  private volatile CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
+
+  /// @param answers counts what this connection is answered
+  public ClientConnection(
+      long number,
+      ClientChannel channel,
+      ClientProtocol protocol,
+      RateLimits.Allowance allowance,
+      FlushQueue flushQueue,
+      ResultCounts answers) {
+    this.number = number;
+    this.channel = channel;
+    this.protocol = protocol;
+    this.eventEncoder = protocol::event;
+    this.allowance = allowance;
+    this.flushQueue = flushQueue;
+    this.answers = answers;
+    this.window = new RequestWindow(channel.memory(), protocol.isOneByOne());
+    this.executor = new SerialExecutor("client-" + number + "-steps", channel::close);
+  }
+
+  /// Identifies the connection in the log.
+  public long number() {
+    return number;
+  }
+
+  /// See `ClientChannel.origin`.
+  public String origin() {
+    return channel.origin();
+  }
+
+  /// See `ClientChannel.remote`.
+  public String remote() {
+    return channel.remote();
+  }
+
+  public boolean isClosed() {
+    return channel.isClosed();
+  }
+
+  /// The rate limits of this connection.
+  public RateLimits.Allowance allowance() {
+    return allowance;
+  }
+
+  /// Replica thread: this connection's writes, in order.
+  public WriteSession session() {
+    return session;
+  }
+
+  /// Only for tasks of this connection's serial executor.
+  public OperatorAuth operatorAuth() {
+    return operatorAuth;
+  }
+
+  /// Replica thread.
+  public TypingLimit typingLimit() {
+    return typingLimit;
+  }
+
+  // ---- login
+
+  /// The name of the client's program, for the list of sessions; empty until HELLO.
+  public String client() {
+    return client;
+  }
+
+  public void setClient(String name) {
+    client = name;
+  }
+
+  /// See `ClientChannel.closeAfterSilence`.
+  public void setSilenceMax(Duration most) {
+    channel.closeAfterSilence(most);
+  }
+
+  public Optional<Login> login() {
+    return login;
+  }
+
+  /// The id of the account that is logged in; 0 without a login.
+  public long accountOrZero() {
+    return login.map(Login::account).orElse(0L);
+  }
+
+  /// Replica thread: logs in. Events after `from` are to be sent.
+  public void logIn(Login newLogin, EventCursor.Position from) {
+    login = Optional.of(newLogin);
+    position = from;
+    eventsFrom = from;
+    session.blockedBy = Optional.empty();
+    channel.memory().trust(newLogin.account());
+  }
+
+  /// The client has proved to be an operator's: its connection is not closed in favour of
+  /// strangers.
+  public void trustOperator() {
+    channel.memory().trust(0);
+  }
+
+  /// Replica thread: the login stays valid with the account's new token generation.
+  public void renewLogin(long generation) {
+    login =
+        login.map(old ->
+            new Login(old.account(), old.username(), generation, old.session(), old.begin()));
+  }
+
+  /// Replica thread.
+  public void logOut() {
+    login = Optional.empty();
+    live = false;
+    epoch.incrementAndGet();
+  }
+
+  /// Number of logouts. A background task for a login compares it to detect that the login has
+  /// ended.
+  public int epoch() {
+    return epoch.get();
+  }
+
+  /// The request_ids of this connection's writes that void tokens and are not yet applied on this
+  /// server.
+  public Set<String> pendingTokenVoids() {
+    return pendingTokenVoids;
+  }
+
+  // ---- requests
+
+  /// Counts a request as open until its answer is queued.
+  ///
+  /// @param bytes its length as it was received
+  /// @param encoder encodes the answer
+  public Responder beginRequest(int bytes, Function<Answer, byte[]> encoder) {
+    window.beginRequest(bytes);
+    return new Responder(this, encoder);
+  }
+
+  /// The connection is closed. The requests of a client that has not signed in are forgotten, as
+  /// far as they have not begun: they could hold memory long after it.
+  public void onClosed() {
+    if (login.isEmpty()) {
+      executor.discard();
+      window.discard();
+    }
+  }
+
+  /// Runs a task after this connection's earlier ones. The task must end in an answer. Returns
+  /// whether more requests may be read.
+  ///
+  /// @param quick the task hardly ever blocks, so it may run on the calling thread, unless that is
+  ///   the replica thread
+  public boolean run(Runnable step, boolean quick) {
+    executor.add(step, quick && !flushQueue.isReplicaThread());
+    return allowsMore();
+  }
+
+  /// Whether more requests may be read. If not, reading resumes when enough of them are answered.
+  public boolean allowsMore() {
+    return window.allowMore();
+  }
+
+  /// Whether all requests are answered.
+  public boolean isAnswered() {
+    return window.awaitAtMost(0, Duration.ZERO);
+  }
+
+  /// Runs `last` as soon as at most `left` requests are responder, or after `LAST_REPLIES_MAX`.
+  public void endAfterReplies(int left, Runnable last) {
+    if (window.awaitAtMost(left, Duration.ZERO)) {
+      last.run();
+      return;
+    }
+    Thread.ofVirtual()
+        .name("client-" + number + "-end")
+        .start(() -> {
+          if (!window.awaitAtMost(left, LAST_REPLIES_MAX)) {
+            log.debug("client {} is closed with requests open", number);
+          }
+          last.run();
+        });
+  }
+
+  /// Registers a new write. The caller completes the returned future when the write is answered.
+  public CompletableFuture<Void> beginWrite() {
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    lastWrite = answered;
+    return answered;
+  }
+
+  /// Completes when the newest write is answered.
+  public CompletableFuture<Void> lastWrite() {
+    return lastWrite;
+  }
+
+  /// Registers a read. Until `endRead` it takes more of the request window than other requests.
+  public void beginRead() {
+    window.beginRead();
+  }
+
+  public void endRead() {
+    resumeIf(window.endRead());
+  }
+
+  /// Waits until fewer than `CONCURRENT_READS_MAX` reads of this connection run and the client has
+  /// taken most of its queued replies. Returns false if the connection is closed, or was closed now
+  /// because the client reads nothing. After true, the caller must call `releaseReadSlot`.
+  public boolean acquireReadSlot() throws InterruptedException {
+    readSlots.acquire();
+    if (channel.isClosed() || !channel.awaitBelow(READ_QUEUED_BYTES_MAX, STALLED_MAX)) {
+      readSlots.release();
+      closeSlow("the client does not read its replies; reconnect and repeat the request");
+      return false;
+    }
+    return true;
+  }
+
+  public void releaseReadSlot() {
+    readSlots.release();
+  }
+
+  // ---- answers
+
+  /// Answers an open request.
+  void answer(Answer answer, Function<Answer, byte[]> encoder) {
+    push(encode(answer, encoder));
+    // After queuing the frame: once no request is responder, the connection may close its queue.
+    resumeIf(window.end(1));
+  }
+
+  private void resumeIf(boolean hasRoomAgain) {
+    if (hasRoomAgain) {
+      protocol.resume();
+    }
+  }
+
+  private <A extends Answer> byte[] encode(A answer, Function<? super A, byte[]> encoder) {
+    switch (answer) {
+      case Answer.Ok _ -> answers.ok();
+      case Answer.Refused refused -> answers.error(refused.code());
+    }
+    return encodeSafely(answer, encoder);
+  }
+
+  /// A failure of the protocol closes this connection, and does not reach the replica thread.
+  private <T> byte[] encodeSafely(T told, Function<? super T, byte[]> encoder) {
+    try {
+      return encoder.apply(told);
+    } catch (RuntimeException e) {
+      log.error("client {}: cannot be told {}", number, told.getClass().getSimpleName(), e);
+      channel.close();
+      return NOTHING;
+    }
+  }
+
+  // ---- events
+
+  /// Replica thread: whether events are pushed as they happen.
+  public boolean isLive() {
+    return live;
+  }
+
+  /// Replica thread: marks missed events as sent; from now on events are pushed as they happen.
+  public void goLive() {
+    live = true;
+  }
+
+  /// Replica thread: the last event sent while catching up.
+  public EventCursor.Position position() {
+    return position;
+  }
+
+  /// Replica thread.
+  public void sentUpTo(EventCursor.Position reached) {
+    position = reached;
+  }
+
+  /// The position after which this login receives events.
+  public EventCursor.Position eventsFrom() {
+    return eventsFrom;
+  }
+
+  /// Replica thread: holds back events until the write of `reply`, which is applied already, is
+  /// answered.
+  public void holdEvents(WriteReply reply) {
+    unansweredWrites.add(reply);
+  }
+
+  /// Replica thread: the write of `reply` is answered. Sends the events held back if no other write
+  /// holds them.
+  public void releaseEvents(WriteReply reply) {
+    if (unansweredWrites.remove(reply) && unansweredWrites.isEmpty()) {
+      List<byte[]> frames = List.copyOf(heldEvents);
+      heldEvents.clear();
+      frames.forEach(this::push);
+    }
+  }
+
+  /// See `ClientProtocol.seesPresenceInRooms`.
+  public boolean seesPresenceInRooms() {
+    return protocol.seesPresenceInRooms();
+  }
+
+  /// See `ClientProtocol.keepsToken`.
+  public boolean keepsToken() {
+    return protocol.keepsToken();
+  }
+
+  /// See `ClientProtocol.watches`.
+  public boolean watches(String username) {
+    return protocol.watches(username);
+  }
+
+  /// Replica thread: queues an event. It follows the OK of the write that caused it.
+  public void push(SharedEvent event) {
+    if (channel.isClosed()) {
+      return;
+    }
+    byte[] frame = encodeSafely(event, eventEncoder);
+    if (unansweredWrites.isEmpty()) {
+      push(frame);
+    } else if (heldEvents.size() < HELD_EVENTS_MAX) {
+      heldEvents.add(frame);
+    } else {
+      closeSlow(
+          "too many events while a write with ack=all waited; reconnect and resume with the cursor");
+    }
+  }
+
+  /// Queues an event immediately, even while others are held back. Never blocks.
+  public void pushNow(SharedEvent event) {
+    push(encodeSafely(event, eventEncoder));
+  }
+
+  /// Queues an event. Returns false if the queue is full.
+  public boolean offer(SharedEvent event) {
+    return offer(encodeSafely(event, eventEncoder));
+  }
+
+  /// Sends an ERROR that belongs to no request.
+  public void pushError(ErrorCode code, String message) {
+    push(notice(code, message));
+  }
+
+  // ---- the queue of frames
+
+  /// Queues a frame. If the queue is full, sends SLOW_CONSUMER and disconnects the client. Never
+  /// blocks.
+  private void push(byte[] frame) {
+    if (!offer(frame)) {
+      closeSlow("the client reads too slowly; reconnect and resume with the cursor");
+    }
+  }
+
+  private boolean offer(byte[] frame) {
+    // Also without bytes `flush` must follow: it says what the protocol knows by now.
+    boolean isQueued = frame.length == 0 || channel.send(frame);
+    if (isQueued) {
+      flushQueue.queued(this);
+    }
+    return isQueued;
+  }
+
+  /// Replica thread: marks the connection as waiting for `FlushQueue.flush`. Returns false if it
+  /// was marked already.
+  boolean awaitFlush() {
+    boolean isNew = !awaitsFlush;
+    awaitsFlush = true;
+    return isNew;
+  }
+
+  /// Replica thread: sends the queued frames. They may reveal the effects of all commands up to
+  /// `id`.
+  ///
+  /// @param here writes to the socket on the calling thread instead of the I/O thread
+  void flush(long id, boolean here) {
+    awaitsFlush = false;
+    visibleId = Math.max(visibleId, id);
+    if (here) {
+      channel.flush();
+    } else {
+      channel.flushLater();
+    }
+  }
+
+  void flush() {
+    channel.flush();
+  }
+
+  /// The last command whose effects this client may have seen. Its reads must include that command,
+  /// or fail.
+  public long visibleId() {
+    return visibleId;
+  }
+
+  public boolean awaitBelow(long bytes, Duration within) throws InterruptedException {
+    return channel.awaitBelow(bytes, within);
+  }
+
+  // ---- closing
+
+  /// Sends the queued frames, then closes.
+  public void closeAfterFlush() {
+    channel.closeAfterFlush(NOTHING, DRAIN);
+  }
+
+  /// Sends the queued frames and a last ERROR, then closes.
+  public void closeWith(ErrorCode code, String message) {
+    closeWith(new Answer.Refused(code, message), protocol::notice);
+  }
+
+  /// Sends the queued frames and a last refusal, then closes.
+  public void closeWith(Answer.Refused last, Function<? super Answer.Refused, byte[]> encoder) {
+    channel.closeAfterFlush(encode(last, encoder), DRAIN);
+  }
+
+  /// Discards the queue of a client that reads too slowly, sends SLOW_CONSUMER and closes.
+  private void closeSlow(String message) {
+    channel.closeInsteadOfFlush(notice(ErrorCode.SLOW_CONSUMER, message), SLOW_DRAIN);
+  }
+
+  /// Encodes an error that belongs to no request.
+  public byte[] notice(ErrorCode code, String message) {
+    return encode(new Answer.Refused(code, message), protocol::notice);
+  }
+
+  /// Asks the client to connect to another server, while this one still answers its requests. A
+  /// client that does so between two requests has no request that fails or is repeated.
+  public void askToLeave(String reason) {
+    pushError(ErrorCode.SHUTTING_DOWN, reason);
+  }
+
+  /// Limits the unanswered requests of one connection, by number and by memory. Thread-safe.
+  static final class RequestWindow {
+    /// Weight of open requests at which reading stops. Most requests weigh 1.
+    static final int REQUESTS_MAX = 1_024;
+
+    /// Additional weight of a read, which has a thread.
+    private static final int READ_EXTRA = 31;
+
+    /// Memory of a read that waits: its virtual thread with the stack.
+    private static final int READ_BYTES = 3 << 10;
+
+    /// Memory of open requests at which reading stops.
+    static final int BYTES_MAX = 4 << 20;
+
+    /// A request takes up to this many bytes for each byte of its line, and some for itself.
+    private static final int BYTES_PER_BYTE = 2;
+
+    private static final int REQUEST_BYTES = 512;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition fewer = lock.newCondition();
+    private final ClientChannel.Memory memory;
+    private final int requestsMax;
+
+    // Guarded by `lock`.
+    private int open;
+    private long bytes;
+
+    /// Reading has stopped.
+    private boolean isFull;
+
+    /// @param oneByOne reading stops at each request until it is answered
+    RequestWindow(ClientChannel.Memory memory, boolean oneByOne) {
+      this.memory = memory;
+      this.requestsMax = oneByOne ? 1 : REQUESTS_MAX;
+    }
+
+    /// Adds a request that came in a line of this length.
+    void beginRequest(int lineBytes) {
+      begin(1, REQUEST_BYTES + (long) BYTES_PER_BYTE * lineBytes);
+    }
+
+    /// Adds what a read takes beside other requests.
+    void beginRead() {
+      begin(READ_EXTRA, READ_BYTES);
+    }
+
+    /// Marks a read as ended. Returns true if the caller should resume reading.
+    boolean endRead() {
+      return end(READ_EXTRA);
+    }
+
+    private void begin(int count, long more) {
+      lock.lock();
+      try {
+        open += count;
+        bytes += more;
+      } finally {
+        lock.unlock();
+      }
+      memory.add(more);
+    }
+
+    /// Whether the connection may read more requests. After false, `end` says when it may again.
+    boolean allowMore() {
+      lock.lock();
+      try {
+        isFull = !hasRoom();
+        return !isFull;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private boolean hasRoom() {
+      long max = memory.isTrusted() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
+      return open < requestsMax && bytes <= max && memory.allows(bytes);
+    }
+
+    /// Marks `count` as answered. Returns true if the caller should resume reading.
+    boolean end(int count) {
+      long less;
+      boolean hasRoomAgain;
+      lock.lock();
+      try {
+        // Which request it was is not known: each counts as the average.
+        less = count >= open ? bytes : bytes / open * count;
+        open -= count;
+        bytes -= less;
+        hasRoomAgain = isFull && hasRoom();
+        if (hasRoomAgain) {
+          isFull = false;
+        }
+        fewer.signalAll();
+      } finally {
+        lock.unlock();
+      }
+      memory.add(-less);
+      return hasRoomAgain;
+    }
+
+    /// The requests will not be answered, and their memory is free.
+    void discard() {
+      long less;
+      lock.lock();
+      try {
+        less = bytes;
+        bytes = 0;
+      } finally {
+        lock.unlock();
+      }
+      memory.add(-less);
+    }
+
+    /// Waits until at most `count` is open. Returns false after `limit`, or if interrupted.
+    boolean awaitAtMost(int count, Duration limit) {
+      long nanos = limit.toNanos();
+      lock.lock();
+      try {
+        while (open > count && nanos > 0) {
+          nanos = fewer.awaitNanos(nanos);
+        }
+        return open <= count;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /// Runs tasks one at a time, in submission order. A task that does not block runs on the calling
+  /// thread if none is waiting; the others run on a virtual thread that exists only while there is
+  /// work. So a slow login does not stop the reading of the connection, and the requests behind it
+  /// run after it.
+  static final class SerialExecutor {
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final String name;
+    private final Runnable onFailure;
+    private boolean busy;
+
+    /// @param onFailure called after a task has thrown on a virtual thread, where no caller would
+    ///   notice that its request has no reply
+    SerialExecutor(String name, Runnable onFailure) {
+      this.name = name;
+      this.onFailure = onFailure;
+    }
+
+    /// @param quick the task does not block
+    void add(Runnable step, boolean quick) {
+      synchronized (waiting) {
+        if (busy) {
+          waiting.addLast(step);
+          return;
+        }
+        busy = true;
+        if (!quick) {
+          waiting.addLast(step);
+        }
+      }
+      if (quick) {
+        step.run();
+        runWaitingElsewhere();
+      } else {
+        Thread.ofVirtual().name(name).start(this::runWaiting);
+      }
+    }
+
+    /// Forgets the tasks that have not begun.
+    void discard() {
+      synchronized (waiting) {
+        waiting.clear();
+      }
+    }
+
+    private void runWaitingElsewhere() {
+      synchronized (waiting) {
+        if (waiting.isEmpty()) {
+          busy = false;
+          return;
+        }
+      }
+      Thread.ofVirtual().name(name).start(this::runWaiting);
+    }
+
+    private void runWaiting() {
+      while (true) {
+        Runnable step;
+        synchronized (waiting) {
+          if (waiting.isEmpty()) {
+            busy = false;
+            return;
+          }
+          step = waiting.removeFirst();
+        }
+        try {
+          step.run();
+        } catch (RuntimeException | Error e) {
+          log.error("task of {} failed", name, e);
+          onFailure.run();
+        }
+      }
+    }
+  }
+}

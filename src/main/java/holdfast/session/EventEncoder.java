@@ -1,0 +1,141 @@
+package holdfast.session;
+
+import holdfast.api.EventCursor;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerEvent;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.ChatEvent;
+import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.ChatEvent.RoomChanged;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/// Maps chat events to the events that one receiver sees. A direct conversation is named after the
+/// other account, and only the sender sees a request_id.
+public final class EventEncoder {
+  private final Supplier<String> clusterId;
+  private final LongFunction<String> accountName;
+  private final LongFunction<String> roomName;
+  private final LongPredicate isGuest;
+
+  /// @param clusterId the id of the cluster, which is known before there are events
+  /// @param accountName returns the name of an account
+  /// @param roomName returns the name of a room, with `#`
+  /// @param isGuest whether an account is a guest's
+  public EventEncoder(
+      Supplier<String> clusterId,
+      LongFunction<String> accountName,
+      LongFunction<String> roomName,
+      LongPredicate isGuest) {
+    this.clusterId = clusterId;
+    this.accountName = accountName;
+    this.roomName = roomName;
+    this.isGuest = isGuest;
+  }
+
+  /// The conversation's name as `receiver` sees it.
+  String conversationName(ConversationId conversation, long receiver) {
+    return conversation.isRoom()
+        ? roomName.apply(conversation.roomId())
+        : "@" + accountName.apply(conversation.other(receiver));
+  }
+
+  /// The typing notification for `receiver`.
+  SharedEvent typing(long account, ConversationId conversation, long receiver) {
+    return new SharedEvent(
+        new ServerEvent.Typing(
+            conversationName(conversation, receiver), accountName.apply(account)));
+  }
+
+  /// The event for `receiver`; empty if clients do not see events of this kind.
+  public Optional<SharedEvent> event(ChatEvent event, long receiver) {
+    String cursor = EventCursor.text(clusterId.get(), event.id(), event.part());
+    return switch (event) {
+      case ChatEvent.MessageSent m ->
+          shared(
+              new ServerEvent.Message(
+                  conversationName(m.conversation(), receiver),
+                  m.seq(),
+                  accountName.apply(m.sender()),
+                  m.text(),
+                  m.time(),
+                  m.replyTo(),
+                  m.sender() == receiver ? Optional.of(m.requestId()) : Optional.empty(),
+                  m.edited() == 0 ? Optional.empty() : Optional.of(m.edited()),
+                  m.deleted(),
+                  isGuest.test(m.sender()),
+                  m.kind() == Message.Kind.NOTICE,
+                  m.kind() == Message.Kind.TO_ALL,
+                  OkPayload.FileInfo.of(m.files()),
+                  cursor));
+      case ChatEvent.MessageEdited e ->
+          shared(
+              new ServerEvent.MessageEdited(
+                  conversationName(e.conversation(), receiver),
+                  e.seq(),
+                  e.text(),
+                  e.edited(),
+                  cursor));
+      case ChatEvent.MessagesDeleted d ->
+          shared(
+              new ServerEvent.MessageDeleted(
+                  conversationName(d.conversation(), receiver),
+                  d.seqs(),
+                  Account.nameInUse(accountName.apply(d.account())),
+                  Optional.of(d.reason()).filter(reason -> !reason.isEmpty()),
+                  cursor));
+      case ChatEvent.Reacted r ->
+          shared(
+              new ServerEvent.Reaction(
+                  conversationName(r.conversation(), receiver),
+                  r.seq(),
+                  accountName.apply(r.account()),
+                  r.emoji(),
+                  r.removed(),
+                  cursor));
+      case ChatEvent.ReadMoved r ->
+          shared(
+              new ServerEvent.Read(
+                  conversationName(r.conversation(), receiver),
+                  accountName.apply(r.account()),
+                  r.seq(),
+                  cursor));
+      case ChatEvent.RoomChanged c -> shared(room(c, cursor));
+      case ChatEvent.Announced a ->
+          shared(new ServerEvent.Announcement(a.text(), a.time(), cursor));
+      case ChatEvent.TokensVoided t -> Optional.empty();
+    };
+  }
+
+  private ServerEvent room(ChatEvent.RoomChanged c, String cursor) {
+    return new ServerEvent.Room(
+        roomName.apply(c.room()),
+        c.change().name().toLowerCase(Locale.ROOT),
+        Account.nameInUse(accountName.apply(c.account())),
+        Account.nameInUse(accountName.apply(c.by())),
+        detail(c, RoomChange.ROLE).map(role -> role.toLowerCase(Locale.ROOT)),
+        detail(c, RoomChange.TOPIC),
+        detail(c, RoomChange.PINNED).or(() -> detail(c, RoomChange.UNPINNED)).map(Long::valueOf),
+        c.change() == RoomChange.KICKED && c.detail().equals(RoomChanged.BANNED),
+        c.change() == RoomChange.LEFT && c.detail().equals(RoomChanged.GONE),
+        isGuest.test(c.by()),
+        c.reason(),
+        Optional.of(c.time()).filter(time -> time > 0),
+        cursor);
+  }
+
+  private static Optional<SharedEvent> shared(ServerEvent event) {
+    return Optional.of(new SharedEvent(event));
+  }
+
+  /// The detail of a change of this kind.
+  private static Optional<String> detail(ChatEvent.RoomChanged changed, RoomChange kind) {
+    return changed.change() == kind ? Optional.of(changed.detail()) : Optional.empty();
+  }
+}

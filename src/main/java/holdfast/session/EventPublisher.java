@@ -1,0 +1,401 @@
+package holdfast.session;
+
+import holdfast.api.EventCursor;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.ChatEvent;
+import holdfast.chat.ChatEvent.EventFilter;
+import holdfast.chat.ChatState;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Room;
+import holdfast.session.RecentEvents.EventIndex;
+import holdfast.session.RoomSubscribers.OnlineAccount;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// Pushes events to the logged-in connections of this server, each event once and in log order. A
+/// connection that resumes first gets its missed events, from memory or from the database
+/// (`CatchUp`), and then goes live. Owned by the replica thread.
+public final class EventPublisher {
+  /// Stands for no account: the event is the same for all receivers.
+  private static final long NOBODY = 0;
+
+  /// No typing notifications are sent in rooms with more connections than this.
+  private static final int TYPING_ROOM_MAX = 256;
+
+  /// In rooms with more connections than this nobody is told who comes and goes.
+  private static final int PRESENCE_ROOM_MAX = 256;
+
+  private final ChatState state;
+  private final NameCache nameCache;
+  private final RecentEvents recent;
+  private final EventEncoder encoder;
+  private final Map<Long, OnlineAccount> byAccount = new HashMap<>();
+  private final RoomSubscribers subscribers = new RoomSubscribers();
+  private final Set<ClientConnection> loggedIn = new LinkedHashSet<>();
+
+  /// Those of them that are told of presence in their rooms.
+  private final Set<ClientConnection> watching = new LinkedHashSet<>();
+
+  /// @param clusterId see `EventEncoder`
+  public EventPublisher(
+      ChatState state, NameCache nameCache, long appliedId, Supplier<String> clusterId) {
+    this.state = state;
+    this.nameCache = nameCache;
+    this.recent = new RecentEvents(appliedId);
+    this.encoder =
+        new EventEncoder(clusterId, this::accountName, this::roomName, nameCache::isGuest);
+    state.guests().forEach(nameCache::addGuest);
+  }
+
+  /// Adds a logged-in connection. Returns true if it is the account's first one on this server.
+  boolean attach(ClientConnection connection, Login login) {
+    OnlineAccount account = byAccount.computeIfAbsent(login.account(), OnlineAccount::new);
+    account.connections().add(connection);
+    loggedIn.add(connection);
+    if (connection.seesPresenceInRooms()) {
+      watching.add(connection);
+    }
+    return account.connections().size() == 1;
+  }
+
+  /// Removes a connection. Returns true if it was the account's last one on this server.
+  boolean detach(ClientConnection connection, Login login) {
+    loggedIn.remove(connection);
+    watching.remove(connection);
+    OnlineAccount account = byAccount.get(login.account());
+    if (account == null
+        || !account.connections().remove(connection)
+        || !account.connections().isEmpty()) {
+      return false;
+    }
+    subscribers.unsubscribe(account);
+    byAccount.remove(login.account());
+    return true;
+  }
+
+  Collection<ClientConnection> loggedIn() {
+    return List.copyOf(loggedIn);
+  }
+
+  /// Whether no connection is logged in.
+  boolean isEmpty() {
+    return loggedIn.isEmpty();
+  }
+
+  Collection<Long> accountsOnline() {
+    return List.copyOf(byAccount.keySet());
+  }
+
+  /// Sends the missed events from memory and makes the connection live. Returns false if memory
+  /// does not reach back to its position, or its queue is full; `connection.position()` is then the
+  /// last event sent.
+  boolean goLive(ClientConnection connection, Login login) {
+    List<Long> rooms = state.roomsOf(login.account());
+    Set<EventIndex.Party> parties = parties(login.account(), rooms);
+    if (!recent.coversAfter(connection.position(), parties)) {
+      return false;
+    }
+    List<ChatEvent> missed = withCurrentTexts(recent.after(connection.position(), parties));
+    Set<Long> hidden = hiddenBy(login.account(), missed);
+    EventFilter filter = new EventFilter(login.account(), joined(login.account(), rooms, missed));
+    for (ChatEvent event : missed) {
+      boolean shown = !(event instanceof ChatEvent.MessageSent m && hidden.contains(m.id()));
+      if (shown && filter.accepts(event)) {
+        Optional<SharedEvent> shared = encoder.event(event, login.account());
+        if (shared.isPresent() && !connection.offer(shared.get())) {
+          return false;
+        }
+      }
+      connection.sentUpTo(new EventCursor.Position(event.id(), event.part()));
+    }
+    connection.sentUpTo(recent.endAfter(connection.position()));
+    connection.goLive();
+    subscribers.subscribe(byAccount.get(login.account()), rooms);
+    return true;
+  }
+
+  private static Set<EventIndex.Party> parties(long account, List<Long> rooms) {
+    Set<EventIndex.Party> parties = new HashSet<>();
+    parties.add(EventIndex.Party.EVERYBODY);
+    parties.add(EventIndex.Party.account(account));
+    rooms.forEach(room -> parties.add(EventIndex.Party.room(room)));
+    return parties;
+  }
+
+  /// The account's rooms, each with the id of the command by which it joined; 0: before `missed`.
+  private static Map<Long, Long> joined(long account, List<Long> rooms, List<ChatEvent> missed) {
+    Map<Long, Long> joined = new HashMap<>();
+    rooms.forEach(room -> joined.put(room, 0L));
+    for (ChatEvent event : missed) {
+      if (event instanceof ChatEvent.RoomChanged changed
+          && changed.account() == account
+          && changed.change().isArrival()) {
+        joined.replace(changed.room(), changed.id());
+      }
+    }
+    return joined;
+  }
+
+  /// Replaces the text of edit events by the current one, and drops edits of messages deleted
+  /// since. The events of sent messages are updated in memory already.
+  private static List<ChatEvent> withCurrentTexts(List<ChatEvent> missed) {
+    Map<Long, ChatEvent.MessageEdited> newest = new HashMap<>();
+    Set<Long> deleted = new HashSet<>();
+    List<ChatEvent> newestFirst = new ArrayList<>();
+    for (ChatEvent event : missed.reversed()) {
+      switch (event) {
+        case ChatEvent.MessageEdited e -> {
+          ChatEvent.MessageEdited last = newest.computeIfAbsent(e.message(), _ -> e);
+          if (!deleted.contains(e.message())) {
+            newestFirst.add(e.withText(last.text(), last.edited()));
+          }
+        }
+        case ChatEvent.MessagesDeleted d -> {
+          if (!d.hidden()) {
+            deleted.addAll(d.messages());
+          }
+          newestFirst.add(d);
+        }
+        default -> newestFirst.add(event);
+      }
+    }
+    return newestFirst.reversed();
+  }
+
+  /// The ids of messages that `account` has hidden for itself since. They are not sent.
+  private static Set<Long> hiddenBy(long account, List<ChatEvent> missed) {
+    Set<Long> hidden = new TreeSet<>();
+    for (ChatEvent event : missed) {
+      if (event instanceof ChatEvent.MessagesDeleted d && d.hidden() && d.account() == account) {
+        hidden.addAll(d.messages());
+      }
+    }
+    return hidden;
+  }
+
+  /// Pushes the events of one command.
+  void deliver(List<ChatEvent> events) {
+    for (ChatEvent event : events) {
+      recent.add(event);
+      switch (event) {
+        case ChatEvent.MessageSent m -> toParties(event, m.conversation(), m.sender());
+        case ChatEvent.MessageEdited e -> {
+          recent.revise(e.message(), sent -> sent.withText(e.text(), e.edited()));
+          toParties(event, e.conversation(), NOBODY);
+        }
+        case ChatEvent.MessagesDeleted d -> {
+          if (d.hidden()) {
+            toAccount(event, d.account());
+          } else {
+            d.messages().forEach(id -> recent.revise(id, ChatEvent.MessageSent::asTombstone));
+            toParties(event, d.conversation(), NOBODY);
+          }
+        }
+        case ChatEvent.Reacted r -> toParties(event, r.conversation(), NOBODY);
+        case ChatEvent.ReadMoved r -> {
+          if (r.conversation().isRoom()) {
+            toAccount(event, r.account());
+          } else {
+            toParties(event, r.conversation(), r.account());
+          }
+        }
+        case ChatEvent.RoomChanged c -> onRoomChanged(c);
+        case ChatEvent.Announced a -> toEverybody(a);
+        case ChatEvent.TokensVoided t -> {
+          if (t.deleted()) {
+            nameCache.markDeleted(t.account());
+            nameCache.removeGuest(t.account());
+            state.account(t.account()).ifPresent(nameCache::onRenamed);
+          }
+        }
+      }
+    }
+  }
+
+  /// The connections that see an account come or go because they share a room with it, or watch it.
+  Set<ClientConnection> watchersOf(long account, String username) {
+    Set<ClientConnection> found = new LinkedHashSet<>();
+    if (watching.isEmpty()) {
+      return found;
+    }
+    watching.stream().filter(one -> one.watches(username)).forEach(found::add);
+    inRoomsOf(account).stream().filter(watching::contains).forEach(found::add);
+    return found;
+  }
+
+  /// The live connections in the account's rooms, except in large ones.
+  Set<ClientConnection> inRoomsOf(long account) {
+    Set<ClientConnection> found = new LinkedHashSet<>();
+    for (long room : state.roomsOf(account)) {
+      subscribers.connectionsIn(room, PRESENCE_ROOM_MAX).stream()
+          .filter(ClientConnection::isLive)
+          .forEach(found::add);
+    }
+    return found;
+  }
+
+  /// Notifies the other accounts of the conversation that `account` is typing. Clients on this
+  /// server only; dropped for those with a full queue.
+  void pushTyping(long account, ConversationId conversation) {
+    if (conversation.isRoom()) {
+      pushTyping(
+          account, conversation, subscribers.connectionsIn(conversation.roomId(), TYPING_ROOM_MAX));
+    } else if (conversation.isDirectOf(account)) {
+      long other = conversation.other(account);
+      if (!state.isBlocked(other, account)) {
+        pushTyping(account, conversation, connectionsOf(other));
+      }
+    }
+  }
+
+  private void pushTyping(
+      long account, ConversationId conversation, Collection<ClientConnection> connections) {
+    Optional<SharedEvent> shared = Optional.empty();
+    for (ClientConnection connection : connections) {
+      long receiver = connection.accountOrZero();
+      if (connection.isLive() && receiver != account) {
+        if (shared.isEmpty()) {
+          // Encoded once: in a direct conversation there is only one other account.
+          shared = Optional.of(encoder.typing(account, conversation, receiver));
+        }
+        connection.offer(shared.get());
+      }
+    }
+  }
+
+  private void toParties(ChatEvent event, ConversationId conversation, long actor) {
+    if (conversation.isRoom()) {
+      toRoom(event, conversation.roomId(), actor);
+      return;
+    }
+    toAccount(event, conversation.low());
+    if (conversation.high() != conversation.low()) {
+      toAccount(event, conversation.high());
+    }
+  }
+
+  private void toEverybody(ChatEvent event) {
+    Optional<SharedEvent> shared = encoder.event(event, NOBODY);
+    for (ClientConnection connection : loggedIn) {
+      if (connection.isLive()) {
+        shared.ifPresent(connection::push);
+      }
+    }
+  }
+
+  private void toAccount(ChatEvent event, long account) {
+    OnlineAccount online = byAccount.get(account);
+    if (online != null) {
+      push(online, Optional.empty(), () -> encoder.event(event, account));
+    }
+  }
+
+  /// Pushes an event to a room's live connections. It is encoded twice: for the actor's own
+  /// connections, and for all others.
+  private void toRoom(ChatEvent event, long room, long actor) {
+    Optional<SharedEvent> others = Optional.empty();
+    for (OnlineAccount account : subscribers.in(room)) {
+      if (account.id() == actor) {
+        push(account, Optional.empty(), () -> encoder.event(event, actor));
+      } else {
+        others = push(account, others, () -> encoder.event(event, NOBODY));
+      }
+    }
+  }
+
+  /// Pushes an event to the account's live connections.
+  ///
+  /// @param known the event if it is encoded already
+  /// @return the event if it is encoded now
+  private static Optional<SharedEvent> push(
+      OnlineAccount account, Optional<SharedEvent> known, Supplier<Optional<SharedEvent>> encode) {
+    Optional<SharedEvent> shared = known;
+    for (ClientConnection connection : account.connections()) {
+      if (connection.isLive()) {
+        if (shared.isEmpty()) {
+          shared = encode.get();
+        }
+        shared.ifPresent(connection::push);
+      }
+    }
+    return shared;
+  }
+
+  private void onRoomChanged(ChatEvent.RoomChanged changed) {
+    long room = changed.room();
+    switch (changed.change()) {
+      case CREATED, JOINED -> {
+        learnRoom(room);
+        Optional.ofNullable(byAccount.get(changed.account()))
+            .ifPresent(account -> subscribers.enter(account, room));
+        toRoom(changed, room, changed.account());
+      }
+      case LEFT, KICKED -> {
+        toRoom(changed, room, changed.account());
+        Optional.ofNullable(byAccount.get(changed.account()))
+            .ifPresent(account -> subscribers.leave(account, room));
+      }
+      case ROLE, TOPIC, PINNED, UNPINNED -> toRoom(changed, room, changed.account());
+      case PRIVATE, PUBLIC -> {
+        learnRoom(room);
+        toRoom(changed, room, changed.account());
+      }
+      case INVITED -> {
+        learnRoom(room);
+        toRoom(changed, room, changed.account());
+        toAccount(changed, changed.account());
+      }
+      case CLOSED -> {
+        toAccount(changed, changed.account());
+        nameCache.forgetRoomName(room);
+      }
+    }
+  }
+
+  /// A guest has entered, or has chosen a password.
+  void setGuest(long account, boolean isGuest) {
+    if (isGuest) {
+      nameCache.addGuest(account);
+    } else {
+      nameCache.removeGuest(account);
+    }
+  }
+
+  /// The account's connections on this server.
+  List<ClientConnection> connectionsOf(long account) {
+    OnlineAccount online = byAccount.get(account);
+    return online == null ? List.of() : List.copyOf(online.connections());
+  }
+
+  private Optional<Room> learnRoom(long id) {
+    Optional<Room> room = state.room(id);
+    room.filter(r -> !r.closed()).ifPresent(nameCache::learnOpenRoom);
+    return room;
+  }
+
+  private String accountName(long id) {
+    return nameCache
+        .cachedAccountName(id)
+        .orElseGet(() -> {
+          Optional<Account> account = state.account(id);
+          account.ifPresent(nameCache::learn);
+          return account.map(Account::username).orElse("?" + id);
+        });
+  }
+
+  private String roomName(long id) {
+    return nameCache
+        .cachedRoomName(id)
+        .orElseGet(() -> learnRoom(id).map(Room::name).orElse("#?" + id));
+  }
+}

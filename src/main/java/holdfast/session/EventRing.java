@@ -1,0 +1,205 @@
+package holdfast.session;
+
+import holdfast.api.EventCursor;
+import holdfast.chat.ChatEvent;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.session.RecentEvents.EventIndex;
+import holdfast.session.RecentEvents.EventIndex.Party;
+import java.util.List;
+import java.util.Optional;
+
+/// A ring buffer of the newest events, numbered from 0. Messages are stored as columns: arrays of
+/// numbers, and one array of characters. As objects they would survive long enough to be copied by
+/// the garbage collector, which caused most of its pauses under load. Notices, messages with files,
+/// large, edited and deleted messages and all other events are stored as objects. Not thread-safe.
+final class EventRing {
+  private static final long NO_REPLY = -1;
+
+  /// A message is large if its text needs more than one part in this many of all characters.
+  private static final int LARGE_PART = 8;
+
+  private final int eventsMax;
+  private final char[] characters;
+
+  // Ring buffers: event number n is at index n modulo `eventsMax`.
+
+  /// Events stored as objects; null for a message stored in the columns below.
+  private final ChatEvent[] objects;
+
+  private final long[] ids;
+  private final int[] parts;
+  private final long[] lows;
+  private final long[] highs;
+  private final long[] seqs;
+  private final long[] senders;
+  private final long[] times;
+  private final long[] replies;
+
+  /// Start of the message's characters, counted from the first event on; modulo the array's length
+  /// it is the index. The text comes first, then the request id. Neither wraps around the end of
+  /// the array.
+  private final long[] begins;
+
+  private final int[] textLengths;
+  private final int[] requestLengths;
+
+  /// The number of the oldest event, and the number of the next one.
+  private long first;
+
+  private long next;
+  private long charactersEnd;
+
+  /// Every event after this position is stored here.
+  private EventCursor.Position floor;
+
+  /// @param eventsMax capacity in events
+  /// @param charactersMax capacity in characters of texts and request ids; when either is exceeded,
+  ///   the oldest events are dropped
+  EventRing(int eventsMax, int charactersMax, EventCursor.Position floor) {
+    this.eventsMax = eventsMax;
+    this.floor = floor;
+    characters = new char[charactersMax];
+    objects = new ChatEvent[eventsMax];
+    ids = new long[eventsMax];
+    parts = new int[eventsMax];
+    lows = new long[eventsMax];
+    highs = new long[eventsMax];
+    seqs = new long[eventsMax];
+    senders = new long[eventsMax];
+    times = new long[eventsMax];
+    replies = new long[eventsMax];
+    begins = new long[eventsMax];
+    textLengths = new int[eventsMax];
+    requestLengths = new int[eventsMax];
+  }
+
+  /// The oldest event's number; when empty, the next one's.
+  long first() {
+    return first;
+  }
+
+  /// One past the newest event's number.
+  long next() {
+    return next;
+  }
+
+  /// The position of the last event dropped, or the initial position.
+  EventCursor.Position floor() {
+    return floor;
+  }
+
+  long id(long number) {
+    return ids[place(number)];
+  }
+
+  int part(long number) {
+    return parts[place(number)];
+  }
+
+  EventCursor.Position position(long number) {
+    return new EventCursor.Position(id(number), part(number));
+  }
+
+  /// The parties that the event concerns.
+  List<Party> parties(long number) {
+    int place = place(number);
+    return objects[place] == null
+        ? EventIndex.parties(conversation(place))
+        : EventIndex.parties(objects[place]);
+  }
+
+  ChatEvent at(long number) {
+    int place = place(number);
+    return objects[place] == null ? message(place) : objects[place];
+  }
+
+  void add(ChatEvent event) {
+    if (next - first == eventsMax) {
+      removeFirst();
+    }
+    int place = place(next);
+    ids[place] = event.id();
+    parts[place] = event.part();
+    if (event instanceof ChatEvent.MessageSent message && isPlain(message)) {
+      put(place, message);
+    } else {
+      objects[place] = event;
+      begins[place] = charactersEnd;
+    }
+    next++;
+  }
+
+  private boolean isPlain(ChatEvent.MessageSent message) {
+    return message.edited() == 0
+        && !message.deleted()
+        && message.files().isEmpty()
+        && message.kind() == Message.Kind.PLAIN
+        && message.text().length() + message.requestId().length() <= characters.length / LARGE_PART;
+  }
+
+  /// Replaces the event `number` by another version of it.
+  void replace(long number, ChatEvent event) {
+    objects[place(number)] = event;
+  }
+
+  private void put(int place, ChatEvent.MessageSent message) {
+    String text = message.text();
+    String requestId = message.requestId();
+    int begin = makeRoom(text.length() + requestId.length());
+    text.getChars(0, text.length(), characters, begin);
+    requestId.getChars(0, requestId.length(), characters, begin + text.length());
+    objects[place] = null;
+    lows[place] = message.conversation().low();
+    highs[place] = message.conversation().high();
+    seqs[place] = message.seq();
+    senders[place] = message.sender();
+    times[place] = message.time();
+    replies[place] = message.replyTo().orElse(NO_REPLY);
+    begins[place] = charactersEnd;
+    textLengths[place] = text.length();
+    requestLengths[place] = requestId.length();
+    charactersEnd += text.length() + requestId.length();
+  }
+
+  /// Drops old events until `count` characters fit. Returns their index in the array.
+  private int makeRoom(int count) {
+    int begin = (int) (charactersEnd % characters.length);
+    if (begin + count > characters.length) {
+      charactersEnd += characters.length - begin;
+      begin = 0;
+    }
+    while (first < next && begins[place(first)] < charactersEnd + count - characters.length) {
+      removeFirst();
+    }
+    return begin;
+  }
+
+  private void removeFirst() {
+    floor = position(first);
+    objects[place(first)] = null;
+    first++;
+  }
+
+  private ChatEvent.MessageSent message(int place) {
+    int begin = (int) (begins[place] % characters.length);
+    return new ChatEvent.MessageSent(
+        ids[place],
+        parts[place],
+        conversation(place),
+        seqs[place],
+        senders[place],
+        times[place],
+        new String(characters, begin, textLengths[place]),
+        replies[place] == NO_REPLY ? Optional.empty() : Optional.of(replies[place]),
+        new String(characters, begin + textLengths[place], requestLengths[place]));
+  }
+
+  private ConversationId conversation(int place) {
+    return new ConversationId(lows[place], highs[place]);
+  }
+
+  private int place(long number) {
+    return (int) (number % eventsMax);
+  }
+}

@@ -1,0 +1,84 @@
+package holdfast.session;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The accounts that are online, by server. Servers exchange this state and never store it. A
+/// server whose link is down counts as having none online. Written by the replica thread, read by
+/// any thread.
+public final class Presence {
+  /// Accounts remembered per server; further ones are shown as offline.
+  private static final int ONLINE_MAX = 1_000_000;
+
+  private final ConcurrentHashMap<Integer, Set<Long>> onlineByServer = new ConcurrentHashMap<>();
+
+  /// The other servers that are linked, each with the log's time when its link came up.
+  private final ConcurrentHashMap<Integer, Long> linkedAt = new ConcurrentHashMap<>();
+
+  void serverLinked(int server, long time) {
+    linkedAt.put(server, time);
+  }
+
+  /// Whether the link to `server` has been up since before the log's `time`.
+  public boolean isLinkedSince(int server, long time) {
+    return linkedAt.getOrDefault(server, Long.MAX_VALUE) < time;
+  }
+
+  public boolean isOnline(long account) {
+    for (Set<Long> online : onlineByServer.values()) {
+      if (online.contains(account)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The accounts online at `server`.
+  Collection<Long> onlineAt(int server) {
+    return onlineByServer.getOrDefault(server, Set.of());
+  }
+
+  /// `online` is the list of `server`, or its beginning: then the others are offline until it names
+  /// them.
+  Change replaceAll(int server, Collection<Long> online) {
+    Set<Long> gone = new HashSet<>(onlineAt(server));
+    online.forEach(gone::remove);
+    return change(server, online, gone);
+  }
+
+  /// The accounts that are now online somewhere and were not before, and those that are offline
+  /// everywhere and were not before.
+  record Change(List<Long> cameOnline, List<Long> wentOffline) {}
+
+  Change change(int server, Collection<Long> online, Collection<Long> offline) {
+    Set<Long> accounts = onlineByServer.computeIfAbsent(server, s -> ConcurrentHashMap.newKeySet());
+    List<Long> cameOnline = new ArrayList<>();
+    for (long account : online) {
+      if (accounts.size() < ONLINE_MAX) {
+        if (!isOnline(account)) {
+          cameOnline.add(account);
+        }
+        accounts.add(account);
+      }
+    }
+    List<Long> wentOffline = new ArrayList<>();
+    for (long account : offline) {
+      if (accounts.remove(account) && !isOnline(account)) {
+        wentOffline.add(account);
+      }
+    }
+    return new Change(cameOnline, wentOffline);
+  }
+
+  Change serverGone(int server) {
+    linkedAt.remove(server);
+    Set<Long> gone = onlineByServer.remove(server);
+    return new Change(
+        List.of(),
+        gone == null ? List.of() : gone.stream().filter(account -> !isOnline(account)).toList());
+  }
+}

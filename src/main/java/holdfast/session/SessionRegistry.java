@@ -1,0 +1,453 @@
+package holdfast.session;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.EventCursor;
+import holdfast.api.ServerEvent;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.ChatEvent;
+import holdfast.chat.ChatState;
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Webhook;
+import holdfast.replication.log.ServerId;
+import holdfast.session.limits.DiskBudget;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/// Logs connections in and out on this server, and maintains what depends on it: pushed events,
+/// presence, and last-seen times. Owned by the replica thread.
+public final class SessionRegistry implements LocalClients {
+  /// Accounts in one PRESENCE frame, or in one command of last-seen times.
+  private static final int ACCOUNTS_PER_FRAME = 4_096;
+
+  /// Login sessions in one command.
+  private static final int SESSIONS_PER_COMMAND = 1_024;
+
+  /// Accounts whose last-seen time waits to be logged; the times of further ones are lost.
+  private static final int SEEN_MAX = 65_536;
+
+  /// Minimum interval between two commands of last-seen times.
+  private static final long SEEN_EVERY_NANOS = 1_000_000_000L;
+
+  private final ServerId self;
+  private final ChatState state;
+  private final EventPublisher publisher;
+  private final Presence presence;
+  private final Peers peers;
+  private final CatchUp catchUp;
+  private final TypingNotifier typingNotifier;
+  private final PresenceNotifier notifier;
+  private final FlushQueue flushQueue;
+  private final DiskBudget diskBudget;
+  private final GuestRegistry guests;
+  private final Set<ServerId> linked = new LinkedHashSet<>();
+  private final Set<Long> cameOnline = new LinkedHashSet<>();
+  private final Set<Long> wentOffline = new LinkedHashSet<>();
+  private final Set<Long> seen = new LinkedHashSet<>();
+
+  /// Login sessions that began or whose connection closed, by id, until they are logged.
+  private final Map<Long, Command.SeenSession> sessions = new LinkedHashMap<>();
+
+  /// Those who wait until one of `sessions` is logged, by its id.
+  private final Map<Long, CompletableFuture<Void>> awaitedSessions = new HashMap<>();
+
+  private long seenLoggedNanos = System.nanoTime();
+  private long sessionsLoggedNanos = System.nanoTime();
+  private Optional<ServerEvent.Cluster> lastClusterEvent = Optional.empty();
+
+  public SessionRegistry(
+      ServerId self,
+      ChatState state,
+      EventPublisher publisher,
+      Presence presence,
+      Peers peers,
+      CatchUp catchUp,
+      PresenceNotifier notifier,
+      FlushQueue flushQueue,
+      DiskBudget diskBudget) {
+    this.self = self;
+    this.state = state;
+    this.publisher = publisher;
+    this.presence = presence;
+    this.peers = peers;
+    this.catchUp = catchUp;
+    this.notifier = notifier;
+    this.flushQueue = flushQueue;
+    this.diskBudget = diskBudget;
+    this.guests = new GuestRegistry(state, presence);
+    this.typingNotifier = new TypingNotifier(publisher, peers, linked);
+  }
+
+  public TypingNotifier typingNotifier() {
+    return typingNotifier;
+  }
+
+  /// Logs a connection in and answers its LOGIN with `ok`, before any event. Events after
+  /// `position` follow. Returns false if the account's tokens were voided in the meantime.
+  public boolean logIn(
+      ClientConnection connection, Login login, EventCursor.Position position, Runnable ok) {
+    Optional<Account> account = state.account(login.account());
+    if (account.isEmpty() || account.get().generation() != login.generation()) {
+      return false;
+    }
+    Optional<LoginSession> session = state.loginSession(login.account(), login.session());
+    if (session.map(LoginSession::ended).orElse(false)) {
+      return false;
+    }
+    logOut(connection);
+    connection.logIn(login, position);
+    if (session.isEmpty()) {
+      sessionSeen(connection, login);
+    }
+    if (publisher.attach(connection, login)) {
+      wentOffline.remove(login.account());
+      cameOnline.add(login.account());
+      guests.onBack(login.account());
+    }
+    ok.run();
+    advance(connection);
+    return true;
+  }
+
+  public void logOut(ClientConnection connection) {
+    if (connection.login().isEmpty()) {
+      return;
+    }
+    Login login = connection.login().get();
+    connection.logOut();
+    boolean isDue =
+        state
+            .loginSession(login.account(), login.session())
+            .map(session -> session.isSeenAgainAt(state.time()))
+            .orElse(true);
+    if (isDue) {
+      sessionSeen(connection, login);
+    }
+    if (publisher.detach(connection, login)) {
+      cameOnline.remove(login.account());
+      wentOffline.add(login.account());
+      if (guests.isGuest(login.account())) {
+        if (!connection.keepsToken()) {
+          guests.onLeft(login.account());
+        }
+      } else if (seen.size() < SEEN_MAX) {
+        seen.add(login.account());
+      }
+    }
+  }
+
+  private void sessionSeen(ClientConnection connection, Login login) {
+    // A guest has one session, which ends with the account.
+    if (login.session() != 0 && sessions.size() < SEEN_MAX && !guests.isGuest(login.account())) {
+      sessions.put(
+          login.session(),
+          new Command.SeenSession(
+              login.account(),
+              login.generation(),
+              login.session(),
+              connection.client(),
+              login.begin()));
+    }
+  }
+
+  /// Sends missed events to a resuming connection and makes it live. Continues from the database,
+  /// on another thread, if memory does not reach back far enough or the connection's queue is full.
+  void advance(ClientConnection connection) {
+    if (connection.login().isEmpty() || connection.isLive()) {
+      return;
+    }
+    if (!publisher.goLive(connection, connection.login().get())) {
+      catchUp.start(
+          connection, connection.login().get(), connection.epoch(), connection.position());
+    }
+  }
+
+  /// `CatchUp` has sent every event up to `position`.
+  public void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
+    if (connection.epoch() == epoch && connection.login().isPresent()) {
+      connection.sentUpTo(position);
+      advance(connection);
+    }
+  }
+
+  @Override
+  public void setVisible(long id) {
+    flushQueue.setVisible(id);
+  }
+
+  @Override
+  public void flush() {
+    flushQueue.flush();
+  }
+
+  @Override
+  public void onApplied(AppliedEntry entry) {
+    publisher.deliver(entry.applied().events());
+    for (ChatEvent event : entry.applied().events()) {
+      if (event instanceof ChatEvent.TokensVoided voided
+          && entry.command() instanceof Command.Write cause) {
+        onTokensVoided(voided, cause);
+      }
+    }
+    guests.onApplied(entry);
+    if (entry.command() instanceof Command.Write write) {
+      boolean isNew = write.request().username().isPresent();
+      state
+          .account(isNew ? entry.id() : payerOf(write))
+          .ifPresent(account -> diskBudget.onApplied(account, isNew, entry.bytes(), state.time()));
+    }
+    if (entry.applied().outcome() instanceof Outcome.Done) {
+      switch (entry.command()) {
+        case Command.EndSession end -> onSessionEnded(end.request().account());
+        case Command.EndAccountSession end -> onSessionEnded(end.account());
+        case Command.SetProfile set -> notifier.changedProfile(set.request().account());
+        case Command.EnterAsGuest _ -> publisher.setGuest(entry.id(), true);
+        case Command.Register register when register.guest() != 0 -> {
+          publisher.setGuest(register.guest(), false);
+          publisher
+              .connectionsOf(register.guest())
+              .forEach(one -> sessionSeen(one, one.login().orElseThrow()));
+        }
+        case Command.Seen(_, List<Long> accounts) -> seen.removeAll(Set.copyOf(accounts));
+        case Command.Sessions logged -> logged.sessions().forEach(this::onSessionLogged);
+        case Command _ -> {}
+      }
+    }
+  }
+
+  /// The account whose disk budget a write counts against: for a webhook, that of its maker.
+  private long payerOf(Command.Write write) {
+    return write instanceof Command.PostWebhook post
+        ? state.webhook(post.secret()).map(Webhook::by).orElse(0L)
+        : write.request().account();
+  }
+
+  private void onSessionLogged(Command.SeenSession session) {
+    Command.SeenSession waiting = sessions.get(session.id());
+    // After a new password only the session with the new generation counts, which is logged next.
+    if (waiting == null || waiting.generation() <= session.generation()) {
+      sessions.remove(session.id());
+      Optional.ofNullable(awaitedSessions.remove(session.id()))
+          .ifPresent(done -> done.complete(null));
+    }
+  }
+
+  /// Completes when the session of the connection's `login` is logged, and has it logged soon. It
+  /// may have been forgotten since it began, because the account used many others.
+  public CompletableFuture<Void> whenLogged(ClientConnection connection, Login login) {
+    boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
+    if (!isLogged && !sessions.containsKey(login.session())) {
+      sessionSeen(connection, login);
+    }
+    if (isLogged || !sessions.containsKey(login.session())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    sessionsLoggedNanos -= SEEN_EVERY_NANOS;
+    return awaitedSessions.computeIfAbsent(login.session(), _ -> new CompletableFuture<>());
+  }
+
+  private void onSessionEnded(long account) {
+    for (ClientConnection connection : publisher.connectionsOf(account)) {
+      long session = connection.login().orElseThrow().session();
+      if (state.loginSession(account, session).map(LoginSession::ended).orElse(false)) {
+        logOut(connection);
+        connection.pushError(
+            ErrorCode.NOT_LOGGED_IN, "this session was ended; log in with the password");
+      }
+    }
+  }
+
+  private void onTokensVoided(ChatEvent.TokensVoided voided, Command.Write cause) {
+    for (ClientConnection connection : publisher.connectionsOf(voided.account())) {
+      if (connection.pendingTokenVoids().remove(cause.request().requestId())) {
+        onOwnTokensVoided(connection, voided, cause);
+      } else if (connection.login().orElseThrow().generation() < voided.generation()) {
+        logOut(connection);
+        connection.pushError(ErrorCode.NOT_LOGGED_IN, reason(voided, cause));
+      }
+    }
+  }
+
+  private String reason(ChatEvent.TokensVoided voided, Command.Write cause) {
+    if (voided.deleted()) {
+      return state.account(voided.account()).filter(Account::isFormerGuest).isPresent()
+          ? "your visit as a guest has ended; enter again, or sign up"
+          : "this account was deleted";
+    }
+    return switch (cause) {
+      case Command.DisableAccount _ -> Account.DISABLED;
+      case Command.ResetPassword _ ->
+          "whoever runs the servers has reset the password of this account;"
+              + " log in with the one-time password";
+      case Command.SetPassword _ -> "your password was changed; log in with the new one";
+      case Command.Write _ -> "this account was signed out everywhere; log in with the password";
+    };
+  }
+
+  /// The connection that requested it. After a change of password it stays logged in, with the
+  /// token in the reply.
+  private void onOwnTokensVoided(
+      ClientConnection connection, ChatEvent.TokensVoided voided, Command.Write cause) {
+    if (cause instanceof Command.SetPassword) {
+      connection.renewLogin(voided.generation());
+      sessionSeen(connection, connection.login().orElseThrow());
+    } else {
+      logOut(connection);
+    }
+  }
+
+  @Override
+  public void pushCluster(ServerEvent.Cluster event, boolean isPrimary) {
+    guests.setPrimary(isPrimary, event.solo());
+    if (lastClusterEvent.equals(Optional.of(event))) {
+      return;
+    }
+    lastClusterEvent = Optional.of(event);
+    SharedEvent shared = new SharedEvent(event);
+    for (ClientConnection connection : publisher.loggedIn()) {
+      connection.pushNow(shared);
+    }
+  }
+
+  // ---- presence
+
+  @Override
+  public void onLinkUp(ServerId peer) {
+    linked.add(peer);
+    presence.serverLinked(peer.value(), state.time());
+    List<Long> online = new ArrayList<>(publisher.accountsOnline());
+    boolean first = true;
+    for (int from = 0; first || from < online.size(); from += ACCOUNTS_PER_FRAME) {
+      List<Long> part = online.subList(from, Math.min(from + ACCOUNTS_PER_FRAME, online.size()));
+      peers.send(peer, new PeerFrame.Presence(0, true, first, part, List.of()));
+      first = false;
+    }
+  }
+
+  @Override
+  public void onPeerGone(ServerId peer) {
+    linked.remove(peer);
+    Presence.Change gone = presence.serverGone(peer.value());
+    notifyContacts(gone);
+    // It cannot tell when its clients were last seen, so one of the others does.
+    if (linked.stream().allMatch(other -> other.compareTo(self) > 0)) {
+      Set<Long> all = Set.copyOf(state.guests());
+      gone.wentOffline().stream()
+          .filter(account -> !all.contains(account))
+          .limit(SEEN_MAX - seen.size())
+          .forEach(seen::add);
+    }
+  }
+
+  @Override
+  public void onTyping(PeerFrame.Typing frame) {
+    typingNotifier.onFrame(frame);
+  }
+
+  @Override
+  public void onPresence(ServerId from, PeerFrame.Presence frame) {
+    notifyContacts(
+        frame.all() && frame.first()
+            ? presence.replaceAll(from.value(), frame.online())
+            : presence.change(from.value(), frame.online(), frame.offline()));
+  }
+
+  private void notifyContacts(Presence.Change change) {
+    long now = System.nanoTime();
+    notifier.cameOnline(change.cameOnline(), now);
+    notifier.wentOffline(change.wentOffline(), now);
+  }
+
+  /// Pushes presence and profile notifications to clients of this server.
+  public void pushPresence(List<PresenceNotifier.Notification> found) {
+    for (PresenceNotifier.Notification notification : found) {
+      Set<ClientConnection> told =
+          publisher.watchersOf(notification.account(), notification.username());
+      notification.contacts().forEach(contact -> told.addAll(publisher.connectionsOf(contact)));
+      if (notification.event().event() instanceof ServerEvent.Profile) {
+        told.addAll(publisher.connectionsOf(notification.account()));
+        told.addAll(publisher.inRoomsOf(notification.account()));
+        told.removeIf(one -> state.isBlocked(one.accountOrZero(), notification.account()));
+      }
+      told.forEach(connection -> connection.offer(notification.event()));
+    }
+    notifier.onDelivered();
+  }
+
+  @Override
+  public void flushPresence() {
+    if (cameOnline.isEmpty() && wentOffline.isEmpty()) {
+      return;
+    }
+    notifyContacts(presence.change(self.value(), cameOnline, wentOffline));
+    for (List<Long> part : parts(cameOnline)) {
+      sendPresence(part, List.of());
+    }
+    for (List<Long> part : parts(wentOffline)) {
+      sendPresence(List.of(), part);
+    }
+    cameOnline.clear();
+    wentOffline.clear();
+  }
+
+  private void sendPresence(List<Long> online, List<Long> offline) {
+    PeerFrame frame = new PeerFrame.Presence(0, false, false, online, offline);
+    for (ServerId peer : linked) {
+      peers.send(peer, frame);
+    }
+  }
+
+  @Override
+  public void onTime(long nowNanos, Predicate<byte[]> propose) {
+    notifier.onTime(nowNanos, publisher.isEmpty());
+    guests.onTime(nowNanos, propose);
+    if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_EVERY_NANOS) {
+      for (List<Long> part : parts(seen)) {
+        // Time 0: the primary sets it. Without a primary, the accounts wait for the next attempt.
+        if (!propose.test(CommandCodec.body(new Command.Seen(0, part)))) {
+          break;
+        }
+      }
+      seenLoggedNanos = nowNanos;
+    }
+    if (nowNanos - sessionsLoggedNanos >= SEEN_EVERY_NANOS) {
+      logSessions(propose);
+      sessionsLoggedNanos = nowNanos;
+    }
+  }
+
+  /// Without a primary, the sessions wait.
+  private void logSessions(Predicate<byte[]> propose) {
+    List<Command.SeenSession> all = List.copyOf(sessions.values());
+    for (int from = 0; from < all.size(); from += SESSIONS_PER_COMMAND) {
+      List<Command.SeenSession> part =
+          all.subList(from, Math.min(from + SESSIONS_PER_COMMAND, all.size()));
+      if (!propose.test(CommandCodec.body(new Command.Sessions(0, part)))) {
+        return;
+      }
+    }
+  }
+
+  private static List<List<Long>> parts(Collection<Long> accounts) {
+    List<Long> all = new ArrayList<>(accounts);
+    List<List<Long>> parts = new ArrayList<>();
+    for (int from = 0; from < all.size(); from += ACCOUNTS_PER_FRAME) {
+      parts.add(all.subList(from, Math.min(from + ACCOUNTS_PER_FRAME, all.size())));
+    }
+    return parts;
+  }
+}

@@ -1,0 +1,88 @@
+package holdfast.session;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Sends typing notifications to the other accounts of a conversation, on this server and through
+/// the other servers. They are never stored, and silently dropped when there are too many. Owned by
+/// the replica thread.
+public final class TypingNotifier {
+  /// TYPING frames sent to the other servers per second.
+  private static final int FRAMES_PER_SECOND_MAX = 256;
+
+  private final EventPublisher publisher;
+  private final Peers peers;
+  private final Collection<ServerId> linked;
+  private long secondBegan = System.nanoTime();
+  private int framesInSecond;
+
+  /// @param linked live set of the servers with an open link
+  TypingNotifier(EventPublisher publisher, Peers peers, Collection<ServerId> linked) {
+    this.publisher = publisher;
+    this.peers = peers;
+    this.linked = linked;
+  }
+
+  /// Handles TYPING. The caller has checked that the account may write in `conversation`.
+  public void onRequest(ClientConnection connection, ConversationId conversation) {
+    long now = System.nanoTime();
+    long account = connection.accountOrZero();
+    if (account != 0 && connection.typingLimit().take(conversation, now)) {
+      publisher.pushTyping(account, conversation);
+      sendToPeers(account, conversation, now);
+    }
+  }
+
+  private void sendToPeers(long account, ConversationId conversation, long now) {
+    if (now - secondBegan >= TimeUnit.SECONDS.toNanos(1)) {
+      secondBegan = now;
+      framesInSecond = 0;
+    }
+    if (framesInSecond >= FRAMES_PER_SECOND_MAX) {
+      return;
+    }
+    framesInSecond++;
+    PeerFrame frame = new PeerFrame.Typing(0, account, conversation);
+    for (ServerId peer : linked) {
+      peers.send(peer, frame);
+    }
+  }
+
+  /// A user of another server is typing.
+  void onFrame(PeerFrame.Typing frame) {
+    publisher.pushTyping(frame.account(), frame.conversation());
+  }
+
+  /// Limits the typing notifications that one connection may cause. Owned by the replica thread.
+  static final class TypingLimit {
+    /// Minimum interval between two notifications for the same conversation; a quarter of it after
+    /// a change of conversation.
+    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int CONVERSATIONS_PER_INTERVAL = 4;
+
+    private Optional<ConversationId> last = Optional.empty();
+    private long lastNanos;
+
+    /// Admits a notification. Returns false if it comes too early and must not be sent.
+    public boolean take(ConversationId conversation, long nowNanos) {
+      if (last.isPresent()) {
+        long wait =
+            last.get().equals(conversation)
+                ? EVERY_NANOS
+                : EVERY_NANOS / CONVERSATIONS_PER_INTERVAL;
+        if (nowNanos - lastNanos < wait) {
+          return false;
+        }
+      }
+      last = Optional.of(conversation);
+      lastNanos = nowNanos;
+      return true;
+    }
+  }
+}

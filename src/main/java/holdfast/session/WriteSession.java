@@ -1,0 +1,41 @@
+package holdfast.session;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/// The ordered writes of one connection. They take effect in this order even when the primary
+/// changes (DESIGN, rule 6). Owned by the replica thread.
+public final class WriteSession {
+  /// Unanswered writes, oldest first.
+  public final Deque<PendingWrite> pending = new ArrayDeque<>();
+
+  /// Identifies this session to the primary. Each renumbering assigns a new id.
+  public long id;
+
+  /// The sequence number of the next write, from 1.
+  public long nextNumber = 1;
+
+  /// The sequence number from which writes were sent again because the primary missed one; 0: none.
+  public long resentFrom;
+
+  /// The request_id of a write that failed with `retry` true. Later writes fail until it is
+  /// repeated.
+  public Optional<String> blockedBy = Optional.empty();
+
+  /// The last placement probe that counts this client as one that writes.
+  public long countedBy;
+
+  /// The connection is closed.
+  public boolean closed;
+
+  /// Restarts the numbering under a new session id, as after a change of primary.
+  public void renumber(long newId) {
+    id = newId;
+    nextNumber = 1;
+    resentFrom = 0;
+    for (PendingWrite write : pending) {
+      write.clearNumber();
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/// Client connections, independent of their protocol: their logins, their open requests, and the
+/// events pushed to them, each once and in log order.
+///
+/// Start with [ClientConnection] and [EventPublisher]. [CatchUp] brings a client up to date after a
+/// reconnect. Imports no other part of a server.
+package holdfast.session;

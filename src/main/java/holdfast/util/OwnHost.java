@@ -1,0 +1,70 @@
+package holdfast.util;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Comparator;
+import java.util.List;
+
+/// The names and addresses of this machine.
+public final class OwnHost {
+  private OwnHost() {}
+
+  /// Whether `host`, a name or an address, belongs to this machine.
+  public static boolean has(String host) {
+    return addresses(host).stream().anyMatch(OwnHost::isOurs);
+  }
+
+  /// The addresses of `host`; none if it cannot be resolved.
+  public static List<InetAddress> addresses(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException e) {
+      return List.of();
+    }
+  }
+
+  /// The address by which others in its network most likely reach this machine: that of the route
+  /// to everywhere, or else any that is not for this machine only.
+  public static String onNetwork() {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      // Nothing is sent.
+      socket.connect(new InetSocketAddress("192.0.2.1", 9));
+      return text(socket.getLocalAddress());
+    } catch (IOException | UncheckedIOException e) {
+      return anyOnNetwork();
+    }
+  }
+
+  private static String anyOnNetwork() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+          .min(Comparator.comparingInt(address -> address instanceof Inet4Address ? 0 : 1))
+          .map(OwnHost::text)
+          .orElse("127.0.0.1");
+    } catch (SocketException e) {
+      return "127.0.0.1";
+    }
+  }
+
+  /// Without the network interface, which Java appends to some addresses.
+  private static String text(InetAddress address) {
+    return address.getHostAddress().replaceFirst("%.*", "");
+  }
+
+  private static boolean isOurs(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      return false;
+    }
+  }
+}

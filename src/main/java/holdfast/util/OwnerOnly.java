@@ -1,0 +1,83 @@
+package holdfast.util;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// Creates files and folders that only the user who runs this can read: they hold what people
+/// wrote, who they are, or a secret.
+public final class OwnerOnly {
+  private static final Set<PosixFilePermission> OTHERS =
+      EnumSet.of(
+          PosixFilePermission.OTHERS_READ,
+          PosixFilePermission.OTHERS_WRITE,
+          PosixFilePermission.OTHERS_EXECUTE);
+
+  private OwnerOnly() {}
+
+  /// Creates `file` for writing.
+  ///
+  /// @throws IOException if it exists or cannot be created
+  public static OutputStream newFile(Path file) throws IOException {
+    return Channels.newOutputStream(
+        FileChannel.open(
+            file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ofFile(file)));
+  }
+
+  /// Creates an empty file, unless it exists.
+  public static void createFile(Path file) throws IOException {
+    try {
+      Files.createFile(file, ofFile(file));
+    } catch (FileAlreadyExistsException e) {
+      // The code that opens the file checks its content.
+    }
+  }
+
+  /// Creates a folder and its missing parents.
+  public static Path createDirectories(Path folder) throws IOException {
+    return Files.createDirectories(folder, attributes(folder, "rwx------"));
+  }
+
+  /// Creates a folder.
+  ///
+  /// @throws IOException if it exists or cannot be created
+  public static void createDirectory(Path folder) throws IOException {
+    Files.createDirectory(folder, attributes(folder, "rwx------"));
+  }
+
+  /// Closes a folder that exists to everybody but its owner and group, who may collect logs there.
+  public static void closeToOthers(Path folder) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
+    if (view != null) {
+      Set<PosixFilePermission> permissions = view.readAttributes().permissions();
+      if (permissions.removeAll(OTHERS)) {
+        view.setPermissions(permissions);
+      }
+    }
+  }
+
+  /// The attributes of a new file.
+  public static FileAttribute<?>[] ofFile(Path file) {
+    return attributes(file, "rw-------");
+  }
+
+  private static FileAttribute<?>[] attributes(Path path, String permissions) {
+    boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    return posix
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+}

@@ -1,0 +1,71 @@
+package holdfast.util;
+
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads text files written by people: configuration, secrets, passwords.
+public final class TextFile {
+  /// The largest file read, in bytes.
+  public static final long BYTES_MAX = 1L << 20;
+
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+  private TextFile() {}
+
+  /// Reads the whole text, without a leading byte order mark.
+  ///
+  /// @throws NotTextException if it is too large, or not UTF-8
+  public static String read(Path file) throws IOException {
+    if (Files.size(file) > BYTES_MAX) {
+      throw new NotTextException("larger than 1MiB; is this the right file?");
+    }
+    try {
+      String text = Files.readString(file);
+      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+    } catch (CharacterCodingException e) {
+      throw new NotTextException("not UTF-8 text");
+    }
+  }
+
+  /// Reads the lines that are not blank, without surrounding spaces.
+  public static List<String> lines(Path file) throws IOException {
+    return read(file).lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+  }
+
+  /// Returns a warning if the file, which has a secret, is readable by every user of this machine.
+  public static Optional<String> exposureWarning(Path file) throws IOException {
+    boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+    return posix && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
+        ? Optional.of(file + " holds a secret and every user can read it: chmod o= " + file)
+        : Optional.empty();
+  }
+
+  /// Describes an invalid path. A common cause is a service without a locale: Java then accepts
+  /// only ASCII file names.
+  public static String invalidPathMessage(InvalidPathException e) {
+    String charset = System.getProperty("sun.jnu.encoding", "UTF-8");
+    String cause =
+        charset.equals("UTF-8")
+            ? ""
+            : "; this process has no locale with UTF-8 (file names are "
+                + charset
+                + "): start it with LC_ALL=C.UTF-8";
+    return "not a path: " + e.getReason() + cause;
+  }
+
+  /// The file is too large, or not UTF-8.
+  public static final class NotTextException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NotTextException(String message) {
+      super(message);
+    }
+  }
+}

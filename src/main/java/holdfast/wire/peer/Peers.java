@@ -1,0 +1,21 @@
+package holdfast.wire.peer;
+
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.util.List;
+
+/// Sends frames to the other servers. Thread-safe.
+public interface Peers {
+  /// Queues a frame for the next `flush`, on the link that this server has opened. Returns false if
+  /// there is no link or its queue is full, which closes the link.
+  boolean send(ServerId to, PeerFrame frame);
+
+  /// Sends the queued frames. Never blocks.
+  void flush();
+
+  /// Keeps links to exactly these members from now on.
+  void dial(List<Member> members);
+
+  /// Replica thread: closes the link that `peer` has opened.
+  void drop(ServerId peer);
+}

@@ -1,0 +1,73 @@
+package holdfast.gateway.irc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.ChatSession;
+import holdfast.api.service.ClientChannel;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+
+/// The thread of an IRC client, with a session that never answers.
+class IrcClientTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final AtomicLong memory = new AtomicLong();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final CompletableFuture<Thread> asker = new CompletableFuture<>();
+
+  private final ClientChannel.Memory account =
+      fake(ClientChannel.Memory.class, (_, arguments) -> memory.addAndGet((Long) arguments[0]));
+
+  private final IrcClient client =
+      new IrcClient(
+          fake(ChatSession.class, (_, _) -> asker.complete(Thread.currentThread())),
+          fake(
+              ClientChannel.class,
+              (method, _) ->
+                  switch (method) {
+                    case "memory" -> account;
+                    case "close" -> isClosed.getAndSet(true);
+                    case "isClosed", "flush" -> isClosed.get();
+                    default -> throw new AssertionError(method);
+                  }),
+          IrcConnection.Shared.of("holdfast", "1", PATIENCE));
+
+  private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> calls) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> calls.apply(method.getName(), arguments)));
+  }
+
+  private void ask() {
+    client.tell(
+        reply -> reply.tryAsk(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.class));
+  }
+
+  @Test
+  void tooManyWaitingTasksCloseTheConnectionWhichEndsItsThreadAndFreesItsMemory() throws Exception {
+    ask();
+    Thread thread = asker.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    for (int i = 0; i < 10_000 && !isClosed.get(); i++) {
+      ask();
+    }
+    assertTrue(isClosed.get());
+    assertTrue(memory.get() > 0);
+
+    client.onClosed();
+
+    assertTrue(thread.join(PATIENCE));
+    assertEquals(0, memory.get());
+  }
+}

@@ -1,0 +1,107 @@
+package holdfast.gateway.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.gateway.web.HostCheck;
+import holdfast.node.status.ServerHealth;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+final class HttpPortTest {
+  private static final String HOST = "127.0.0.1";
+
+  private static HttpPort open() throws IOException {
+    return new HttpPort(
+        HOST,
+        0,
+        new HostCheck(Stream::of),
+        () -> new ServerHealth(true, "alive"),
+        () -> new ServerHealth(true, "ready"),
+        () -> "metrics".getBytes(UTF_8));
+  }
+
+  private static String get(URI address, String host) throws IOException {
+    return ask(address, "GET " + address.getPath(), host);
+  }
+
+  private static String ask(URI address, String what, String host) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort())) {
+      String request = "%s HTTP/1.1\r\nHost: %s\r\n\r\n".formatted(what, host);
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      // The connection is for one request.
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET /metrics, 200, metrics",
+    "HEAD /metrics, 200, ''",
+    "GET /healthz, 200, 'alive\n'",
+    "GET /, 404, 'there is no such page\n'",
+    "POST /metrics, 405, 'only GET and HEAD\n'",
+  })
+  void eachPageIsOnlyRead(String what, int status, String body) throws Exception {
+    try (HttpPort port = open()) {
+      String answer = ask(port.address("/"), what, HOST);
+      assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
+      assertTrue(answer.endsWith("\r\n\r\n" + body), answer);
+    }
+  }
+
+  @Test
+  void foreignPageLearnsNothingThroughItsOwnName() throws Exception {
+    try (HttpPort port = open()) {
+      URI address = port.address("/readyz");
+      assertTrue(get(address, "evil.example").startsWith("HTTP/1.1 421 "));
+      assertTrue(get(address, address.getAuthority()).endsWith("ready\n"));
+    }
+  }
+
+  @Test
+  void slowClientsDoNotSilenceTheHealthCheck() throws Exception {
+    List<Socket> slow = new ArrayList<>();
+    try (HttpPort port = open()) {
+      URI address = port.address("/readyz");
+      assertTrue(get(address, HOST).endsWith("ready\n"));
+      for (int i = 0; i < 3 * HttpPort.CONNECTIONS_MAX; i++) {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort());
+        socket.getOutputStream().write("GET /rea".getBytes(UTF_8));
+        slow.add(socket);
+      }
+      assertTrue(get(address, HOST).endsWith("ready\n"));
+      // Those that stay have a deadline for the whole request.
+      for (Socket socket : slow) {
+        assertEquals(-1, readToEnd(socket));
+      }
+    } finally {
+      for (Socket socket : slow) {
+        socket.close();
+      }
+    }
+  }
+
+  private static int readToEnd(Socket socket) {
+    try {
+      int next = socket.getInputStream().read();
+      while (next >= 0) {
+        next = socket.getInputStream().read();
+      }
+      return next;
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package holdfast.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.node.ReplicaExecutor.TaskQueue;
+import holdfast.transport.PeerInbox;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+
+@Timeout(60)
+final class TaskQueueTest {
+  /// Never reached: a test that waits that long fails by its timeout.
+  private static final long EVER = Duration.ofHours(1).toNanos();
+
+  private final TaskQueue tasks = new TaskQueue(new PeerInbox());
+  private final List<String> ran = new ArrayList<>();
+
+  private static long later() {
+    return System.nanoTime() + EVER;
+  }
+
+  @Test
+  void tasksRunInOrderAndThoseOfPeersFirst() {
+    tasks.add(() -> ran.add("client 1"), 0);
+    tasks.addFromPeer(() -> ran.add("peer 1"));
+    tasks.add(() -> ran.add("client 2"), 0);
+    tasks.addFromPeer(() -> ran.add("peer 2"));
+    tasks.runUntil(later());
+    assertEquals(List.of("peer 1", "peer 2", "client 1", "client 2"), ran);
+  }
+
+  @Test
+  void tasksAfterTheDeadlineStayQueued() {
+    tasks.addFromPeer(() -> ran.add("peer"));
+    tasks.add(() -> ran.add("client"), 0);
+    tasks.runUntil(System.nanoTime());
+    assertEquals(List.of(), ran);
+    tasks.await(EVER);
+    tasks.runUntil(later());
+    assertEquals(List.of("peer", "client"), ran);
+  }
+
+  @Test
+  void peerTaskOvertakesManyClientTasks() {
+    IntStream.range(0, 2 * TaskQueue.BATCH_MAX).forEach(i -> tasks.add(() -> ran.add("client"), 0));
+    tasks.runUntil(later());
+    assertEquals(TaskQueue.BATCH_MAX, ran.size(), "one batch");
+    tasks.addFromPeer(() -> ran.add("peer"));
+    tasks.runUntil(later());
+    assertEquals("peer", ran.get(TaskQueue.BATCH_MAX));
+    assertEquals(2 * TaskQueue.BATCH_MAX + 1, ran.size());
+  }
+
+  @Test
+  void taskOfferedBeforeAwaitEndsTheWait() throws Exception {
+    FutureTask<Void> consumer =
+        new FutureTask<>(() -> {
+          while (ran.size() < 1_000) {
+            tasks.await(EVER);
+            tasks.runUntil(later());
+          }
+          return null;
+        });
+    Thread.ofPlatform().start(consumer);
+    for (int i = 0; i < 500; i++) {
+      tasks.add(() -> ran.add("client"), 0);
+      tasks.addFromPeer(() -> ran.add("peer"));
+    }
+    consumer.get();
+    assertEquals(1_000, ran.size());
+  }
+
+  @Test
+  void fullQueueRefusesRequestsWithoutBlocking() throws Exception {
+    for (int i = 0; i < TaskQueue.QUEUE_MAX; i++) {
+      tasks.offer(() -> {}, 0);
+    }
+    assertEquals(ErrorCode.BUSY, refusal(() -> tasks.offer(() -> ran.add("refused"), 0)));
+    assertTrue(tasks.add(() -> ran.add("closed connection"), 0), "such a task is never lost");
+    tasks.addFromPeer(() -> ran.add("peer"));
+    for (int i = 0; i <= TaskQueue.QUEUE_MAX; i += TaskQueue.BATCH_MAX) {
+      tasks.runUntil(later());
+    }
+    assertEquals(List.of("peer", "closed connection"), ran);
+    assertTrue(tasks.tryOffer(() -> {}, 0));
+    tasks.close();
+    assertEquals(ErrorCode.SHUTTING_DOWN, refusal(() -> tasks.offer(() -> {}, 0)));
+    assertFalse(tasks.add(() -> {}, 0));
+  }
+
+  @Test
+  void tasksBeyondTheByteLimitAreRefusedUntilEarlierOnesHaveRun() {
+    assertTrue(tasks.tryOffer(() -> ran.add("first"), TaskQueue.BYTES_MAX - 10));
+    assertTrue(tasks.tryOffer(() -> ran.add("second"), 10));
+    assertFalse(tasks.tryOffer(() -> ran.add("refused"), 1));
+    tasks.runUntil(later());
+    assertTrue(tasks.tryOffer(() -> ran.add("larger than all"), Integer.MAX_VALUE));
+    tasks.runUntil(later());
+    assertEquals(List.of("first", "second", "larger than all"), ran);
+  }
+
+  /// The caller answers BUSY, and the task would answer the same request again.
+  @Test
+  void callThatTimedOutNeverRuns() {
+    assertEquals(ErrorCode.BUSY, refusal(() -> tasks.call(() -> ran.add("answer"), Duration.ZERO)));
+    tasks.runUntil(later());
+    assertEquals(List.of(), ran);
+  }
+
+  @Test
+  void callThatHasBegunIsAwaitedDespiteAnInterrupt() throws Exception {
+    FutureTask<String> caller =
+        new FutureTask<>(() -> {
+          Thread waiting = Thread.currentThread();
+          return tasks.call(() -> interruptAndReturn(waiting), Duration.ofNanos(EVER));
+        });
+    Thread.ofPlatform().start(caller);
+    while (ran.isEmpty()) {
+      tasks.await(EVER);
+      tasks.runUntil(later());
+    }
+    assertEquals("answered", caller.get());
+  }
+
+  /// Returns once `waiting` has given up its timed wait.
+  private String interruptAndReturn(Thread waiting) {
+    waiting.interrupt();
+    while (waiting.isAlive() && waiting.getState() != Thread.State.WAITING) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    ran.add("task");
+    return "answered";
+  }
+
+  private static ErrorCode refusal(Executable request) {
+    return assertThrows(RequestRefused.class, request).code();
+  }
+
+  @Test
+  void closingWakesAWaitingThread() {
+    Thread.ofVirtual().start(tasks::close);
+    while (tasks.isOpen()) {
+      tasks.await(EVER);
+    }
+    assertFalse(tasks.isOpen());
+  }
+}

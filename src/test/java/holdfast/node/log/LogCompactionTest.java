@@ -1,0 +1,139 @@
+package holdfast.node.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.chat.Command;
+import holdfast.replication.Replica;
+import holdfast.replication.ReplicaSettings;
+import holdfast.replication.log.HardState;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.SqliteStore;
+import holdfast.storage.StoreBench;
+import holdfast.storage.StoreSettings;
+import holdfast.wire.CommandCodec;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which log files are deleted, and when.
+final class LogCompactionTest {
+  private static final ServerId SELF = new ServerId(1);
+  private static final long BEGUN = 1_000_000;
+
+  @TempDir Path temp;
+
+  private SqliteStore store;
+  private Replica replica;
+  private LogCompaction compaction;
+  private long nanos;
+  private long appliedByAll = Long.MAX_VALUE;
+
+  /// Ten entries, each in a file of its own.
+  @BeforeEach
+  void open() throws Exception {
+    CommandCodec codec = new CommandCodec();
+    store = SqliteStore.open(temp.resolve("data"), new StoreSettings(64, 10, 0), codec, codec);
+    StoreBench.save(store, new HardState(1, Optional.of(SELF)));
+    for (int index = 1; index <= 10; index++) {
+      apply(index, BEGUN + index * LogCompaction.AGE_MS_MAX / 10);
+      store.commit();
+    }
+    replica = replica();
+    compaction = compaction(1 << 30);
+  }
+
+  private LogCompaction compaction(long keepBytes) {
+    return new LogCompaction(store, keepBytes, () -> appliedByAll, () -> nanos);
+  }
+
+  private Replica replica() {
+    CommandCodec codec = new CommandCodec();
+    Member self = new Member(SELF, "localhost", 1, 2, true, Optional.empty());
+    return new Replica(
+        SELF,
+        ReplicaSettings.defaults(),
+        store.storedLog(new Membership(0, List.of(self))),
+        store,
+        codec,
+        CommandCodec.noop(),
+        new SplittableRandom(1));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void apply(long index, long time) {
+    byte[] command = CommandCodec.stamp(CommandCodec.body(new Command.Seen(0, List.of())), time);
+    StoreBench.append(store, List.of(new LogEntry(index, 1, command)));
+    store.begin();
+    store.setApplied(index, index, new byte[32]);
+  }
+
+  private void makeFiveOld() {
+    store.begin();
+    store.chat().setTime(BEGUN + LogCompaction.AGE_MS_MAX * 3 / 2);
+    store.commit();
+  }
+
+  /// The start of the log after the next check.
+  private long check() {
+    nanos += LogCompaction.AGE_CHECK_NANOS;
+    compaction.onTime(nanos, replica);
+    compaction.run(replica);
+    return replica.compacted().index();
+  }
+
+  @Test
+  void oldEntriesThatEveryMemberHasAppliedAreDeletedFromAShortLog() {
+    assertEquals(0, check());
+    makeFiveOld();
+    assertEquals(5, check());
+  }
+
+  @Test
+  void oldEntriesAreKeptForAMemberThatLacksThem() {
+    makeFiveOld();
+    appliedByAll = 2;
+    assertEquals(2, check());
+    appliedByAll = 10;
+    assertEquals(5, check());
+  }
+
+  /// Whole files are deleted, so such a log stays a little longer than its limit.
+  @Test
+  void oldEntriesAreDeletedFromALogThatHasReachedItsLimit() {
+    long keepBytes = store.logBytes() * 3 / 4;
+    compaction = compaction(keepBytes);
+    assertEquals(2, check());
+    assertTrue(store.logBytes() > keepBytes);
+    makeFiveOld();
+    assertEquals(5, check());
+  }
+
+  @Test
+  void aDamagedFileOfAppliedEntriesIsDeleted() throws Exception {
+    Files.write(temp.resolve("data/log/0000000002"), new byte[9_000]);
+    assertEquals(1, check());
+  }
+
+  @Test
+  void entriesThatARollbackWouldNeedAreKept() {
+    apply(11, BEGUN + LogCompaction.AGE_MS_MAX);
+    apply(12, BEGUN + LogCompaction.AGE_MS_MAX);
+    replica = replica();
+    compaction = compaction(1);
+    assertEquals(10, check());
+  }
+}

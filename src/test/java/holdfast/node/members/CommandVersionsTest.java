@@ -1,0 +1,83 @@
+package holdfast.node.members;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.RequestKey;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// A cluster during a rolling upgrade to a made-up version 2, as server 1 sees it.
+final class CommandVersionsTest {
+  private static final RequestKey KEY =
+      new RequestKey(1, Optional.empty(), "r", Digest.of(new byte[0]));
+  private static final byte[] KICK = CommandCodec.body(new Command.Kick(0, KEY, 2, 3));
+  private static final byte[] TELEPORT = "{\"v\":2,\"type\":\"TELEPORT\"}".getBytes(UTF_8);
+
+  private int inUse = 1;
+  private Membership membership = members(3);
+  private final CommandVersions versions =
+      new CommandVersions(new ServerId(1), 2, () -> inUse, () -> membership);
+
+  private static Membership members(int withKeys) {
+    return new Membership(
+        0,
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(id ->
+                new Member(
+                    new ServerId(id),
+                    "host",
+                    1,
+                    2,
+                    id != 2,
+                    id <= withKeys ? Optional.of("key-" + id) : Optional.empty()))
+            .toList());
+  }
+
+  private Optional<String> refusal(byte[] command) {
+    return versions.refusal(command).map(RequestRefused::getMessage);
+  }
+
+  @Test
+  void aNewCommandWaitsForEveryMemberThatEverRan() {
+    versions.onShown(new ServerId(2), 1);
+    assertEquals(1, versions.common(membership));
+    assertEquals(Optional.empty(), refusal(KICK));
+    assertEquals(
+        Optional.of(
+            "not possible yet: server 2 runs an older version; upgrade it first;"
+                + " server 3 has not been seen with this version; start it, or remove it"),
+        refusal(TELEPORT));
+    versions.onShown(new ServerId(2), 2);
+    versions.onShown(new ServerId(3), 2);
+    assertEquals(2, versions.common(membership));
+    assertEquals(ErrorCode.BUSY, versions.refusal(TELEPORT).orElseThrow().code());
+    inUse = 2;
+    assertEquals(Optional.empty(), refusal(TELEPORT));
+  }
+
+  @Test
+  void aMemberThatNeverRanIsNotWaitedFor() {
+    membership = members(2);
+    versions.onShown(new ServerId(2), 2);
+    assertEquals(2, versions.common(membership));
+  }
+
+  @Test
+  void theVersionInUseNeverDecreases() {
+    inUse = 2;
+    versions.onShown(new ServerId(2), 1);
+    assertEquals(2, versions.common(membership));
+    assertEquals(List.of(), refusal(TELEPORT).stream().toList());
+  }
+}

@@ -1,0 +1,63 @@
+package holdfast.node.pending;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// Reads that wait for a primary far away.
+final class ReadIndexWaitersTest {
+  private static final long DEADLINE = 10 * ReadIndexWaiters.REPEAT_NANOS;
+
+  private final List<Long> asked = new ArrayList<>();
+  private long now;
+  private final ReadIndexWaiters waiters = new ReadIndexWaiters(asked::add, () -> now, 5);
+
+  private CompletableFuture<Void> read() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    waiters.confirm(done, now + DEADLINE);
+    return done;
+  }
+
+  private void passTime(long nanos) {
+    now += nanos;
+    waiters.onTime(now);
+  }
+
+  @Test
+  void answerThatTakesLongerThanARepeatConfirmsTheRead() {
+    CompletableFuture<Void> done = read();
+    passTime(ReadIndexWaiters.REPEAT_NANOS);
+    passTime(ReadIndexWaiters.REPEAT_NANOS);
+    assertEquals(List.of(1L, 1L), asked);
+    waiters.onConfirmed(1, 5);
+    assertTrue(done.isDone());
+    waiters.onConfirmed(1, 5);
+    assertTrue(waiters.isEmpty());
+  }
+
+  @Test
+  void laterReadsDoNotWaitForALostRequest() {
+    CompletableFuture<Void> first = read();
+    CompletableFuture<Void> second = read();
+    assertEquals(List.of(1L), asked);
+    passTime(ReadIndexWaiters.REPEAT_NANOS);
+    assertEquals(List.of(1L, 1L, 2L), asked);
+    waiters.onConfirmed(2, 5);
+    assertTrue(second.isDone());
+    assertFalse(first.isDone());
+  }
+
+  @Test
+  void readThatNobodyConfirmsFailsAtItsDeadline() {
+    CompletableFuture<Void> done = read();
+    passTime(DEADLINE);
+    assertTrue(done.isCompletedExceptionally());
+    passTime(1);
+    assertTrue(waiters.isEmpty());
+  }
+}

@@ -1,0 +1,122 @@
+package holdfast.node.status;
+
+import static holdfast.server.TestCore.ONE;
+import static holdfast.server.TestCore.TWO;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.replication.Event;
+import holdfast.replication.PeerMessage;
+import holdfast.replication.PeerMessage.ElectionTiming;
+import holdfast.replication.ReplicaSettings;
+import holdfast.replication.log.ServerId;
+import holdfast.server.TestCore;
+import holdfast.transport.PeerLinks;
+import holdfast.wire.peer.PeerFrame;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/// What server 1, a backup, shows of the cluster.
+final class ClusterStatusTableTest {
+  private final TestCore core = new TestCore(ReplicaSettings.defaults(), 1, "1 2 3");
+  private long nanos;
+  private final ClusterStatusTable table =
+      new ClusterStatusTable(ONE, "1", () -> nanos, 10_000_000);
+
+  @Test
+  void aBackupShowsWhatThePrimaryKnowsWhileItHasOne() {
+    core.hear(TWO, new PeerMessage.Heartbeat(core.replica.term(), 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(0, table.failuresTolerated(core.replica), "nothing is reported yet");
+    table.onPrimaryReport(new PeerFrame.ClusterReport(List.of(), 1, 0));
+    assertEquals(1, table.failuresTolerated(core.replica));
+    core.step(new Event.PeerDied(TWO));
+    assertEquals(0, table.failuresTolerated(core.replica));
+  }
+
+  @Test
+  void theReasonForHavingNoPrimaryTellsServersThatAreDownFromThoseWithAnotherSecret() {
+    core.step(new Event.PeerDied(TWO));
+    PeerConditions conditions = table.conditions();
+    conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
+    conditions.onNoLink(
+        new ServerId(3),
+        new PeerLinks.NoLink(true, "runs, but is not linked: its secret is another"));
+    assertEquals(
+        Optional.of(
+            "no primary: server 1 reaches 1 of 3 voters, an election needs 2: start server 2 or repair the network to it; server 3 runs, but is not linked: its secret is another"),
+        why());
+    conditions.onRefusal(TWO, "its disk is not mounted");
+    assertEquals(
+        Optional.of(
+            "no primary: server 1 reaches 1 of 3 voters, an election needs 2; server 2 is down. It was refused: its disk is not mounted; server 3 runs, but is not linked: its secret is another"),
+        why());
+  }
+
+  @Test
+  void aServerWhoseAddressIsAnotherIsNamedWithBothAddresses() {
+    core.step(new Event.PeerDied(TWO));
+    PeerConditions conditions = table.conditions();
+    conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
+    conditions.onInbound(TWO, Optional.of("10.0.0.9"));
+    assertTrue(why().orElseThrow().contains("server 2 runs at 10.0.0.9, but"), why()::toString);
+    table.linkUp(TWO);
+    table.linkUp(new ServerId(3));
+    conditions.onInbound(TWO, Optional.empty());
+    assertTrue(why().orElseThrow().contains("an election is under way"));
+    nanos = TimeUnit.SECONDS.toNanos(6);
+    assertTrue(
+        why()
+            .orElseThrow()
+            .contains("server 1 does not hear from server 2, 3, which looks for it at"),
+        why()::toString);
+  }
+
+  @Test
+  void aMachineWithoutPowerIsNotSaidToRun() {
+    core.step(new Event.PeerDied(TWO));
+    PeerConditions conditions = table.conditions();
+    conditions.onInbound(TWO, Optional.of("10.0.0.2"));
+    table.linkDown(TWO);
+    conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
+    assertEquals(
+        Optional.of("is down: start it"), conditions.noLink(TWO).map(PeerLinks.NoLink::text));
+    conditions.onHeard(TWO);
+    assertTrue(conditions.noLink(TWO).orElseThrow().text().contains("runs at 10.0.0.2, but"));
+  }
+
+  @Test
+  void theLagOfASilentServerGrows() {
+    core.winElection();
+    table.onAck(
+        TWO,
+        new PeerMessage.HeartbeatAck(core.replica.term(), 1, 0, 0),
+        new PeerFrame.Report(5, 0, 0, "", 0, "1", Optional.empty(), 0, Optional.empty()),
+        TimeUnit.SECONDS.toNanos(10));
+    core.step(new Event.PeerDied(TWO));
+    ClusterStatusTable.Own own =
+        new ClusterStatusTable.Own(0, 0, 0, 0, 0, new ServerStats(0, 0, 0, Optional.empty()));
+    List<Long> lags =
+        table.rows(core.replica, own, TimeUnit.SECONDS.toNanos(40)).stream()
+            .map(ServerStatus::lagMs)
+            .toList();
+    assertEquals(List.of(0L, 30_005L, 40_000L), lags);
+  }
+
+  @Test
+  void warningsOfOtherServersAreShownWhileTheyAreRepeated() {
+    PeerConditions conditions = table.conditions();
+    conditions.onWarnings(TWO, new PeerFrame.Warnings(1, List.of("disk full at server 2")), 0);
+    assertEquals(
+        List.of("disk full at server 2"),
+        conditions.warnings(PeerConditions.WARNING_NANOS_MAX - 1));
+    assertEquals(List.of(), conditions.warnings(PeerConditions.WARNING_NANOS_MAX));
+  }
+
+  private Optional<String> why() {
+    return table.why(core.replica).map(Condition::text);
+  }
+}

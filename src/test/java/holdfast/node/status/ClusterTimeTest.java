@@ -1,0 +1,39 @@
+package holdfast.node.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.node.status.ClusterViews.ClusterTime;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class ClusterTimeTest {
+  private long nanos;
+  private final ClusterTime time = new ClusterTime(1_000, () -> nanos);
+
+  private void pass(long ms) {
+    nanos += TimeUnit.MILLISECONDS.toNanos(ms);
+  }
+
+  @Test
+  void timeGoesOnWithoutCommands() {
+    pass(60_000);
+    assertEquals(61_000, time.now());
+  }
+
+  @Test
+  void commandOfTheLogNeverSetsItBack() {
+    pass(500);
+    time.onApplied(1_200);
+    assertEquals(1_500, time.now());
+    time.onApplied(2_000);
+    assertEquals(2_000, time.now());
+  }
+
+  @Test
+  void primaryKnowsBetter() {
+    pass(60_000);
+    time.onTold(7_000);
+    pass(1);
+    assertEquals(7_001, time.now());
+  }
+}

@@ -1,0 +1,81 @@
+package holdfast.node.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.ServerStatus;
+import holdfast.node.status.ClusterViews.ReplicaHeartbeat;
+import holdfast.replication.Role;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.Membership.JointMembership;
+import holdfast.replication.log.ServerId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class ReplicaHeartbeatTest {
+  private static final Membership MEMBERS = new Membership(0, List.of());
+
+  private long nanos = Long.MAX_VALUE - 5;
+  private final ReplicaHeartbeat heartbeat = new ReplicaHeartbeat(() -> nanos);
+
+  @Test
+  void aPassLongerThanItsLimitIsOverdue() {
+    nanos += ReplicaHeartbeat.PASS_NANOS_MAX;
+    assertEquals(ReplicaHeartbeat.PASS_NANOS_MAX, heartbeat.ageNanos());
+    assertFalse(heartbeat.isOverdue());
+    nanos++;
+    assertTrue(heartbeat.isOverdue());
+    heartbeat.passed();
+    assertEquals(0, heartbeat.ageNanos());
+    assertFalse(heartbeat.isOverdue());
+  }
+
+  @Test
+  void blockedReplicaThreadMakesTheServerNotUpAndWithoutPrimary() {
+    ServerStatus own =
+        new ServerStatus(
+            "2",
+            "::1",
+            8092,
+            8082,
+            "PRIMARY",
+            7,
+            true,
+            9,
+            9,
+            9,
+            true,
+            0,
+            3,
+            "1",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    ClusterView view =
+        new ClusterView(
+            Role.PRIMARY,
+            7,
+            Optional.of(new ServerId(2)),
+            MEMBERS,
+            new JointMembership(MEMBERS, MEMBERS),
+            List.of(),
+            Optional.of("c"),
+            List.of(own),
+            2,
+            false,
+            Optional.empty(),
+            false,
+            List.of(),
+            Optional.empty(),
+            Map.of());
+    ClusterView stalled = view.stalled(12_900_000_000L);
+    assertEquals(Optional.empty(), stalled.primary());
+    assertEquals(List.of(own.asNotUp()), stalled.servers());
+    assertFalse(stalled.servers().getFirst().up());
+    assertEquals(0, stalled.failuresTolerated());
+    assertTrue(stalled.why().orElseThrow().contains("blocked for 12 s"));
+  }
+}

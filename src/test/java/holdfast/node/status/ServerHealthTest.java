@@ -1,0 +1,73 @@
+package holdfast.node.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerStatus;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class ServerHealthTest {
+  private static final Member MEMBER =
+      new Member(new ServerId(2), "10.0.0.2", 8091, 8081, true, Optional.empty());
+
+  private static Optional<OkPayload.Status> status(Optional<String> primary, long lagMs) {
+    ServerStatus own =
+        new ServerStatus(
+            "2",
+            "10.0.0.2",
+            8091,
+            8081,
+            "BACKUP",
+            7,
+            true,
+            9,
+            9,
+            9,
+            true,
+            lagMs,
+            0,
+            "0.1",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    Optional<String> why =
+        primary.isPresent() ? Optional.empty() : Optional.of("no primary: start server 1");
+    return Optional.of(
+        new OkPayload.Status(List.of(own), primary, 7, 2, 1, false, why, Optional.empty()));
+  }
+
+  @Test
+  void serverThatKnowsPrimaryIsHealthy() {
+    ServerHealth health = ServerHealth.of(MEMBER, status(Optional.of("1"), 3), false);
+    assertTrue(health.serves());
+    assertEquals("server 2 serves, as backup; server 1 is primary", health.sentence());
+  }
+
+  @Test
+  void serverWithoutAnswerIsNotHealthy() {
+    ServerHealth health = ServerHealth.of(MEMBER, Optional.empty(), true);
+    assertFalse(health.serves());
+    assertEquals("server 2 is not available: no answer from 10.0.0.2 port 8091", health.sentence());
+  }
+
+  @Test
+  void serverWithoutPrimaryIsLiveButNotHealthy() {
+    ServerHealth health = ServerHealth.of(MEMBER, status(Optional.empty(), 3), false);
+    assertFalse(health.serves());
+    assertTrue(health.sentence().endsWith("start server 1"), health::sentence);
+    assertTrue(ServerHealth.of(MEMBER, status(Optional.empty(), 3), true).serves());
+  }
+
+  @Test
+  void laggingServerIsNotHealthy() {
+    long max = ServerHealth.LAG_MAX.toMillis();
+    assertTrue(ServerHealth.of(MEMBER, status(Optional.of("1"), max), false).serves());
+    assertFalse(ServerHealth.of(MEMBER, status(Optional.of("1"), max + 1), false).serves());
+  }
+}

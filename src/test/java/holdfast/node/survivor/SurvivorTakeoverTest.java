@@ -1,0 +1,412 @@
+package holdfast.node.survivor;
+
+import static holdfast.server.TestCore.ONE;
+import static holdfast.server.TestCore.THREE;
+import static holdfast.server.TestCore.TWO;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.chat.Command;
+import holdfast.node.members.ChangeResult;
+import holdfast.node.status.Condition;
+import holdfast.replication.Event;
+import holdfast.replication.PeerMessage;
+import holdfast.replication.PeerMessage.ElectionTiming;
+import holdfast.replication.ReplicaSettings;
+import holdfast.replication.Role;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
+import holdfast.server.TestCore;
+import holdfast.wire.CommandCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// When a server continues alone, by itself or by order of an operator, and its messages about that
+/// (survivor rules 3, 4, 8 and 12).
+final class SurvivorTakeoverTest {
+  private static final int TICKS = 1_000;
+  private static final Duration TAKEOVER = Duration.ofSeconds(10);
+  private static final ReplicaSettings SETTINGS =
+      ReplicaSettings.defaults().withSurvivorTicks(TICKS);
+  private static final String ALONE = "1 2l 3l";
+  private static final String SOLO =
+      "server 1 continues alone: new writes are on its disk only, and are lost with it; ";
+
+  private long clusterTime;
+  private boolean refused;
+
+  private SurvivorTakeover takeoverOf(TestCore core) {
+    return new SurvivorTakeover(
+        ONE,
+        core.replica,
+        Optional.of(TAKEOVER),
+        () -> refused,
+        () -> clusterTime,
+        System::nanoTime);
+  }
+
+  private static SurvivorTakeover off(TestCore core) {
+    return new SurvivorTakeover(
+        ONE, core.replica, Optional.empty(), () -> false, () -> 0, System::nanoTime);
+  }
+
+  /// One of two voters, which knows that; the third server has no vote.
+  private static TestCore oneOfTwo() {
+    return new TestCore(SETTINGS, 2, "1 2 3", "1 2 3l");
+  }
+
+  /// Passes `survivor.takeover` without any message.
+  private static TestCore silent(TestCore core) {
+    core.tick(TICKS);
+    return core;
+  }
+
+  private TestCore solo() {
+    TestCore core = silent(oneOfTwo());
+    core.step(takeoverOf(core).onTime(0).orElseThrow());
+    return core;
+  }
+
+  private static ChangeResult survive(SurvivorTakeover takeover) {
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    takeover.survive(result);
+    return toldOf(result);
+  }
+
+  private static ChangeResult toldOf(CompletableFuture<ChangeResult> result) {
+    return result.getNow(new ChangeResult.Unknown("nothing yet"));
+  }
+
+  private static ChangeResult refused(String sentence) {
+    return new ChangeResult.Refused(sentence);
+  }
+
+  /// Checks the entry that founds the timeline.
+  private static Command.Members checkFounding(Optional<Event> event, boolean forced)
+      throws Exception {
+    Event.TimelineFounded founded = (Event.TimelineFounded) event.orElseThrow();
+    assertEquals(forced, founded.forced());
+    assertTrue(
+        new CommandCodec()
+            .membershipOf(new LogEntry(3, 1, founded.command()))
+            .orElseThrow()
+            .statesSame(TestCore.membership(ALONE)));
+    return (Command.Members) CommandCodec.decode(founded.command());
+  }
+
+  // ---- automatic
+
+  @Test
+  void serverWithoutContactToTheOtherVoterContinuesAlone() throws Exception {
+    TestCore core = oneOfTwo();
+    SurvivorTakeover takeover = takeoverOf(core);
+    core.tick(TICKS - 1);
+    assertEquals(Optional.empty(), takeover.onTime(0));
+    core.tick(1);
+    Optional<Event> founding = takeover.onTime(0);
+    Command.Members command = checkFounding(founding, false);
+    assertTrue(command.outside(), "requests of the others must be kept");
+    core.step(founding.orElseThrow());
+    assertTrue(core.replica.solo());
+    assertEquals(Optional.empty(), takeover.onTime(0), "once");
+  }
+
+  @Test
+  void firstEntryHasTheClusterTime() throws Exception {
+    clusterTime = 1_234_567;
+    assertEquals(
+        clusterTime, checkFounding(takeoverOf(silent(oneOfTwo())).onTime(0), false).time());
+  }
+
+  @Test
+  void serverThatMayLackAcknowledgedWritesNeverContinuesByItself() {
+    for (TestCore core :
+        List.of(
+            new TestCore(SETTINGS, 1, "1 2 3"),
+            new TestCore(SETTINGS, 1, "1 2 3", "1 2 3l"),
+            new TestCore(SETTINGS, 2, "1 2 3", "1l 2 3"))) {
+      assertEquals(
+          Optional.empty(),
+          takeoverOf(silent(core)).onTime(0),
+          () -> core.replica.membership().toString());
+    }
+  }
+
+  @Test
+  void serverThatIsToldThatItWasRemovedDoesNotContinueAlone() {
+    SurvivorTakeover takeover = takeoverOf(silent(oneOfTwo()));
+    refused = true;
+    assertEquals(Optional.empty(), takeover.onTime(0));
+    refused = false;
+    assertTrue(takeover.onTime(0).isPresent());
+  }
+
+  /// Otherwise it would leave behind what its log no longer has.
+  @Test
+  void aVoterFoundsATimelineAboveThatOfAServerThatWasAwayForTooLong() throws Exception {
+    TestCore core = oneOfTwo();
+    TestCore learner = new TestCore(SETTINGS, 2, "1 2 3", "1l 2 3");
+    long later = new Timeline(5, 3).firstTerm();
+    for (TestCore each : List.of(core, learner)) {
+      each.hear(THREE, new PeerMessage.Heartbeat(later, 1, 1, ElectionTiming.UNKNOWN));
+      assertEquals(Optional.of(THREE), each.replica.superseded());
+    }
+    assertEquals(Optional.empty(), takeoverOf(learner).outrank(THREE));
+    Optional<Event> founding = takeoverOf(core).outrank(THREE);
+    checkFounding(founding, true);
+    core.step(founding.orElseThrow());
+    assertTrue(core.replica.solo());
+    assertEquals(new Timeline(6, 1), Timeline.of(core.replica.term()));
+    assertEquals(Optional.empty(), core.replica.superseded());
+  }
+
+  @Test
+  void noServerContinuesAloneWhenTheSettingIsOff() {
+    TestCore core = silent(oneOfTwo());
+    assertTrue(core.replica.foundable().isPresent(), "the core would allow it");
+    SurvivorTakeover takeover = off(core);
+    assertEquals(Optional.empty(), takeover.onTime(0));
+    assertEquals(
+        refused(
+            "survivor.takeover is off at server 1; use `restore` to found a new cluster from"
+                + " the remaining data"),
+        survive(takeover));
+    assertEquals(Optional.empty(), takeover.onTime(0));
+    assertEquals(Optional.empty(), takeover.advice());
+    assertEquals(List.of(), texts(off(solo()).warnings()));
+  }
+
+  // ---- by order of an operator
+
+  @Test
+  void operatorCanOrderAServerToContinueThatWouldNotByItself() throws Exception {
+    TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
+    SurvivorTakeover takeover = takeoverOf(core);
+    assertEquals(Optional.empty(), takeover.onTime(0));
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    takeover.survive(result);
+    Optional<Event> founding = takeover.onTime(System.nanoTime());
+    checkFounding(founding, true);
+    assertFalse(result.isDone(), "it has not happened yet");
+    core.step(founding.orElseThrow());
+    assertEquals(Optional.empty(), takeover.onTime(System.nanoTime()));
+    assertEquals(new ChangeResult.Done(), toldOf(result));
+  }
+
+  @Test
+  void serverThatIsAloneAlreadyAnswersDone() {
+    assertEquals(new ChangeResult.Done(), survive(takeoverOf(solo())));
+  }
+
+  @Test
+  void serverWithAPrimaryRefusesToContinueAlone() {
+    TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
+    core.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(
+        refused("server 2 is primary: no server needs to continue alone"),
+        survive(takeoverOf(core)));
+    TestCore primary = TestCore.primary(SETTINGS);
+    assertEquals(
+        refused("server 1 is primary: no server needs to continue alone"),
+        survive(takeoverOf(primary)));
+  }
+
+  @Test
+  void serverThatJoinsALaterTimelineRefusesToContinueAlone() {
+    TestCore core = silent(oneOfTwo());
+    core.hear(
+        THREE,
+        new PeerMessage.Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(
+        refused("server 3 is primary of a later timeline, which this server is joining"),
+        survive(takeoverOf(core)));
+    assertEquals(Optional.empty(), takeoverOf(core).onTime(0));
+  }
+
+  @Test
+  void serverWithoutAClusterRefusesToContinueAlone() {
+    assertEquals(
+        refused("server 1 has not joined its cluster yet"),
+        survive(takeoverOf(new TestCore(SETTINGS, 0))));
+  }
+
+  @Test
+  void onlyOneRequestIsAcceptedAtATime() {
+    SurvivorTakeover takeover = takeoverOf(new TestCore(SETTINGS, 1, "1 2 3"));
+    CompletableFuture<ChangeResult> first = new CompletableFuture<>();
+    takeover.survive(first);
+    assertEquals(refused("another operator's request is still running"), survive(takeover));
+    assertFalse(first.isDone());
+  }
+
+  @Test
+  void requestWithoutEffectFailsWithAReason() {
+    SurvivorTakeover takeover = takeoverOf(new TestCore(SETTINGS, 1, "1 2 3"));
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    long before = System.nanoTime();
+    takeover.survive(result);
+    long after = System.nanoTime();
+    takeover.onTime(before + SurvivorTakeover.REQUEST_NANOS_MAX - 1);
+    assertFalse(result.isDone());
+    assertEquals(Optional.empty(), takeover.onTime(after + SurvivorTakeover.REQUEST_NANOS_MAX));
+    assertEquals(refused("server 1 cannot continue alone; see its log"), toldOf(result));
+    CompletableFuture<ChangeResult> again = new CompletableFuture<>();
+    takeover.survive(again);
+    assertFalse(again.isDone(), "another request is accepted");
+  }
+
+  @Test
+  void requestFailsWhenThereIsAPrimaryInAnyTimeline() {
+    for (long term : List.of(1L, new Timeline(1, 2).firstTerm())) {
+      TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
+      SurvivorTakeover takeover = takeoverOf(core);
+      CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+      takeover.survive(result);
+      core.hear(TWO, new PeerMessage.Heartbeat(term, 1, 1, ElectionTiming.UNKNOWN));
+      assertEquals(Optional.empty(), takeover.onTime(System.nanoTime()));
+      assertEquals(
+          refused(
+              term == 1
+                  ? "server 2 is primary: no server needs to continue alone"
+                  : "server 2 is primary of a later timeline, which this server is joining"),
+          toldOf(result));
+    }
+  }
+
+  @Test
+  void requestSucceedsOnlyWhenTheDiskHasRecordedIt() {
+    TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
+    SurvivorTakeover takeover = takeoverOf(core);
+    CompletableFuture<ChangeResult> result = new CompletableFuture<>();
+    takeover.survive(result);
+    core.fillDisk();
+    core.step(takeover.onTime(System.nanoTime()).orElseThrow());
+    assertEquals(Role.PRIMARY, core.replica.role());
+    takeover.onTime(System.nanoTime());
+    assertFalse(result.isDone(), "a crash now would lose it");
+    assertEquals(refused("another operator's request is still running"), survive(takeover));
+    takeover.onTime(System.nanoTime() + SurvivorTakeover.REQUEST_NANOS_MAX);
+    assertEquals(
+        new ChangeResult.Unknown(
+            "server 1 continues alone as soon as its disk accepts writes; see its log"),
+        toldOf(result));
+    CompletableFuture<ChangeResult> again = new CompletableFuture<>();
+    takeover.survive(again);
+    core.freeDisk();
+    takeover.onTime(System.nanoTime());
+    assertEquals(new ChangeResult.Done(), toldOf(again));
+  }
+
+  // ---- warnings of a primary
+
+  private static List<String> texts(List<Condition> warnings) {
+    return warnings.stream().map(Condition::text).toList();
+  }
+
+  @Test
+  void singleServerWarnsAndNamesTheServersToRestart() {
+    TestCore core = solo();
+    SurvivorTakeover takeover = takeoverOf(core);
+    assertEquals(
+        List.of(
+            SOLO + "bring back servers 2 and 3 with their disks, or remove them and add new ones"),
+        texts(takeover.warnings()));
+    core.beat(TWO);
+    assertEquals(
+        List.of(SOLO + "bring back server 3 with its disk, or remove it and add a new one"),
+        texts(takeover.warnings()));
+    core.beat(TWO, THREE);
+    assertEquals(
+        List.of(SOLO + "servers 2 and 3 have to catch up first"), texts(takeover.warnings()));
+  }
+
+  @Test
+  void singleServerWithoutOtherMembersAsksForANewOne() {
+    TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
+    SurvivorTakeover takeover = takeoverOf(core);
+    takeover.survive(new CompletableFuture<>());
+    core.step(takeover.onTime(System.nanoTime()).orElseThrow());
+    for (ServerId gone : List.of(TWO, THREE)) {
+      Membership left = core.replica.membership().without(gone);
+      core.step(new Event.ChangeProposed(CommandCodec.members(2, left, gone.equals(TWO))));
+    }
+    assertEquals(List.of(SOLO + "add another server"), texts(takeover.warnings()));
+  }
+
+  @Test
+  void twoVotersNameTheMissingServersAndTheConsequence() {
+    TestCore core = oneOfTwo();
+    core.winElection();
+    core.beat(TWO);
+    assertEquals(
+        List.of(
+            "server 3 has no vote while it is down; if one of servers 1 and 2 fails, too, the other"
+                + " continues alone after 10s"),
+        texts(takeoverOf(core).warnings()));
+    core.beat(TWO, THREE);
+    assertEquals(List.of(), texts(takeoverOf(core).warnings()));
+    TestCore four = new TestCore(SETTINGS, 1, "1 2 3l 4l");
+    four.winElection();
+    four.beat(TWO);
+    assertEquals(
+        List.of(
+            "servers 3 and 4 have no vote while they are down; if one of servers 1 and 2 fails,"
+                + " too, the other continues alone after 10s"),
+        texts(takeoverOf(four).warnings()));
+  }
+
+  @Test
+  void noWarningWithThreeVotersOrOnABackup() {
+    TestCore core = new TestCore(SETTINGS, 1, "1 2 3 4l");
+    core.winElection();
+    assertEquals(List.of(), texts(takeoverOf(core).warnings()));
+    assertEquals(List.of(), takeoverOf(silent(oneOfTwo())).warnings());
+  }
+
+  // ---- advice without a primary
+
+  @Test
+  void serverThatWillContinueAloneSaysWhen() {
+    assertEquals(
+        Optional.of("server 1 continues alone if it has no contact with server 2 for 10s"),
+        takeoverOf(oneOfTwo()).advice().map(Condition::text));
+  }
+
+  /// A server that may lack acknowledged writes would wait forever: a membership of two that is not
+  /// known to be committed is a known trap (docs/DESIGN.md, The last survivor).
+  @Test
+  void serverThatMayLackAcknowledgedWritesNamesTheOperatorsCommand() {
+    for (TestCore core :
+        List.of(
+            new TestCore(SETTINGS, 1, "1 2 3"),
+            new TestCore(SETTINGS, 1, "1 2 3", "1 2 3l"),
+            new TestCore(SETTINGS, 2, "1 2 3", "1l 2 3"))) {
+      assertEquals(
+          Optional.of(
+              "if they cannot be started, `survivor continue 1` lets server 1 continue with the data it has"),
+          takeoverOf(core).advice().map(Condition::text));
+    }
+  }
+
+  @Test
+  void noAdviceWithAPrimaryOrWithoutACluster() {
+    TestCore served = oneOfTwo();
+    served.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(Optional.empty(), takeoverOf(served).advice());
+    TestCore superseded = oneOfTwo();
+    superseded.hear(
+        THREE,
+        new PeerMessage.Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(Optional.empty(), takeoverOf(superseded).advice());
+    assertEquals(
+        Optional.empty(),
+        takeoverOf(new TestCore(SETTINGS, 0)).advice(),
+        "an operator's request would be refused");
+  }
+}

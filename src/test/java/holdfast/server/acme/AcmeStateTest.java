@@ -1,0 +1,100 @@
+package holdfast.server.acme;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.chat.model.Digest;
+import holdfast.transport.tls.ClusterAuthority;
+import holdfast.transport.tls.KeySalt;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class AcmeStateTest {
+  private static final String NAME = "chat.example.org";
+  private static final List<String> NAMES = List.of(NAME);
+  private static final Instant NOW = Instant.parse("2026-12-21T12:00:00Z");
+  private static final byte[] SECRET = secret("first");
+  private static final byte[] NEXT_SECRET = secret("second");
+
+  /// Valid from 2020 to the end of 2999.
+  private static final ClusterAuthority.Identity IDENTITY =
+      ClusterAuthority.of("test", KeySalt.ofCluster("1"), SECRET).proof(NAME, SECRET);
+
+  private static final Optional<X509Certificate> USED = Optional.of(IDENTITY.certificate());
+
+  private static byte[] secret(String text) {
+    return Digest.sha256().digest(text.getBytes(UTF_8));
+  }
+
+  private static AcmeState issued() {
+    return AcmeState.NONE
+        .attempt(NAME, NOW)
+        .issued(IDENTITY.chain(), IDENTITY.key(), List.of(SECRET))
+        .ended();
+  }
+
+  @Test
+  void eachFailureDoublesTheWaitWhoeverIsPrimary() {
+    List<Long> minutes = new ArrayList<>();
+    AcmeState state = AcmeState.NONE;
+    Instant now = NOW;
+    for (int i = 0; i < 11; i++) {
+      assertTrue(state.isDue(Optional.empty(), NAMES, now));
+      // A primary that dies now leaves no more than this.
+      state = AcmeState.of(Optional.of(state.attempt(NAME, now).text()));
+      Instant next = Instant.ofEpochMilli(state.next());
+      assertFalse(state.isDue(Optional.empty(), NAMES, next.minusMillis(1)));
+      minutes.add(Duration.between(now, next).toMinutes());
+      now = next;
+    }
+    assertEquals(List.of(5L, 10L, 20L, 40L, 80L, 160L, 320L, 640L, 1280L, 1440L, 1440L), minutes);
+    assertTrue(state.isDue(Optional.empty(), List.of("other.example.org"), NOW));
+    assertTrue(state.isDue(Optional.empty(), NAMES, NOW.minus(Duration.ofDays(365))));
+  }
+
+  @Test
+  void aCertificateIsRenewedWhenAThirdOfItsLifeIsLeftOrANameIsMissing() {
+    assertFalse(issued().isDue(USED, NAMES, Instant.parse("2672-01-01T00:00:00Z")));
+    assertTrue(issued().isDue(USED, NAMES, Instant.parse("2674-01-01T00:00:00Z")));
+    assertTrue(issued().isDue(USED, List.of(NAME, "s2.chat.example.org"), NOW));
+  }
+
+  @Test
+  void aFailureIsAWarningWithoutACertificateAndThreeWeeksBeforeItsEnd() {
+    Instant asked = NOW.plus(Duration.ofDays(3));
+    AcmeState failed = issued().attempt(NAME, NOW).failed("port 443 is closed", asked);
+    assertEquals(
+        Optional.of(
+            "no public certificate for chat.example.org: port 443 is closed; next attempt at "
+                + asked),
+        failed.warning(Optional.empty(), NAMES, NOW));
+    assertTrue(failed.warning(USED, NAMES, Instant.parse("2999-12-09T00:00:00Z")).isEmpty());
+    assertTrue(failed.warning(USED, NAMES, Instant.parse("2999-12-12T00:00:00Z")).isPresent());
+  }
+
+  @Test
+  void theKeyIsReadableUnderTheValidSecretsOnly() {
+    AcmeState stored = AcmeState.of(Optional.of(issued().text()));
+    assertEquals(IDENTITY.chain(), stored.certificates());
+    assertEquals(Optional.of(IDENTITY.key()), stored.key(List.of(NEXT_SECRET, SECRET)));
+    assertTrue(stored.key(List.of(NEXT_SECRET)).isEmpty());
+
+    assertFalse(stored.isEncryptedUnder(List.of(NEXT_SECRET, SECRET)));
+    AcmeState both = stored.encrypted(IDENTITY.key(), List.of(NEXT_SECRET, SECRET));
+    assertTrue(both.isEncryptedUnder(List.of(NEXT_SECRET, SECRET)));
+    assertEquals(Optional.of(IDENTITY.key()), both.key(List.of(SECRET)));
+
+    assertFalse(both.isEncryptedUnder(List.of(NEXT_SECRET)));
+    AcmeState next = both.encrypted(IDENTITY.key(), List.of(NEXT_SECRET));
+    assertTrue(next.key(List.of(SECRET)).isEmpty());
+    assertArrayEquals(stored.chain(), next.chain());
+  }
+}

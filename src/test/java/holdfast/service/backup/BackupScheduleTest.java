@@ -1,0 +1,106 @@
+package holdfast.service.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.ServerStatus;
+import holdfast.api.ServerStatus.ServerStats;
+import holdfast.node.status.Condition;
+import holdfast.replication.log.ServerId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Server 1 is primary; all three make backups at 03:00 UTC.
+final class BackupScheduleTest {
+  private static final Optional<String> PRIMARY = Optional.of("1");
+  private static final long YESTERDAY = at("2026-12-21T03:00:01Z");
+
+  private static long at(String time) {
+    return Instant.parse(time).toEpochMilli();
+  }
+
+  private static BackupSchedule of(int server) {
+    return new BackupSchedule(new ServerId(server), 3, at("2026-12-01T00:00:00Z"));
+  }
+
+  private static ServerStatus row(int server, boolean up, Optional<Long> lastBackup) {
+    return new ServerStatus(
+        Integer.toString(server),
+        "127.0.0.1",
+        1,
+        2,
+        server == 1 ? "PRIMARY" : "BACKUP",
+        1,
+        up,
+        1,
+        1,
+        1,
+        true,
+        0,
+        0,
+        "",
+        Optional.of(new ServerStats(0, 1, 1, lastBackup)),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static List<ServerStatus> allWith(long last) {
+    Optional<Long> none = Optional.of(0L);
+    return List.of(row(1, true, none), row(2, true, Optional.of(last)), row(3, true, none));
+  }
+
+  @Test
+  void theFirstBackupServerMakesItAtTheHour() {
+    List<ServerStatus> servers = allWith(YESTERDAY);
+    assertFalse(
+        of(2).isOurTurn(at("2026-12-22T02:59:59Z"), YESTERDAY, PRIMARY, servers, List.of()));
+    assertTrue(of(2).isOurTurn(at("2026-12-22T03:00:00Z"), YESTERDAY, PRIMARY, servers, List.of()));
+    assertFalse(of(3).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
+    assertFalse(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
+  }
+
+  @Test
+  void othersFollowAsLongAsThereIsNone() {
+    List<ServerStatus> servers = allWith(YESTERDAY);
+    assertTrue(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, servers, List.of()));
+    assertFalse(of(1).isOurTurn(at("2026-12-22T06:59:59Z"), 0, PRIMARY, servers, List.of()));
+    assertTrue(of(1).isOurTurn(at("2026-12-22T07:00:00Z"), 0, PRIMARY, servers, List.of()));
+    List<ServerStatus> done = allWith(at("2026-12-22T03:00:02Z"));
+    assertFalse(of(3).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, done, List.of()));
+  }
+
+  @Test
+  void serverWhoseRowsDifferComesLast() {
+    List<ServerStatus> servers = allWith(YESTERDAY);
+    List<ServerId> suspects = List.of(new ServerId(2));
+    assertTrue(of(3).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, suspects));
+    assertTrue(of(1).isOurTurn(at("2026-12-22T05:00:00Z"), 0, PRIMARY, servers, suspects));
+    assertFalse(of(2).isOurTurn(at("2026-12-22T06:59:59Z"), 0, PRIMARY, servers, suspects));
+  }
+
+  @Test
+  void thePrimaryMakesItIfItIsAlone() {
+    List<ServerStatus> servers =
+        List.of(row(1, true, Optional.of(0L)), row(2, false, Optional.of(YESTERDAY)));
+    assertTrue(of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, PRIMARY, servers, List.of()));
+    assertFalse(
+        of(1).isOurTurn(at("2026-12-22T03:00:00Z"), 0, Optional.empty(), servers, List.of()));
+  }
+
+  @Test
+  void statusSaysWhenTheLastOneIsOld() {
+    List<ServerStatus> servers = allWith(YESTERDAY);
+    assertEquals(Optional.empty(), of(1).warning(at("2026-12-22T05:00:00Z"), 0, servers));
+    assertEquals(
+        Optional.of(
+            "the last backup is 30 h old: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
+        of(1).warning(at("2026-12-22T09:30:00Z"), 0, servers).map(Condition::text));
+    assertEquals(
+        Optional.of(
+            "there is no backup: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
+        of(1).warning(at("2026-12-22T09:30:00Z"), 0, allWith(0)).map(Condition::text));
+  }
+}

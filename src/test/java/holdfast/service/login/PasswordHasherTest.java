@@ -1,0 +1,100 @@
+package holdfast.service.login;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+///
+final class PasswordHasherTest {
+  private static final String PASSWORD = "correct horse";
+
+  /// 19 MiB, 2 passes, 1 lane: OWASP's minimum for Argon2id.
+  private static final Pattern FORM =
+      Pattern.compile("\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$([A-Za-z0-9+/]+)\\$([A-Za-z0-9+/]+)");
+
+  private static final String HERE = "127.0.0.1";
+
+  private final PasswordHasher hasher = new PasswordHasher(PasswordHasher.MEMORY_KIB);
+
+  @AfterEach
+  void close() {
+    hasher.close();
+  }
+
+  /// The salt and the hash in `stored`.
+  private static List<String> parts(String stored) {
+    Matcher form = FORM.matcher(stored);
+    assertTrue(form.matches(), stored);
+    return List.of(form.group(1), form.group(2));
+  }
+
+  @Test
+  void storedHashHasAlgorithmCostsSaltAndHash() throws Exception {
+    String stored = hasher.hash(PASSWORD, HERE);
+    assertEquals(16, Base64.getDecoder().decode(parts(stored).get(0)).length);
+    byte[] hash = Base64.getDecoder().decode(parts(stored).get(1));
+    assertEquals(32, hash.length);
+    assertFalse(stored.contains("horse"), stored);
+  }
+
+  @Test
+  void eachHashOfAPasswordHasItsOwnSalt() throws Exception {
+    String first = hasher.hash(PASSWORD, HERE);
+    String second = hasher.hash(PASSWORD, HERE);
+    assertNotEquals(parts(first).get(0), parts(second).get(0));
+    assertNotEquals(parts(first).get(1), parts(second).get(1));
+    for (String stored : List.of(first, second)) {
+      assertTrue(hasher.verify(PASSWORD, stored, HERE));
+      assertFalse(hasher.verify(PASSWORD + " ", stored, HERE));
+    }
+  }
+
+  @Test
+  void composedAndDecomposedAccentsMatch() throws Exception {
+    String composed = "caf\u00e9 cr\u00e8me";
+    String parted = "cafe\u0301\u00a0cre\u0300me";
+    assertTrue(hasher.verify(parted, hasher.hash(composed, HERE), HERE));
+    assertTrue(hasher.verify(composed, hasher.hash(parted, HERE), HERE));
+    assertFalse(hasher.verify("cafe creme", hasher.hash(composed, HERE), HERE));
+  }
+
+  /// Memory blocks are reused.
+  @Test
+  void resultsDoNotDependOnEarlierHashes() throws Exception {
+    String known =
+        "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4";
+    String stored = hasher.hash(PASSWORD, HERE);
+    for (int i = 0; i < 3; i++) {
+      assertTrue(hasher.verify("password", known, HERE));
+      assertFalse(hasher.verify("password", stored, HERE));
+      assertTrue(hasher.verify(PASSWORD, stored, HERE));
+    }
+  }
+
+  /// From the tests of the reference implementation (phc-winner-argon2, `test.c`).
+  @Test
+  void hashesOfTheReferenceImplementationMatch() throws Exception {
+    String known =
+        "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4";
+    assertTrue(hasher.verify("password", known, HERE));
+    assertFalse(hasher.verify("passwore", known, HERE));
+    assertFalse(hasher.verify("password", known.replace("t=2", "t=3"), HERE));
+    assertFalse(hasher.verify("password", known.replace("m=256", "m=512"), HERE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", PASSWORD, "$argon2i$v=19$m=256,t=2,p=1$c29tZXNhbHQ$iekCn0Y3spW+sC"})
+  void malformedHashMatchesNoPassword(String stored) throws Exception {
+    assertFalse(hasher.verify(PASSWORD, stored, HERE));
+  }
+}

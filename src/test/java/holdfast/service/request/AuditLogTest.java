@@ -1,0 +1,77 @@
+package holdfast.service.request;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAdmin;
+import holdfast.api.UserAdmin;
+import holdfast.api.service.RequestRefused;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.member.MemberChange;
+import holdfast.session.ClientConnection;
+import holdfast.util.LogLines;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class AuditLogTest {
+  private static final ServerId TWO = new ServerId(2);
+
+  @Test
+  void membershipChangeIsDescribedInWords() {
+    Member six = new Member(new ServerId(6), "::1", 7000, 7001, false, Optional.empty());
+    assertEquals(
+        "replace server 2 by server 6 at [::1]:7000:7001",
+        AuditLog.description(new MemberChange.Replace(TWO, six)));
+    assertEquals(
+        "move server 2 to b.example:1:2",
+        AuditLog.description(new MemberChange.Move(TWO, "b.example", 1, 2)));
+  }
+
+  @Test
+  void refusalIsOmittedOnlyIfTheCommandRepeatsTheRequestAndNothingHappened() {
+    var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
+    assertTrue(AuditLog.isRepeated(user, ErrorCode.NO_PRIMARY));
+    assertFalse(AuditLog.isRepeated(user, ErrorCode.TIMEOUT));
+    assertFalse(AuditLog.isRepeated(user, ErrorCode.NO_SUCH_USER));
+    assertFalse(
+        AuditLog.isRepeated(
+            new ServerAdmin.Check(RequestHeader.PLAIN, Optional.empty()), ErrorCode.NO_PRIMARY));
+  }
+
+  /// False proofs came 900 times a second, and pushed the other lines out of the log.
+  @Test
+  void strangersCannotFloodTheLog() throws Exception {
+    ClientConnection stranger = mock(ClientConnection.class);
+    when(stranger.origin()).thenReturn("192.0.2.1");
+    ClientConnection operator = mock(ClientConnection.class);
+    when(operator.origin()).thenReturn("127.0.0.1");
+    var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
+    try (LogLines lines = new LogLines(AuditLog.class)) {
+      for (int i = 0; i < 900; i++) {
+        assertThrows(
+            RequestRefused.class,
+            () ->
+                AuditLog.logged(
+                    stranger,
+                    new ClientRequest.Admin(RequestHeader.PLAIN, Optional.of("00")),
+                    () -> {
+                      throw new RequestRefused(ErrorCode.FORBIDDEN, "no");
+                    }));
+        AuditLog.logged(operator, user, OkPayload.Empty::new);
+      }
+      List<String> all = lines.take();
+      assertEquals(900, all.stream().filter(line -> line.contains("disable account bob")).count());
+      assertTrue(all.size() < 910, all.size() + " lines");
+    }
+  }
+}

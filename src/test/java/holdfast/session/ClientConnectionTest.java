@@ -1,0 +1,142 @@
+package holdfast.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerEvent;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.RequestRefused;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.model.Outcome;
+import holdfast.session.limits.RateLimits;
+import holdfast.transport.budget.ConnectionBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class ClientConnectionTest {
+  private static final ServerEvent TYPING = new ServerEvent.Typing("@ann", "ann");
+
+  /// A second protocol besides JSON.
+  private static final class Plain implements ClientProtocol, SharedEvent.Format {
+    private int encoded;
+    private boolean isBroken;
+
+    @Override
+    public byte[] event(SharedEvent event) {
+      return event.in(this);
+    }
+
+    @Override
+    public byte[] encode(ServerEvent event) {
+      if (isBroken) {
+        throw new IllegalStateException("a bug, on purpose");
+      }
+      encoded++;
+      return "event\n".getBytes(UTF_8);
+    }
+
+    @Override
+    public byte[] notice(Answer.Refused notice) {
+      return (notice.code() + "\n").getBytes(UTF_8);
+    }
+
+    @Override
+    public void resume() {}
+  }
+
+  private final Plain plain = new Plain();
+  private final List<String> sent = new ArrayList<>();
+  private final ClientChannel channel = mock(ClientChannel.class);
+  private final ResultCounts answers = new ResultCounts();
+
+  @BeforeEach
+  void openChannel() {
+    when(channel.memory()).thenReturn(new ConnectionBudget(1 << 20, 1 << 20).open(""));
+    when(channel.send(any()))
+        .thenAnswer(call -> sent.add(new String(call.<byte[]>getArgument(0), UTF_8)));
+  }
+
+  private ClientConnection connection(ClientProtocol protocol) {
+    RateLimits limits = new RateLimits();
+    return new ClientConnection(
+        1, channel, protocol, limits.allowance("here"), new FlushQueue(), answers);
+  }
+
+  @Test
+  void eventsAreEncodedOncePerFormat() {
+    SharedEvent event = new SharedEvent(TYPING);
+    connection(plain).push(event);
+    connection(JsonEvents.INSTANCE).push(event);
+    connection(plain).push(event);
+    assertEquals("event\n", sent.getFirst());
+    assertTrue(sent.get(1).startsWith("{"), sent.get(1));
+    assertEquals("event\n", sent.get(2));
+    assertEquals(1, plain.encoded);
+  }
+
+  @Test
+  void eventsFollowTheReplyToTheWriteThatCausedThem() {
+    ClientConnection connection = connection(plain);
+    WriteReply reply = new NoReply();
+    connection.holdEvents(reply);
+    connection.push(new SharedEvent(TYPING));
+    assertEquals(List.of(), sent);
+    connection.pushError(ErrorCode.SHUTTING_DOWN, "connect to another server");
+    connection.releaseEvents(reply);
+    assertEquals(List.of("SHUTTING_DOWN\n", "event\n"), sent);
+  }
+
+  /// Events are pushed by the replica thread, whose end would be the server's.
+  @Test
+  void aProtocolThatFailsClosesItsOwnConnectionOnly() {
+    plain.isBroken = true;
+    connection(plain).push(new SharedEvent(TYPING));
+    assertEquals(List.of(), sent);
+    verify(channel).close();
+  }
+
+  @Test
+  void anAnswerThatIsNotSentStillCounts() {
+    Responder responder = connection(plain).beginRequest(9, _ -> new byte[0]);
+    assertFalse(responder.connection().isAnswered());
+    responder.ok(new OkPayload.Empty());
+    assertTrue(responder.connection().isAnswered());
+    assertEquals(List.of(), sent);
+    assertEquals(1, answers.totals().get("OK"));
+  }
+
+  /// A protocol may submit a further request when it has an answer, and the replica thread, which
+  /// has most answers, must not block.
+  @Test
+  void theReplicaThreadRunsNoRequestItself() throws Exception {
+    ClientConnection connection = connection(plain);
+    CompletableFuture<Thread> runner = new CompletableFuture<>();
+    connection.run(() -> runner.complete(Thread.currentThread()), true);
+    assertTrue(runner.get().isVirtual());
+  }
+
+  private static final class NoReply implements WriteReply {
+    @Override
+    public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {}
+
+    @Override
+    public void accepted() {}
+
+    @Override
+    public void failed(RequestRefused refusal) {}
+  }
+}

@@ -1,0 +1,26 @@
+package holdfast.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.session.ClientConnection.SerialExecutor;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class SerialExecutorTest {
+  @Test
+  void failedTaskIsReportedAndLaterTasksStillRun() throws InterruptedException {
+    BlockingQueue<String> happened = new LinkedBlockingQueue<>();
+    SerialExecutor executor = new SerialExecutor("steps", () -> happened.add("failed"));
+    executor.add(
+        () -> {
+          throw new NoClassDefFoundError("on purpose");
+        },
+        false);
+    executor.add(() -> happened.add("next"), false);
+    assertEquals("failed", happened.take());
+    assertEquals("next", happened.take());
+  }
+}

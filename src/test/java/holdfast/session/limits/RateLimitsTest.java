@@ -1,0 +1,58 @@
+package holdfast.session.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import org.junit.jupiter.api.Test;
+
+/// What is limited whatever the settings say.
+final class RateLimitsTest {
+  private static final int MANY = 1_000;
+
+  private final RateLimits limits = new RateLimits();
+
+  private static void assertLimited(Limited limited) {
+    RequestRefused refused =
+        assertThrows(
+            RequestRefused.class,
+            () -> {
+              for (int i = 0; i < MANY; i++) {
+                limited.run();
+              }
+            });
+    assertEquals(ErrorCode.RATE_LIMITED, refused.code());
+  }
+
+  private interface Limited {
+    void run() throws RequestRefused;
+  }
+
+  @Test
+  void everyAnswerThatTellsOfANameCountsAsExists() throws Exception {
+    RateLimits.Allowance prober = limits.allowance("home");
+    assertLimited(() -> {
+      limits.checkNames(prober);
+      prober.onNameTold();
+    });
+    assertThrows(RequestRefused.class, () -> limits.onExists(prober));
+    limits.onExists(limits.allowance("home"));
+  }
+
+  @Test
+  void whoLooksUpNamesKeepsOnlyTheirOwnAddressFromSigningUp() throws Exception {
+    assertLimited(() -> {
+      RateLimits.Allowance oneOfMany = limits.allowance("attacker");
+      limits.checkNames(oneOfMany);
+      oneOfMany.onNameTold();
+    });
+    limits.checkNames(limits.allowance("home"));
+  }
+
+  @Test
+  void invitationsOfOneAccountAreLimited() throws Exception {
+    assertLimited(() -> limits.onInvitation(7));
+    limits.onInvitation(8);
+  }
+}

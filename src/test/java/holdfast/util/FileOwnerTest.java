@@ -1,0 +1,60 @@
+package holdfast.util;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Files created by root. Most tests need root.
+final class FileOwnerTest {
+  private static final String OTHER = "nobody";
+
+  @TempDir Path folder;
+  private Path directory;
+
+  @BeforeEach
+  void makeADirectory() throws IOException {
+    directory = Files.createDirectory(folder.resolve("server-1"));
+  }
+
+  private static UserPrincipal other() throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"), "not root");
+    return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(OTHER);
+  }
+
+  @Test
+  void aRefusalNamesTheOwnerAndTheRemedy() throws IOException {
+    Path file = Files.createFile(directory.resolve("lock"));
+    Files.setOwner(file, other());
+    String sentence = FileOwner.sentence(new AccessDeniedException(file.toString()));
+    assertTrue(sentence.startsWith(file + " belongs to nobody, and this runs as root"), sentence);
+    assertTrue(sentence.endsWith("chown -R root " + directory), sentence);
+  }
+
+  @Test
+  void rootRunsNoServerInAnotherUsersDirectory() throws IOException {
+    assertEquals(Optional.empty(), FileOwner.refusal(directory));
+    Files.setOwner(directory, other());
+    String refusal = FileOwner.refusal(directory).orElseThrow();
+    assertTrue(refusal.contains("sudo -u nobody"), refusal);
+  }
+
+  @Test
+  void filesCreatedByRootGetTheOwnerOfTheirFolder() throws IOException {
+    Files.setOwner(folder, other());
+    Path file = Files.createFile(directory.resolve("holdfast.db"));
+    FileOwner.inherit(directory);
+    assertEquals(OTHER, Files.getOwner(directory).getName());
+    assertEquals(OTHER, Files.getOwner(file).getName());
+  }
+}

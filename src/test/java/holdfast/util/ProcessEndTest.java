@@ -1,0 +1,88 @@
+package holdfast.util;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
+
+@Timeout(60)
+final class ProcessEndTest {
+  private static final int PIPE_BYTES = 1 << 20;
+
+  /// A process whose main thread never ends. `log`: it has logged something before, as a server
+  /// has. `fill`: the pipe of its stderr is full.
+  static final class Victim {
+    private Victim() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+      if (List.of(arguments).contains("log")) {
+        LoggerFactory.getLogger(Victim.class).info("begins");
+      }
+      if (List.of(arguments).contains("fill")) {
+        Thread.ofPlatform().daemon().start(() -> System.err.print("x".repeat(PIPE_BYTES)));
+        TimeUnit.MILLISECONDS.sleep(200);
+      }
+      ProcessEnd.vitalThread("vital")
+          .start(() -> {
+            throw new IllegalStateException("on purpose");
+          });
+      new CountDownLatch(1).await();
+    }
+  }
+
+  private static Process start(String classPath, String... arguments) throws IOException {
+    return new ProcessBuilder(
+            Stream.concat(
+                    Stream.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        classPath,
+                        Victim.class.getName()),
+                    Stream.of(arguments))
+                .toList())
+        .start();
+  }
+
+  private static String classPath() {
+    return System.getProperty("java.class.path");
+  }
+
+  @Test
+  void theFailureOfAVitalThreadIsLoggedAndEndsTheProcess() throws Exception {
+    Process process = start(classPath(), "log");
+    String told = new String(process.getErrorStream().readAllBytes(), UTF_8);
+    assertEquals(1, process.waitFor());
+    assertTrue(told.contains("thread vital failed"), told);
+    assertTrue(told.contains("IllegalStateException: on purpose"), told);
+  }
+
+  @Test
+  void theProcessEndsEvenIfTheLoggerCannotBeLoaded() throws Exception {
+    String withoutLogger =
+        Stream.of(classPath().split(File.pathSeparator, -1))
+            .filter(entry -> !entry.endsWith(".jar"))
+            .collect(Collectors.joining(File.pathSeparator));
+    Process process = start(withoutLogger);
+    String told = new String(process.getErrorStream().readAllBytes(), UTF_8);
+    assertEquals(1, process.waitFor());
+    assertTrue(told.contains("IllegalStateException: on purpose"), told);
+  }
+
+  @Test
+  void theProcessEndsEvenIfStderrIsBlocked() throws Exception {
+    Process process = start(classPath(), "fill");
+    assertTrue(process.waitFor(30, TimeUnit.SECONDS));
+    assertEquals(1, process.exitValue());
+  }
+}

@@ -1,0 +1,26 @@
+package holdfast.util;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TextFileTest {
+  @TempDir Path folder;
+
+  @Test
+  void aWorldReadableSecretCausesAWarning() throws Exception {
+    Path file = Files.writeString(folder.resolve("secret"), "secret");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    assertEquals(
+        Optional.of(file + " holds a secret and every user can read it: chmod o= " + file),
+        TextFile.exposureWarning(file));
+    // The group may be meant to read the secret, as in `root:holdfast`.
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    assertEquals(Optional.empty(), TextFile.exposureWarning(file));
+  }
+}
