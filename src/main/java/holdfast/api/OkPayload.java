@@ -69,7 +69,6 @@ public sealed interface OkPayload {
   /// `why` is left out when there is a primary, `warning` (for an operator) when there is nothing
   /// to warn of.
   ///
-  /// @param placement why the primary is where it is; left out if it hardly matters
   /// @param avoided the server sends its clients to others, as `warning` says
   record Status(
       List<ServerStatus> servers,
@@ -80,10 +79,9 @@ public sealed interface OkPayload {
       boolean solo,
       Optional<String> why,
       Optional<String> warning,
-      Optional<String> placement,
       @As(UNLESS_ZERO) boolean avoided)
       implements OkPayload {
-    /// The status of a healthy server in a cluster whose servers are near each other.
+    /// The status of a server that does not send its clients away.
     public Status(
         List<ServerStatus> servers,
         Optional<String> primary,
@@ -93,17 +91,7 @@ public sealed interface OkPayload {
         boolean solo,
         Optional<String> why,
         Optional<String> warning) {
-      this(
-          servers,
-          primary,
-          term,
-          quorum,
-          failuresTolerated,
-          solo,
-          why,
-          warning,
-          Optional.empty(),
-          false);
+      this(servers, primary, term, quorum, failuresTolerated, solo, why, warning, false);
     }
 
     /// The row of a server, if there is one.

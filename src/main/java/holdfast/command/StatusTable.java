@@ -59,7 +59,6 @@ final class StatusTable {
     page(config, view.get().status()).ifPresent(lines::add);
     irc(view.get().status()).ifPresent(lines::add);
     distances(view.get().status()).ifPresent(lines::add);
-    view.get().status().placement().ifPresent(lines::add);
     view.get().status().warning().ifPresent(warning -> lines.add("warning: " + warning));
     if (status.primary().isPresent()) {
       outdated(config, view.get().members()).ifPresent(lines::add);

@@ -15,9 +15,7 @@ import holdfast.node.members.ClusterFounding;
 import holdfast.node.members.ClusterFounding.FoundingEntry;
 import holdfast.node.members.CommandVersions;
 import holdfast.node.members.MembershipManager;
-import holdfast.node.members.PlacementProbes;
 import holdfast.node.members.PreferredPrimary;
-import holdfast.node.members.PrimaryPlacement;
 import holdfast.node.members.SlowDiskMonitor;
 import holdfast.node.pending.PendingWrites;
 import holdfast.node.pending.Proposals;
@@ -108,8 +106,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private final HealthMonitor health;
   private final SlowDiskMonitor slowDisk;
   private final PreferredPrimary preferred;
-  private final PlacementProbes probes;
-  private final PrimaryPlacement placement;
 
   /// Empty in the simulation, whose disks have no tables to read.
   private Optional<Scrubber> scrubber = Optional.empty();
@@ -263,8 +259,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     health = new HealthMonitor(self, settings.tickNanos());
     slowDisk = new SlowDiskMonitor(self);
     preferred = new PreferredPrimary(self, settings.preference());
-    probes = new PlacementProbes(self, peers, nanoTime);
-    placement = new PrimaryPlacement(self, settings.preference(), probes);
   }
 
   private Replica newCore() {
@@ -566,14 +560,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
             !SlowDiskMonitor.isSlow(syncMs(voter), syncMs(self))
                 && !snapshots.suspects().contains(voter);
     preferred.check(replica, isFit, now).ifPresent(events::add);
-    probes.onTime(replica.membership().members(), now);
-    boolean isQuiet = !members.hasPendingChanges() && !snapshots.isSending() && !mayRescue();
-    placement
-        .check(
-            replica,
-            new PrimaryPlacement.Situation(isFit, isQuiet, electionLog.transferNanos()),
-            now)
-        .ifPresent(events::add);
   }
 
   private long syncMs(ServerId server) {
@@ -612,7 +598,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
             founding.whyWaiting(),
             takeover.advice(),
             avoided,
-            placement.reason(),
             warnings));
     statusTable.conditions().tell(told, replica.term(), replica.membership().members(), peers, now);
   }
@@ -668,7 +653,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
 
   @Override
   public boolean send(WriteSession session, PendingWrite write) {
-    probes.onWrite(session);
     if (local()) {
       slowWrites.onProposed(write.arrivedNanos);
       proposals.propose(write.body, new ProposalOrigin.Local(session, write));
@@ -799,8 +783,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
           peerConditions().onWarnings(from, warnings, nanoTime.getAsLong());
       case PeerFrame.DiskFull disk -> statusTable.onDisk(from, disk.full());
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
-      case PeerFrame.Probe probe -> probes.onProbe(from, probe);
-      case PeerFrame.ProbeReply reply -> probes.onReply(from, reply);
+      case PeerFrame.Obsolete _ -> {}
       case PeerFrame.ScrubFrame scrub -> scrubber.ifPresent(one -> one.onFrame(from, scrub));
       // The link handler passes these to the files.
       case PeerFrame.FileFrame _ -> {}

@@ -23,9 +23,6 @@ public final class WriteSession {
   /// repeated.
   public Optional<String> blockedBy = Optional.empty();
 
-  /// The last placement probe that counts this client as one that writes.
-  public long countedBy;
-
   /// The connection is closed.
   public boolean closed;
 

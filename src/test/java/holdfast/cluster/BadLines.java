@@ -1,6 +1,5 @@
 package holdfast.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.demo.FaultProxy;
@@ -14,12 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /// Runs real servers in three places on lines as people have them: narrow, far, with loss, or
 /// unsteady. Demands that only deaths and outages cost an election, and that every acknowledged
-/// message is on every server once. Arguments: the cases to run; without any, all but `placement`,
-/// which takes 13 minutes. Exit status 1 if a case fails or nothing comes of it.
+/// message is on every server once. Arguments: the cases to run; without any, all. Exit status 1 if
+/// a case fails or nothing comes of it.
 public final class BadLines {
   private static final int SERVERS = 3;
   private static final String ROOM = "#lines";
@@ -49,8 +47,6 @@ public final class BadLines {
   /// Frankfurt, Virginia, Tokyo.
   private static final long[][] CITIES_MS = {{0, 90, 230}, {90, 0, 160}, {230, 160, 0}};
 
-  private static final long PLACEMENT_MINUTES_MAX = 13;
-
   /// Limit for each case, with its start and the comparison of the servers.
   private static final long CASE_MINUTES_MAX = 4;
 
@@ -68,7 +64,6 @@ public final class BadLines {
     CASES.put("backup-flaps", lines -> lines.flap(false));
     CASES.put("primary-flaps", lines -> lines.flap(true));
     CASES.put("cities", BadLines::cities);
-    CASES.put("placement", BadLines::placement);
   }
 
   private final ServerProcesses servers;
@@ -87,9 +82,7 @@ public final class BadLines {
 
   public static void main(String[] arguments) throws InterruptedException {
     List<String> names =
-        arguments.length > 0
-            ? Arrays.asList(arguments)
-            : CASES.keySet().stream().filter(name -> !name.equals("placement")).toList();
+        arguments.length > 0 ? Arrays.asList(arguments) : List.copyOf(CASES.keySet());
     System.out.println(
         "| lines between the servers | elections | messages | longest wait of a writer, by server | longest standstill of the machine |");
     System.out.println("|---|---|---|---|---|");
@@ -115,10 +108,9 @@ public final class BadLines {
                 System.out.println("FAILED, " + name + ": " + e);
               }
             });
-    long minutes = CASE_MINUTES_MAX + (name.equals("placement") ? PLACEMENT_MINUTES_MAX : 0);
-    thread.join(TimeUnit.MINUTES.toMillis(minutes));
+    thread.join(TimeUnit.MINUTES.toMillis(CASE_MINUTES_MAX));
     if (thread.isAlive()) {
-      System.out.println("FAILED, " + name + ": not over after " + minutes + " minutes");
+      System.out.println("FAILED, " + name + ": not over after " + CASE_MINUTES_MAX + " minutes");
     }
     return passed[0];
   }
@@ -329,22 +321,5 @@ public final class BadLines {
 
   private static long cityMs(int one, int other) {
     return CITIES_MS[one - 1][other - 1];
-  }
-
-  /// Everybody writes at the server that is farthest from the primary: the role must go there.
-  private long placement() throws IOException, InterruptedException {
-    start(
-        "Frankfurt, Virginia, Tokyo; all write far from the primary", ENOUGH, 0, BadLines::cityMs);
-    int there = primary == 1 ? SERVERS : 1;
-    write(there, 1, false, "");
-    settle();
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(PLACEMENT_MINUTES_MAX);
-    while (servers.awaitPrimary() == primary && System.nanoTime() - end < 0) {
-      TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
-    }
-    JsonNode status = servers.status(there);
-    assertEquals(Integer.toString(there), status.path("primary").asString());
-    System.out.println("status: " + status.path("placement").asString());
-    return 1;
   }
 }

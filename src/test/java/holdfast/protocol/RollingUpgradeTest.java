@@ -1,5 +1,7 @@
 package holdfast.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server of a made-up next version that dials a server of this one.
+/// Servers of other versions that dial a server of this one: 1.0.0, and a made-up next version.
 @Timeout(60)
 final class RollingUpgradeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
@@ -39,6 +41,10 @@ final class RollingUpgradeTest {
   /// Takes only the first verdict on a link.
   private static final class Dialler implements PeerLinks.Handler {
     private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+
+    Verdict awaitVerdict() throws Exception {
+      return verdict.get(LONG.toSeconds(), TimeUnit.SECONDS);
+    }
 
     @Override
     public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity identity) {
@@ -72,6 +78,15 @@ final class RollingUpgradeTest {
 
   private static Verdict dial(TestServers servers, PeerIdentity shown, int from, int to)
       throws Exception {
+    Dialler dialler = new Dialler();
+    try (PeerLinks _ = links(servers, shown, from, to, dialler)) {
+      return dialler.awaitVerdict();
+    }
+  }
+
+  /// The links of server `from`, which dial server `to`.
+  private static PeerLinks links(
+      TestServers servers, PeerIdentity shown, int from, int to, Dialler dialler) throws Exception {
     ClusterSecret secret = LocalSecret.forCommand(servers.config());
     PeerLinks.Settings settings =
         new PeerLinks.Settings(
@@ -89,13 +104,22 @@ final class RollingUpgradeTest {
             LONG,
             Duration.ofMillis(20),
             Duration.ofSeconds(1));
-    Dialler dialler = new Dialler();
-    try (PeerLinks links = new PeerLinks(settings, () -> shown, dialler, new PeerInbox())) {
-      links.start("127.0.0.1", 0);
-      int port = servers.config().server(new ServerId(to)).peerPort();
-      links.peers(List.of(new PeerLinks.PeerAddress(to, "127.0.0.1", port)));
-      return dialler.verdict.get(LONG.toSeconds(), TimeUnit.SECONDS);
-    }
+    PeerLinks links = new PeerLinks(settings, () -> shown, dialler, new PeerInbox());
+    links.start("127.0.0.1", 0);
+    int port = servers.config().server(new ServerId(to)).peerPort();
+    links.peers(List.of(new PeerLinks.PeerAddress(to, "127.0.0.1", port)));
+    return links;
+  }
+
+  /// Stops a server and returns its identity, so that the test can take its place.
+  private static PeerIdentity takePlaceOf(TestServers servers, int number) throws Exception {
+    // Waits until the server has joined the cluster.
+    servers.as(servers.person("alice"), number).close();
+    // A server shows its identity to a stranger that it refuses.
+    PeerIdentity stranger = new PeerIdentity(Optional.empty(), "key", "boot");
+    PeerIdentity identity = dial(servers, stranger, 9, number).by().orElseThrow();
+    servers.server(number).close();
+    return identity;
   }
 
   /// The next version of `server`, whose log may have commands of the version `inUse`.
@@ -113,18 +137,40 @@ final class RollingUpgradeTest {
   @Test
   void theNextVersionIsLinkedUntilItsCommandsAreInUse() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
-      // Waits until server 3 has joined the cluster.
-      servers.as(servers.person("alice"), 3).close();
-      // A server shows its identity to a stranger that it refuses.
-      PeerIdentity stranger = new PeerIdentity(Optional.empty(), "key", "boot");
-      PeerIdentity three = dial(servers, stranger, 9, 3).by().orElseThrow();
-      servers.server(3).close();
+      PeerIdentity three = takePlaceOf(servers, 3);
 
       String refusal = dial(servers, upgraded(three, CommandCodec.VERSION + 1), 3, 1).text();
       assertTrue(refusal.startsWith("VERSION: server 1 runs an older version"), refusal);
       Verdict linked = dial(servers, upgraded(three, CommandCodec.VERSION), 3, 1);
       assertEquals("linked", linked.text());
       assertEquals(PeerIdentity.FRAME_VERSION, linked.by().orElseThrow().frameVersion());
+    }
+  }
+
+  @Test
+  void probesOfVersion100AreIgnoredAndTheirLinkStaysOpen() throws Exception {
+    try (TestServers servers = TestServers.start(folder, 3)) {
+      int primary = servers.primary();
+      int backup = servers.backup();
+      Dialler dialler = new Dialler();
+      try (PeerLinks links =
+              links(servers, takePlaceOf(servers, backup), backup, primary, dialler);
+          RawClient client = servers.client(primary)) {
+        assertEquals("linked", dialler.awaitVerdict().text());
+        String frames =
+            """
+            {"type":"PROBE","term":0,"server_id":"%1$d","payload":{"number":3,"writers":12,"trips":[{"server_id":"1","round_trip_us":90123}]}}
+            {"type":"PROBE_REPLY","term":0,"server_id":"%1$d","payload":{"number":3}}
+            {"type":"WARNINGS","term":0,"server_id":"%1$d","payload":{"warnings":["sent after the probes"]}}
+            """.formatted(backup);
+for (String frame : frames.lines().toList()) {
+          assertTrue(links.send(primary, (frame + "\n").getBytes(UTF_8)));
+        }
+        links.flush();
+        await()
+            .atMost(LONG)
+            .until(() -> client.ok("STATUS", "{}").toString().contains("sent after the probes"));
+      }
     }
   }
 }

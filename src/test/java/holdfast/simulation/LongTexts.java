@@ -17,13 +17,11 @@ import java.util.SplittableRandom;
 
 /// Somebody who sends texts through one server, with a number of them under way at any time.
 final class LongTexts {
-  private static final int FIRST_CLIENT = 1_000;
+  private static final int CLIENT = 1_000;
 
   private final World world;
   private final ServerProcess process;
-  private final int client;
   private final int characters;
-  private final long pauseUs;
   private final long account;
   private final WriteSession session = new WriteSession();
   private int made;
@@ -32,18 +30,10 @@ final class LongTexts {
   private boolean stopped;
 
   LongTexts(World world, ServerProcess process, int characters) {
-    this(world, process, FIRST_CLIENT, characters, 0);
-  }
-
-  /// @param client tells people from each other
-  /// @param pauseUs between an answer and the next text
-  LongTexts(World world, ServerProcess process, int client, int characters, long pauseUs) {
-    this.client = client;
-    this.pauseUs = pauseUs;
     this.world = world;
     this.process = process;
     this.characters = characters;
-    this.account = world.directory().anyAccount(new SplittableRandom(FIRST_CLIENT)).orElseThrow();
+    this.account = world.directory().anyAccount(new SplittableRandom(CLIENT)).orElseThrow();
   }
 
   void begin(int underWay) {
@@ -65,14 +55,6 @@ final class LongTexts {
     stopped = true;
   }
 
-  private void continueLater() {
-    if (pauseUs == 0) {
-      process.arrive(this::next);
-    } else {
-      world.agenda().after(pauseUs, () -> process.arrive(this::next));
-    }
-  }
-
   private void next() {
     if (stopped) {
       return;
@@ -82,13 +64,13 @@ final class LongTexts {
         new RequestKey(
             account,
             Optional.empty(),
-            "text-" + client + "-" + made,
-            new Digest(client, made),
+            "text-" + CLIENT + "-" + made,
+            new Digest(CLIENT, made),
             Optional.empty());
     String text = "x".repeat(characters);
     Request request =
         new Request(
-            client,
+            CLIENT,
             made,
             key,
             AckLevel.MAJORITY,
@@ -121,7 +103,7 @@ final class LongTexts {
     public void applied(Outcome outcome, boolean repeat, OptionalInt acked) {
       world.agenda().after(1, () -> world.laws().acknowledged(request, outcome));
       answered++;
-      continueLater();
+      process.arrive(LongTexts.this::next);
     }
 
     @Override
@@ -132,7 +114,7 @@ final class LongTexts {
     @Override
     public void failed(RequestRefused refusal) {
       refused++;
-      continueLater();
+      process.arrive(LongTexts.this::next);
     }
   }
 }

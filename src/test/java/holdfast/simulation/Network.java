@@ -129,11 +129,6 @@ final class Network {
     }
   }
 
-  /// Gives a link a line of its own.
-  void layLine(int from, int to, long bytesPerSecond, long delayUs) {
-    links[from][to].line = Optional.of(new Line(bytesPerSecond, delayUs));
-  }
-
   /// How long it takes TCP to find out that a packet is lost, and the next one if that is lost,
   /// too.
   private long sentAgainUs(int lossPermille) {

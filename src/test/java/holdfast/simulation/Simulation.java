@@ -20,11 +20,6 @@ final class Simulation {
   /// Every so many seeds one is of a cluster whose last survivor may go on alone.
   static final long SURVIVORS_EVERY = 4;
 
-  /// One seed of so many is of servers in different places, for hours, in which nothing fails.
-  private static final long PLACES_EVERY = 500;
-
-  private static final long PLACES_FIRST = 110;
-
   /// For each server that it leads to. Messages are small here, so lines are narrow that would be
   /// broken by their repeats.
   private static final long LINE_BYTES_PER_SECOND = 50_000;
@@ -107,9 +102,6 @@ final class Simulation {
 
   /// Runs `seed`. Throws what is broken: a `Violation`, or a `Check.Broken` of the product's own.
   static Report run(long seed, Trace trace) {
-    if (seed % PLACES_EVERY == PLACES_FIRST) {
-      return PlacementSimulation.run(seed, trace);
-    }
     return seed % SURVIVORS_EVERY == 0
         ? SurvivorSimulation.run(seed, trace)
         : new Simulation(seed, trace).run();

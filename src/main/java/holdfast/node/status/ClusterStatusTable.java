@@ -336,13 +336,6 @@ public final class ClusterStatusTable {
     return replica.primary().isPresent() ? report.failuresTolerated() : 0;
   }
 
-  /// Why the primary is where it is, if another server is primary.
-  Optional<String> placement(Replica replica) {
-    return replica.role() == Role.BACKUP && replica.primary().isPresent()
-        ? report.placement()
-        : Optional.empty();
-  }
-
   /// Whether some server still has to log writes of a lost timeline again. Until then they are on
   /// its disk only.
   boolean isRescuing(Replica replica, PeerFrame.Rescue own) {

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 /// @param why the reason for having no primary
 /// @param avoided clients should use another server
 /// @param warnings conditions that need an operator
-/// @param placement why the primary is where it is
 /// @param web where browsers reach the servers, also those that are down
 public record ClusterView(
     Role role,
@@ -39,7 +38,6 @@ public record ClusterView(
     Optional<String> why,
     boolean avoided,
     List<String> warnings,
-    Optional<String> placement,
     Map<ServerId, String> web) {
   public ClusterView {
     retired = List.copyOf(retired);
@@ -71,7 +69,6 @@ public record ClusterView(
                 .formatted(TimeUnit.NANOSECONDS.toSeconds(ageNanos))),
         true,
         warnings,
-        Optional.empty(),
         web);
   }
 
@@ -89,7 +86,6 @@ public record ClusterView(
         solo,
         why,
         joined(all),
-        placement,
         avoided);
   }
 

@@ -92,7 +92,6 @@ public final class ClusterViews {
             Optional.empty(),
             false,
             List.of(),
-            Optional.empty(),
             web(Map.of(), replica.membership(), List.of()));
   }
 
@@ -148,7 +147,7 @@ public final class ClusterViews {
   /// What this server tells the backups with its heartbeats while it is primary.
   public PeerFrame.ClusterReport clusterReport() {
     return new PeerFrame.ClusterReport(
-        current.servers(), current.failuresTolerated(), time(), current.placement(), pushProgress);
+        current.servers(), current.failuresTolerated(), time(), pushProgress);
   }
 
   /// The versions of commands that this server can read, from the one that its cluster uses.
@@ -177,7 +176,6 @@ public final class ClusterViews {
   /// @param waiting why this server has no cluster yet
   /// @param advice addition to the reason for having no primary
   /// @param avoided see `ClusterView`
-  /// @param placement if this server is primary: see `ClusterView`
   /// @return the warnings of this server, for the others
   public List<String> publish(
       Replica replica,
@@ -187,7 +185,6 @@ public final class ClusterViews {
       Optional<Condition> waiting,
       Optional<Condition> advice,
       boolean avoided,
-      Optional<String> placement,
       List<Condition> warnings) {
     ClusterStatusTable.Own own =
         new ClusterStatusTable.Own(
@@ -229,7 +226,6 @@ public final class ClusterViews {
                     texts.stream(),
                     statusTable.conditions().warnings(nanoTime.getAsLong()).stream())
                 .toList(),
-            placement.or(() -> statusTable.placement(replica)),
             web(current.web(), replica.membership(), rows));
     log(new ArrayList<>(warnings), why);
     return texts;

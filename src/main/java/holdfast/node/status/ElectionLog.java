@@ -48,9 +48,6 @@ public final class ElectionLog {
   /// for any.
   private Optional<ServerId> successor = Optional.empty();
 
-  /// When a primary last transferred its role, as far as this server has noticed.
-  private Optional<Long> transferNanos = Optional.empty();
-
   /// The voters that granted their vote to this server, in `votesTerm`.
   private final Set<ServerId> votes = new TreeSet<>();
 
@@ -140,10 +137,6 @@ public final class ElectionLog {
     }
   }
 
-  public Optional<Long> transferNanos() {
-    return transferNanos;
-  }
-
   private void onLost(Replica replica, ServerId lost) {
     long now = nanoTime.getAsLong();
     boolean isSelf = lost.equals(self);
@@ -151,7 +144,6 @@ public final class ElectionLog {
     Membership membership = replica.membership();
     String why;
     if (successor.isPresent()) {
-      transferNanos = Optional.of(now);
       why = isSelf ? "it transfers the role" : "it transfers the role to server " + successor.get();
     } else if (hasDied) {
       why = "its process has ended";

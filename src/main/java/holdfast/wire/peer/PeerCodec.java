@@ -70,10 +70,11 @@ public final class PeerCodec {
       case PeerFrame.Presence f -> bound(self, f.term(), f);
       case PeerFrame.Typing f -> bound(self, f.term(), f);
       case PeerFrame.Warnings f -> bound(self, f.term(), f);
-      case PeerFrame.Probe f -> bound(self, f.term(), f);
-      case PeerFrame.ProbeReply f -> bound(self, f.term(), f);
+
       case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
+      case PeerFrame.Obsolete _ ->
+          throw new IllegalArgumentException("obsolete frames are never sent");
     };
   }
 

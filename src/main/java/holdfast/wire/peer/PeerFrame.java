@@ -33,17 +33,15 @@ public sealed interface PeerFrame {
   /// @param servers the table that STATUS shows
   /// @param failuresTolerated how many more voters may fail
   /// @param time the cluster's, ms since the epoch
-  /// @param placement why the primary is where it is; see `OkPayload.Status`
   /// @param push absent: the primary does not know yet
   record ClusterReport(
       List<ServerStatus> servers,
       @As(UNLESS_ZERO) int failuresTolerated,
       long time,
-      Optional<String> placement,
       Optional<PushProgress> push) {
-    /// The report of a primary whose place hardly matters.
+    /// The report of a primary that does not know the progress of push notifications yet.
     public ClusterReport(List<ServerStatus> servers, int failuresTolerated, long time) {
-      this(servers, failuresTolerated, time, Optional.empty(), Optional.empty());
+      this(servers, failuresTolerated, time, Optional.empty());
     }
   }
 
@@ -178,17 +176,9 @@ public sealed interface PeerFrame {
   record Typing(long term, long account, @As(FLAT) ConversationId conversation)
       implements PeerFrame {}
 
-  /// Asks for a reply at once, to measure the round trip, and tells what was measured before.
-  ///
-  /// @param writers clients of the sender that have written since its last probe
-  record Probe(long term, long number, int writers, List<MeasuredTrip> trips)
-      implements PeerFrame {}
-
-  /// The shortest of the last round trips from the sender of a probe to `serverId`.
-  record MeasuredTrip(ServerId serverId, long roundTripUs) {}
-
-  /// The reply to a probe.
-  record ProbeReply(long term, long number) implements PeerFrame {}
+  /// A frame that only older servers send: PROBE and PROBE_REPLY of version 1.0.0. It is ignored,
+  /// whereas a frame of an unknown type closes its link.
+  record Obsolete() implements PeerFrame {}
 
   /// A frame of the comparison of all rows, which the primary leads. Keys are decimal strings,
   /// because they take all 64 bits.

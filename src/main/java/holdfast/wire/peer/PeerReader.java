@@ -43,9 +43,7 @@ final class PeerReader {
               PeerFrame.Typing.class,
               PeerFrame.ScrubAsk.class,
               PeerFrame.ScrubReply.class,
-              PeerFrame.ScrubResult.class,
-              PeerFrame.Probe.class,
-              PeerFrame.ProbeReply.class));
+              PeerFrame.ScrubResult.class));
 
   private static final Map<String, Class<? extends PeerFrame.FileFrame>> OF_FILES =
       RecordCodec.byTypeName(RecordShape.records(PeerFrame.FileFrame.class));
@@ -122,6 +120,7 @@ final class PeerReader {
           new PeerFrame.ReadIndexReply(
               term, count("read_id"), payload.integer("index", 0, Json.INTEGER_MAX).orElse(-1L));
       case "CHANGE" -> new PeerFrame.Change(term, count("change_id"), change());
+      case "PROBE", "PROBE_REPLY" -> new PeerFrame.Obsolete();
       default -> bound(type);
     };
   }

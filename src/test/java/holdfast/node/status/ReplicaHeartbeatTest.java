@@ -69,7 +69,6 @@ final class ReplicaHeartbeatTest {
             Optional.empty(),
             false,
             List.of(),
-            Optional.empty(),
             Map.of());
     ClusterView stalled = view.stalled(12_900_000_000L);
     assertEquals(Optional.empty(), stalled.primary());

@@ -84,7 +84,7 @@ public class PeerCodecTest {
 
   /// Every frame whose records compare by value; those with bare bytes have tests of their own.
   public static List<PeerFrame> frames() {
-    return Stream.concat(firstFrames().stream(), placementFrames().stream()).toList();
+    return Stream.concat(firstFrames().stream(), laterFrames().stream()).toList();
   }
 
   private static List<PeerFrame> firstFrames() {
@@ -156,13 +156,8 @@ public class PeerCodecTest {
         new PeerFrame.Presence(7, false, false, List.of(), List.of(5L)));
   }
 
-  private static List<PeerFrame> placementFrames() {
+  private static List<PeerFrame> laterFrames() {
     return List.of(
-        new PeerFrame.Heartbeat(
-            HEARTBEAT,
-            Optional.of(
-                new PeerFrame.ClusterReport(
-                    List.of(), 1, 0, Optional.of("it is where it is"), Optional.empty()))),
         new PeerFrame.Heartbeat(
             HEARTBEAT,
             Optional.of(
@@ -170,12 +165,9 @@ public class PeerCodecTest {
                     List.of(),
                     1,
                     0,
-                    Optional.empty(),
                     Optional.of(
                         new PeerFrame.PushProgress(
                             BIG, List.of(new PeerFrame.PushBacklog(4, 17))))))),
-        new PeerFrame.Probe(0, 3, 12, List.of(new PeerFrame.MeasuredTrip(new ServerId(1), 90_123))),
-        new PeerFrame.ProbeReply(0, 3),
         new PeerFrame.ScrubAsk(7, 3, "1.0", 77, "message", Long.toString(Long.MIN_VALUE)),
         new PeerFrame.ScrubReply(7, 3, Optional.of("ab"), Optional.of("-5"), 900, false),
         new PeerFrame.ScrubReply(7, 3, Optional.empty(), Optional.empty(), 0, false),
@@ -194,6 +186,20 @@ public class PeerCodecTest {
     PeerCodec.PeerReceived received = PeerCodec.decode(line(frame));
     assertEquals(SELF, received.from());
     assertEquals(frame, received.frame());
+  }
+
+  @Test
+  void placementInAHeartbeatOfVersion100IsIgnored() throws FrameException {
+    String sent =
+        """
+        {"type":"HEARTBEAT","term":7,"server_id":"2","payload":{"commit_index":43,"round":100,\
+        "timing":{"timeout_ticks":90,"round_trip_ticks":31,"rank":1},\
+        "servers":[],"failures_tolerated":1,"time":0,"placement":"it is where it is"}}\
+        """;
+    assertEquals(
+        new PeerFrame.Heartbeat(
+            HEARTBEAT, Optional.of(new PeerFrame.ClusterReport(List.of(), 1, 0))),
+        PeerCodec.decode(sent.getBytes(UTF_8)).frame());
   }
 
   @Test
