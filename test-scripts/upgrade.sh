@@ -1,17 +1,20 @@
 #!/usr/bin/env bash
 # Replaces three servers of an older version by this one, server by server and under load, then takes one back:
-#   test-scripts/upgrade.sh [COMMIT | --jar FILE]      COMMIT: the older version; without it, the last release
+#   test-scripts/upgrade.sh               the older version is the last release, which is built first
+#   test-scripts/upgrade.sh COMMIT        the older version is built from COMMIT
+#   test-scripts/upgrade.sh --jar FILE    the older version is built already
 set -euo pipefail
 unset CDPATH
+
+# Version 1.0.0. Change it with the first commit after a release.
+LAST_RELEASE=3833b722dbb625421c3c7ef109a2fe715b1ec7d5
+
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 if [ "${1:-}" = --jar ]; then
   old=$(realpath "$2")
 else
-  # The last tag before this commit; until there is one, the commit that began the changelog.
-  commit=${1:-$(git -C "$home" describe --tags --abbrev=0 HEAD^ 2>/dev/null ||
-    git -C "$home" log --diff-filter=A --format=%H -1 -- docs/CHANGELOG.md)}
-  [ -n "$commit" ] || { echo "no release found: name a commit" >&2; exit 2; }
+  commit=${1:-$LAST_RELEASE}
   made=$(mktemp -d)
   trap 'git -C "$home" worktree remove --force "$made/source" 2>/dev/null; rm -rf "$made"' EXIT
   git -C "$home" worktree add --quiet --detach "$made/source" "$commit"

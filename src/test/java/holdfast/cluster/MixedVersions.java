@@ -103,16 +103,13 @@ final class MixedVersions {
     return "http://127.0.0.1:" + webPorts.get(number);
   }
 
-  /// Uses each new request at each server. The present version must do it; an older one may refuse
-  /// it with a sentence. Afterwards every server must still apply what is written.
+  /// Uses requests at each server. Those that the older version knows must succeed everywhere.
+  /// Afterwards every server must still apply what is written.
   void useWhatIsNew() throws IOException, InterruptedException {
     for (int number : servers.all()) {
-      boolean isNew = replaced.contains(number);
-      ask(number, isNew, "ELECTIONS", "{}");
-      // What writes a new kind of command must wait until every server can read it.
-      boolean isReadByAll = replaced.size() == servers.all().size();
-      ask(number, isReadByAll, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
-      if (isNew) {
+      ask(number, true, "ELECTIONS", "{}");
+      ask(number, true, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
+      if (replaced.contains(number)) {
         talkByIrc(number);
       }
     }
@@ -146,7 +143,9 @@ final class MixedVersions {
     }
   }
 
-  private void ask(int number, boolean isNew, String type, String payload)
+  /// @param mustSucceed false for a request that the older version lacks, which may be refused: at
+  ///   an older server, or at any server if it writes a command that some member cannot read
+  private void ask(int number, boolean mustSucceed, String type, String payload)
       throws IOException, InterruptedException {
     repeat(
         type + " at server " + number,
@@ -157,7 +156,7 @@ final class MixedVersions {
             if (reply.path("payload").path("retry").asBoolean()) {
               return false;
             }
-            if (isNew) {
+            if (mustSucceed) {
               RawClient.okPayload(reply);
             } else if (!reply.path("type").asString().equals("OK")) {
               String code = reply.path("payload").path("code").asString();

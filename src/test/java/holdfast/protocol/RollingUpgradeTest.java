@@ -162,8 +162,9 @@ final class RollingUpgradeTest {
             {"type":"PROBE","term":0,"server_id":"%1$d","payload":{"number":3,"writers":12,"trips":[{"server_id":"1","round_trip_us":90123}]}}
             {"type":"PROBE_REPLY","term":0,"server_id":"%1$d","payload":{"number":3}}
             {"type":"WARNINGS","term":0,"server_id":"%1$d","payload":{"warnings":["sent after the probes"]}}
-            """.formatted(backup);
-for (String frame : frames.lines().toList()) {
+            """
+                .formatted(backup);
+        for (String frame : frames.lines().toList()) {
           assertTrue(links.send(primary, (frame + "\n").getBytes(UTF_8)));
         }
         links.flush();
