@@ -1,5 +1,7 @@
 package holdfast.chat;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.ChatLimits;
@@ -185,7 +187,7 @@ public final class ChatBench {
 
   /// The refusal's code; fails if the command was not refused.
   static Refusal refusal(ApplyResult applied) {
-    return ((Outcome.Refused) applied.outcome()).code();
+    return assertInstanceOf(Outcome.Refused.class, applied.outcome()).code();
   }
 
   static List<RoomChange> changes(ApplyResult applied) {

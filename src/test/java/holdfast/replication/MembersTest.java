@@ -307,6 +307,19 @@ final class MembersTest {
   }
 
   @Test
+  void theVoteOfAMemberDoesNotCountOnceItsRemovalIsInTheLog() {
+    TestServer server = TestServer.founded(3, 1);
+    server.receive(
+        2, new Replicate(2, at(1, 1), List.of(TestLog.entry(2, 2, "members 1 2 x3")), 1));
+    server.timeOut();
+    server.receive(2, new PeerMessage.VoteResponse(3, true, Optional.empty()));
+    server.receive(3, new PeerMessage.VoteResponse(3, false, Optional.empty()));
+    assertEquals(Role.CANDIDATE, server.replica().role());
+    server.receive(2, new PeerMessage.VoteResponse(3, false, Optional.empty()));
+    assertEquals(Role.PRIMARY, server.replica().role());
+  }
+
+  @Test
   void retiredServersAndMembersWithAnotherDirectoryAreNotHeard() {
     TestServer server = committedPrimary(3, 2, 3);
     assertTrue(server.replica().hears(id(2), "key2"));

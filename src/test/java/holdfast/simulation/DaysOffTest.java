@@ -3,7 +3,6 @@ package holdfast.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.replication.ReplicaSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -13,43 +12,17 @@ import org.junit.jupiter.api.Test;
 /// All servers are off for longer than log entries are kept by their age, and one of them lacks the
 /// last entries. It still gets them from the log.
 final class DaysOffTest {
-  private static final long TICK_US = 25 * Agenda.MS;
   private static final long PATIENCE_US = 100 * Agenda.SECOND;
 
   /// Longer than a server takes to look for old entries.
   private static final long AT_WORK_US = 30 * Agenda.SECOND;
 
   private static final long OFF_MS = Duration.ofDays(5).toMillis();
-  private static final long LOG_KEEP_BYTES = 1L << 30;
 
   private final World world;
 
   DaysOffTest() {
-    world = new World(new SplittableRandom(1), plan(0), new Trace(false));
-  }
-
-  private static Plan plan(int survivorTicks) {
-    return new Plan(
-        3,
-        3,
-        2,
-        1,
-        300 * Agenda.MS,
-        1_000 * Agenda.MS,
-        3_000 * Agenda.MS,
-        0,
-        TICK_US,
-        0,
-        0,
-        true,
-        LOG_KEEP_BYTES,
-        Agenda.MS,
-        0,
-        Network.Quality.PERFECT,
-        new ReplicaSettings(
-            24, 48, 4, 3, 24, 100, 100_000, 100, 20_000, 1_000_000, 1_000, survivorTicks),
-        false,
-        false);
+    world = new World(new SplittableRandom(1), Plan.calm(3, 0), new Trace(false));
   }
 
   private static void await(World world, String what, BooleanSupplier done) {
@@ -101,7 +74,7 @@ final class DaysOffTest {
 
   @Test
   void aServerThatLacksAFewEntriesCanMoveToTheTimelineOfTheLastSurvivor() {
-    World survivors = new World(new SplittableRandom(1), plan(100), new Trace(false));
+    World survivors = new World(new SplittableRandom(1), Plan.calm(3, 100), new Trace(false));
     goOnAfterDaysOff(survivors);
     survivors.crash(survivors.servers().getFirst());
     Server last = survivors.servers().get(1);

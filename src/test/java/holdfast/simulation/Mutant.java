@@ -3,20 +3,25 @@ package holdfast.simulation;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
 import com.github.difflib.patch.PatchFailedException;
+import holdfast.util.Check;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.DiagnosticCollector;
 import javax.tools.FileObject;
@@ -26,17 +31,30 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherConfig;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// A deliberate mistake: one source file as a patch makes it, compiled in memory, and the whole
-/// simulation loaded once more around it.
+/// A deliberate mistake: one source file as a patch makes it, compiled in memory, with all other
+/// classes of the project loaded once more around it. The patch's first line names the test that
+/// must fail: `Caught by: ElectionTest#aVoteSurvivesARestart`.
 final class Mutant {
-  static final Path FOLDER = Path.of("src/test/resources/mutants");
-
+  private static final Path FOLDER = Path.of("src/test/resources/mutants");
+  private static final Path TESTS = Path.of("src/test/java");
   private static final String PATCH = ".patch";
   private static final String PATH_PREFIX = "--- a/";
+  private static final Pattern CAUGHT_BY = Pattern.compile("Caught by: (\\w+)#(\\w+)");
 
-  private final String name;
-  private final LongFunction<String> judge;
+  private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+  /// Shared by all mutants, so that the libraries are opened only once.
+  private static final JavaFileManager CLASS_PATH =
+      COMPILER.getStandardFileManager(null, null, null);
+
+  private final ClassLoader classes;
 
   static {
     // The driver's library belongs to the class loader that loads it: not to a mutant's.
@@ -47,19 +65,46 @@ final class Mutant {
     }
   }
 
-  private Mutant(String name, LongFunction<String> judge) {
-    this.name = name;
-    this.judge = judge;
+  private Mutant(Map<String, byte[]> changed) {
+    this.classes = new Loader(changed);
   }
 
-  /// The patch's file name, without its ending.
-  String name() {
-    return name;
+  /// Applies the patch `name` and compiles the result.
+  static Mutant load(String name) throws IOException {
+    return new Mutant(compile(name, source(name)));
   }
 
-  /// What `seed` found wrong with it, or "".
-  String judge(long seed) {
-    return judge.apply(seed);
+  /// Loads the project's classes in the same way, but without a mistake.
+  static Mutant none() {
+    return new Mutant(Map.of());
+  }
+
+  /// Runs `test` with these classes. Returns how it failed: nothing if it passed.
+  List<Throwable> failures(TestMethod test) {
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    LauncherConfig withoutListeners =
+        LauncherConfig.builder()
+            .enableTestExecutionListenerAutoRegistration(false)
+            .enableLauncherSessionListenerAutoRegistration(false)
+            .build();
+    LauncherFactory.create(withoutListeners)
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(
+                    DiscoverySelectors.selectMethod(test.type(classes), test.method(classes)))
+                .enableImplicitConfigurationParameters(false)
+                .build(),
+            listener);
+    TestExecutionSummary summary = listener.getSummary();
+    Check.that(summary.getTestsStartedCount() > 0, "%s is not a test", test);
+    return summary.getFailures().stream().map(TestExecutionSummary.Failure::getException).toList();
+  }
+
+  /// Returns the simulation with these classes, as `SeedJudge` describes it.
+  @SuppressWarnings("unchecked")
+  LongFunction<String> simulation() throws ReflectiveOperationException {
+    return (LongFunction<String>)
+        classes.loadClass(SeedJudge.class.getName()).getConstructor().newInstance();
   }
 
   /// Every mutant's name, in order.
@@ -95,39 +140,51 @@ final class Mutant {
     }
   }
 
-  /// Applies the patch and compiles what comes of it.
-  static Mutant load(String name) throws IOException {
-    Loader loader = new Loader(compile(name, source(name)));
-    try {
-      Object judge = loader.loadClass(SeedJudge.class.getName()).getConstructor().newInstance();
-      @SuppressWarnings("unchecked")
-      LongFunction<String> typed = (LongFunction<String>) judge;
-      return new Mutant(name, typed);
-    } catch (ReflectiveOperationException e) {
-      throw new IOException(name + " cannot be loaded", e);
+  /// A test by its names, which mean the same to every class loader.
+  record TestMethod(String className, String methodName) {
+    Class<?> type(ClassLoader classes) {
+      try {
+        return classes.loadClass(className);
+      } catch (ClassNotFoundException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    Method method(ClassLoader classes) {
+      return Arrays.stream(type(classes).getDeclaredMethods())
+          .filter(method -> method.getName().equals(methodName))
+          .findFirst()
+          .orElseThrow(() -> new IllegalStateException(className + " has no test " + methodName));
     }
   }
 
-  private static Map<String, byte[]> compile(String name, Source source) throws IOException {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    DiagnosticCollector<JavaFileObject> problems = new DiagnosticCollector<>();
-    try (MemoryFiles files =
-        new MemoryFiles(compiler.getStandardFileManager(problems, null, null))) {
-      boolean compiled =
-          compiler
-              .getTask(
-                  null,
-                  files,
-                  problems,
-                  List.of("-proc:none", "-nowarn"),
-                  null,
-                  List.of(new MemorySource(source.file(), source.text())))
-              .call();
-      if (!compiled) {
-        throw new IOException(name + " does not compile: " + problems.getDiagnostics());
-      }
-      return files.classes();
+  /// Returns the test that the patch `name` names in its first line.
+  static TestMethod test(String name) throws IOException {
+    Matcher named = CAUGHT_BY.matcher(Files.readAllLines(FOLDER.resolve(name + PATCH)).getFirst());
+    if (!named.matches()) {
+      throw new IOException(name + " must begin with the line \"Caught by: SomeTest#method\"");
     }
+    List<Path> sources;
+    try (Stream<Path> files = Files.walk(TESTS)) {
+      sources = files.filter(file -> file.endsWith(named.group(1) + ".java")).toList();
+    }
+    if (sources.size() != 1) {
+      throw new IOException(name + " must name exactly one class, but found " + sources);
+    }
+    String folder = TESTS.relativize(sources.getFirst().getParent()).toString();
+    return new TestMethod(folder.replace('/', '.') + "." + named.group(1), named.group(2));
+  }
+
+  private static synchronized Map<String, byte[]> compile(String name, Source source)
+      throws IOException {
+    DiagnosticCollector<JavaFileObject> problems = new DiagnosticCollector<>();
+    MemoryFiles files = new MemoryFiles(CLASS_PATH);
+    List<String> options = List.of("-proc:none", "-nowarn");
+    List<MemorySource> sources = List.of(new MemorySource(source.file(), source.text()));
+    if (!COMPILER.getTask(null, files, problems, options, null, sources).call()) {
+      throw new IOException(name + " does not compile: " + problems.getDiagnostics());
+    }
+    return files.classes();
   }
 
   private static final class MemorySource extends SimpleJavaFileObject {

@@ -2,64 +2,51 @@ package holdfast.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Check;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A simulation that finds nothing proves nothing: each known mistake must be found.
+/// Tests that cannot fail prove nothing: each known mistake must fail the test that it names.
 final class MutantsTest {
-  private static final int MUTANTS_LEAST = 8;
+  private static final Mutant NO_MISTAKE = Mutant.none();
 
-  /// A seed means something else after any change of the code; then as many are tried.
-  private static final long OTHER_SEEDS = 150;
+  /// Failures of an invariant, and of a law of the simulation. Other exceptions are accidents.
+  private static final Set<String> OWN_ASSERTIONS =
+      Set.of(Check.Broken.class.getName(), Violation.class.getName());
 
-  static Stream<String> mutants() throws IOException {
-    return Mutant.names().stream();
+  static List<String> mutants() throws IOException {
+    return Mutant.names();
   }
 
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("mutants")
-  void aMistakeIsFound(String name) throws IOException {
-    Mutant mutant = Mutant.load(name);
-    String broken = "";
-    for (long seed : knownSeeds().getOrDefault(name, new long[0])) {
-      broken = broken.isEmpty() ? mutant.judge(seed) : broken;
-    }
-    for (long seed = 1; seed <= OTHER_SEEDS && broken.isEmpty(); seed++) {
-      broken = mutant.judge(seed);
-    }
-    assertNotEquals("", broken, name + " goes unnoticed; see test-scripts/mutants.sh");
+  void aMistakeFailsItsTest(String name) throws IOException {
+    Mutant.TestMethod test = Mutant.test(name);
+    assertEquals(List.of(), NO_MISTAKE.failures(test), test + " fails without the mistake");
+    List<Throwable> failures = Mutant.load(name).failures(test);
+    assertTrue(
+        failures.stream().anyMatch(MutantsTest::isAssertion),
+        () -> "no assertion of %s notices %s; its failures: %s".formatted(test, name, failures));
+  }
+
+  /// Compares names, because a mutant has its own classes.
+  private static boolean isAssertion(Throwable failure) {
+    return failure instanceof AssertionError
+        || OWN_ASSERTIONS.contains(failure.getClass().getName());
   }
 
   @ParameterizedTest
   @MethodSource("mutants")
   void aMistakeFitsTheSources(String name) throws IOException {
     assertNotEquals("", Mutant.source(name).text());
-  }
-
-  @Test
-  void thereAreEnoughMistakesToTry() throws IOException {
-    List<String> names = Mutant.names();
-    assertEquals(names.size(), Math.max(names.size(), MUTANTS_LEAST));
-    assertEquals(names, List.copyOf(knownSeeds().keySet()));
-  }
-
-  private static Map<String, long[]> knownSeeds() throws IOException {
-    Map<String, long[]> seeds = new TreeMap<>();
-    for (String line : Files.readAllLines(MutantSearch.KNOWN_SEEDS)) {
-      String[] words = line.split(" ", -1);
-      seeds.put(words[0], Arrays.stream(words).skip(1).mapToLong(Long::parseLong).toArray());
-    }
-    return seeds;
+    assertNotNull(Mutant.test(name).method(MutantsTest.class.getClassLoader()));
   }
 }

@@ -149,6 +149,33 @@ record Plan(
         files);
   }
 
+  /// A plan without faults, for a test that makes its own.
+  ///
+  /// @param survivorTicks as `survivor.takeover`; 0: off
+  static Plan calm(int servers, int survivorTicks) {
+    return new Plan(
+        servers,
+        servers,
+        2,
+        1,
+        300 * Agenda.MS,
+        1_000 * Agenda.MS,
+        3_000 * Agenda.MS,
+        0,
+        25 * Agenda.MS,
+        0,
+        0,
+        true,
+        ALL_BYTES,
+        Agenda.MS,
+        0,
+        Network.Quality.PERFECT,
+        new ReplicaSettings(
+            24, 48, 4, 3, 24, 100, 100_000, 100, 20_000, 1_000_000, 1_000, survivorTicks),
+        false,
+        false);
+  }
+
   static Plan drawn(RandomGenerator random, boolean files) {
     long tickUs = TICKS_US[random.nextInt(TICKS_US.length)];
     int servers = SERVERS[random.nextInt(SERVERS.length)];

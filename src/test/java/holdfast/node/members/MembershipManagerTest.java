@@ -41,6 +41,7 @@ final class MembershipManagerTest {
   private long now;
   private boolean isFrozen;
   private boolean mayFreeze;
+  private boolean rescuedWritesWait;
   private final MembershipManager members = members(core);
 
   private MembershipManager members(TestCore of) {
@@ -51,7 +52,7 @@ final class MembershipManagerTest {
         List::of,
         new ClusterClock(ONE, InstantSource.system(), () -> now),
         () -> isFrozen,
-        () -> false,
+        () -> rescuedWritesWait,
         () -> mayFreeze,
         new CommandVersions(
             ONE, CommandCodec.VERSION, () -> CommandCodec.VERSION, of.replica::membership),
@@ -141,6 +142,17 @@ final class MembershipManagerTest {
     isFrozen = false;
     mayFreeze = true;
     assertEquals(List.of(), manager.onTime(now, false), "not again while the members stay");
+  }
+
+  @Test
+  void requestsAreKeptWhileRescuedWritesWaitAlthoughAllMembersVote() throws Exception {
+    MembershipManager manager = members(TestCore.primary(ReplicaSettings.defaults()));
+    isFrozen = true;
+    mayFreeze = true;
+    rescuedWritesWait = true;
+    assertEquals(List.of(), manager.onTime(now, false));
+    rescuedWritesWait = false;
+    assertFalse(freezes(manager.onTime(now, false).getFirst()));
   }
 
   private MembershipManager lastSurvivor() {

@@ -41,6 +41,16 @@ final class ReadIndexWaitersTest {
   }
 
   @Test
+  void confirmedReadWaitsUntilItsIndexIsApplied() {
+    CompletableFuture<Void> done = read();
+    waiters.onConfirmed(1, 7);
+    waiters.onApplied(6);
+    assertFalse(done.isDone());
+    waiters.onApplied(7);
+    assertTrue(done.isDone());
+  }
+
+  @Test
   void laterReadsDoNotWaitForALostRequest() {
     CompletableFuture<Void> first = read();
     CompletableFuture<Void> second = read();

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import holdfast.replication.TestLog;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.Membership.JointMembership;
+import holdfast.replication.log.ServerId;
 import holdfast.util.Cases;
 import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
 /// Majorities, compared with a brute-force search over every index.
@@ -48,6 +51,16 @@ final class QuorumTest {
           Quorum.reached(membership, id -> (agreeing >> id.value() & 1) == 1),
           membership::toString);
     }
+  }
+
+  @Test
+  void aPendingChangeNeedsAQuorumOfEachList() {
+    Membership three = TestLog.membership(1, "1 2 3");
+    Membership four = TestLog.membership(2, "1 2 3 4");
+    ToLongFunction<ServerId> match = id -> id.value() <= 2 ? 9 : 5;
+    assertEquals(9, Quorum.index(three, match));
+    assertEquals(5, Quorum.index(new JointMembership(three, four), match));
+    assertEquals(5, Quorum.index(new JointMembership(four, three), match));
   }
 
   /// Random members, 1 to 7 of them, founded or not. Some are learners and some have no key; at

@@ -131,6 +131,17 @@ final class LogFilesTest {
   }
 
   @Test
+  void aRestartFindsTermVoteAndEntriesOfTheLastStep() throws IOException {
+    create(48 << 10);
+    HardState voted = new HardState(2, Optional.of(new ServerId(3)));
+    log.append(new HardState(1, Optional.empty()), List.of(entry(1, 1, "a")), 0);
+    log.append(voted, List.of(entry(2, 2, "b")), 1);
+    reopen();
+    assertEquals(voted, log.storedLog(CONFIGURED, 0).hardState());
+    assertEquals(new LogPosition(2, 2), log.last());
+  }
+
+  @Test
   void randomStepsCompactionsAndRestartsEqualTheModel() throws IOException {
     create(48 << 10);
     for (int i = 0; i < 400; i++) {

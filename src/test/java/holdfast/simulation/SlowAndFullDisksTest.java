@@ -1,0 +1,92 @@
+package holdfast.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.replication.Role;
+import holdfast.replication.log.LogPosition;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// `ReplicaLoop` tells other servers only what its disk has, and saves later what a full disk has
+/// refused. Five servers, without other faults than those that a test makes.
+final class SlowAndFullDisksTest {
+  private static final long PATIENCE_US = 30 * Agenda.SECOND;
+
+  /// Much longer than a round trip, and shorter than the election timeout.
+  private static final long SLOW_SYNC_US = 100 * Agenda.MS;
+
+  /// Several heartbeats, each of which is a step of the core.
+  private static final long SOME_STEPS_US = 500 * Agenda.MS;
+
+  private final World world = new World(new SplittableRandom(1), Plan.calm(5, 0), new Trace(false));
+  private ServerProcess primary;
+  private List<Server> backups;
+
+  @BeforeEach
+  void foundACluster() {
+    world.servers().forEach(world::start);
+    await(
+        "a cluster is founded",
+        () -> world.servers().stream().allMatch(server -> server.disk().clusterId().isPresent()));
+    run(SOME_STEPS_US);
+    primary = world.primary().orElseThrow();
+    backups = world.servers().stream().filter(server -> role(server) == Role.BACKUP).toList();
+  }
+
+  private static Role role(Server server) {
+    return server.process().orElseThrow().replica().role();
+  }
+
+  private void await(String what, BooleanSupplier done) {
+    assertTrue(world.agenda().runUntil(done, world.agenda().now() + PATIENCE_US), what);
+  }
+
+  private void run(long us) {
+    world.agenda().runUntil(world.agenda().now() + us);
+  }
+
+  @Test
+  void anEntryIsCommittedOnlyAfterSlowBackupsHaveSyncedIt() {
+    backups.forEach(backup -> backup.setSlowUs(SLOW_SYNC_US));
+    long index = primary.replica().last().index() + 1;
+    world.newClient();
+    await("a write is committed", () -> primary.replica().commitIndex() >= index);
+    LogPosition entry = primary.entry(index).position();
+    assertTrue(backups.stream().filter(backup -> backup.disk().holdsForSure(entry)).count() >= 2);
+  }
+
+  @Test
+  void entriesThatAFullDiskRefusedAreSavedOnceThereIsSpace() {
+    Server full = backups.getFirst();
+    ServerProcess process = full.process().orElseThrow();
+    full.setDiskFull(true);
+    Client client = world.newClient();
+    await(
+        "an entry is not saved", () -> process.replica().last().index() > full.disk().lastIndex());
+    LogPosition unsaved = process.replica().last();
+    client.stop();
+    run(SOME_STEPS_US);
+    full.setDiskFull(false);
+    await("the entry is saved", () -> full.disk().holdsForSure(unsaved));
+  }
+
+  @Test
+  void aTermThatAFullDiskRefusedIsSavedOnceThereIsSpace() {
+    Server full = backups.getFirst();
+    ServerProcess process = full.process().orElseThrow();
+    long term = primary.replica().term();
+    full.setDiskFull(true);
+    world.crash(world.server(primary.id()));
+    await("the others elect a primary", () -> world.primary().isPresent());
+    run(SOME_STEPS_US);
+    assertEquals(term, full.disk().hardState().term());
+    LogPosition opening = world.primary().orElseThrow().replica().last();
+    full.setDiskFull(false);
+    await("the new term's entry is saved", () -> full.disk().holdsForSure(opening));
+    assertEquals(process.replica().term(), full.disk().hardState().term());
+  }
+}
