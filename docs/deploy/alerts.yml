@@ -90,7 +90,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: There is no backup of the last 26 hours. The servers' logs say why; `status` names the reason, too.
+          summary: There is no complete backup of the last 26 hours. The servers' logs say why; `status` names the reason, too.
           runbook: docs/OPERATING.md#backups
 
       - alert: HoldfastWarning

@@ -9,6 +9,7 @@ import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
+import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.console.TerminalWriter;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
@@ -19,6 +20,7 @@ import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.FileOwner;
 import holdfast.util.StandardOutput;
 import java.io.EOFException;
 import java.io.IOException;
@@ -97,6 +99,10 @@ final class BackupCommand extends ConfiguredCommand {
       throw new IOException(file + " already exists: choose another name");
     }
     ServerConfig config = options.load();
+    Optional<Path> dailyFolder = config.backups().map(BackupConfig::folder);
+    if (dailyFolder.isPresent()) {
+      checkFilesFolder(dailyFolder.get());
+    }
     List<Member> sources = sources(config);
     if (sources.isEmpty()) {
       say(
@@ -126,7 +132,30 @@ final class BackupCommand extends ConfiguredCommand {
               .formatted(sources.getFirst().id()));
       return ExitStatus.FAILED;
     }
+    if (dailyFolder.isPresent() && isIn(dailyFolder.get(), file)) {
+      // The servers read it, to know which of the folder's files to keep.
+      FileOwner.inherit(file);
+    }
     return downloadFiles(config, sources, file);
+  }
+
+  /// Refuses to add to the files of the daily backups what the servers could not open.
+  private void checkFilesFolder(Path dailyFolder) throws IOException {
+    if (filesFolder.isPresent()
+        && filesFolder.get().endsWith(FileDirectory.NAME)
+        && isIn(dailyFolder, filesFolder.get())) {
+      String owner = Files.getOwner(dailyFolder).getName();
+      if (!owner.equals(System.getProperty("user.name"))) {
+        throw new IOException(
+            "%s has the files of the daily backups, which belong to %s: leave out --files, or run the command with `sudo -u %2$s`"
+                .formatted(filesFolder.get(), owner));
+      }
+    }
+  }
+
+  private static boolean isIn(Path folder, Path file) throws IOException {
+    Path parent = file.toAbsolutePath().getParent();
+    return Files.exists(folder) && Files.exists(parent) && Files.isSameFile(folder, parent);
   }
 
   /// Asks the server that is copied: it answers when it has applied every write before the stop.

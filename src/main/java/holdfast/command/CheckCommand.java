@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.chat.model.StoredFile;
 import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
@@ -12,6 +13,8 @@ import holdfast.operate.OperatorClient;
 import holdfast.operate.RestoreTrial;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.BackupFiles;
+import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The `check` command: checks the tables of all servers and compares them, or tries out a backup.
@@ -33,8 +37,10 @@ import picocli.CommandLine.Parameters;
       "",
       "Servers stay available; they are checked one after the other. One that does not answer is skipped.",
       "With FILE, it starts a server with the backup, on free ports and in a temporary folder beside "
-          + "FILE, checks its tables, and deletes the folder. It needs as much room as FILE takes.",
-      "Exit status: 0 all that answer are intact and equal, 1 not, 4 the backup cannot be used.",
+          + "FILE, checks its tables, and deletes the folder. It needs as much room as FILE takes. "
+          + "It also verifies the file of every message.",
+      "Exit status: 0 all that answer are intact and equal, 1 not, or the backup lacks files, "
+          + "4 the backup cannot be used.",
       "Examples: check        check monday.backup"
     },
     mixinStandardHelpOptions = true)
@@ -42,6 +48,13 @@ final class CheckCommand extends ConfiguredCommand {
 
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "A backup.")
   private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--files",
+      paramLabel = "FOLDER",
+      description =
+          "The backup's files, if they are neither in FILE.files nor in files beside FILE.")
+  private Optional<Path> filesFolder = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
@@ -57,7 +70,31 @@ final class CheckCommand extends ConfiguredCommand {
         faults.isEmpty()
             ? "a server started with it and found its tables intact; nothing of the trial is left"
             : "a server started with it, but its tables have faults: keep another backup");
-    return faults.isEmpty() ? 0 : ExitStatus.REFUSED;
+    if (!faults.isEmpty()) {
+      return ExitStatus.REFUSED;
+    }
+    return hasAllFiles(file) ? 0 : ExitStatus.FAILED;
+  }
+
+  /// Verifies the files that a backup names, where `restore` would look for them.
+  private boolean hasAllFiles(Path backup) throws IOException {
+    List<FileDirectory> places = new ArrayList<>(BackupFiles.placesOf(backup));
+    filesFolder.map(FileDirectory::new).ifPresent(places::addFirst);
+    List<StoredFile> named = BackupFiles.namedBy(backup);
+    int missing = BackupFiles.missing(named, places).size();
+    if (missing > 0) {
+      say(
+          "incomplete: %d of %d files are missing or damaged in %s. If they are elsewhere, add --files FOLDER"
+              .formatted(
+                  missing,
+                  named.size(),
+                  places.stream()
+                      .map(place -> place.folder().toString())
+                      .collect(Collectors.joining(" and "))));
+    } else if (!named.isEmpty()) {
+      say("%d of %1$d files are intact".formatted(named.size()));
+    }
+    return missing == 0;
   }
 
   private int compare() throws Exception {

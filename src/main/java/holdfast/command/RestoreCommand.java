@@ -221,8 +221,7 @@ final class RestoreCommand extends ConfiguredCommand {
       if (Files.isDirectory(source)) {
         from.add(FileDirectory.in(source));
       } else {
-        from.add(BackupFiles.beside(source));
-        from.add(FileDirectory.in(source.toAbsolutePath().getParent()));
+        from.addAll(BackupFiles.placesOf(source));
       }
     }
     made.putAside().forEach(old -> from.add(FileDirectory.in(old)));

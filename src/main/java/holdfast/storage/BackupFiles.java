@@ -7,6 +7,7 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import java.io.IOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,8 +26,31 @@ public final class BackupFiles {
         backup.resolveSibling(backup.getFileName() + "." + FileDirectory.NAME));
   }
 
+  /// The folders in which the files of `backup` may be: its own, and that of the daily backups.
+  public static List<FileDirectory> placesOf(Path backup) {
+    return List.of(beside(backup), FileDirectory.in(backup.toAbsolutePath().getParent()));
+  }
+
+  /// Returns those of `files` of which no source has an intact copy. Reads every copy that counts.
+  public static List<StoredFile> missing(List<StoredFile> files, List<FileDirectory> sources)
+      throws IOException {
+    List<StoredFile> missing = new ArrayList<>();
+    for (StoredFile file : files) {
+      boolean isThere = false;
+      for (FileDirectory source : sources) {
+        isThere = isThere || source.isIntact(file);
+      }
+      if (!isThere) {
+        missing.add(file);
+      }
+    }
+    return missing;
+  }
+
   /// The files of the messages in a database that no server uses.
   public static List<StoredFile> namedBy(Path database) throws IOException {
+    // SQLite would not say why it cannot open the file.
+    database.getFileSystem().provider().checkAccess(database, AccessMode.READ);
     try (Sqlite sqlite = Sqlite.openUntouched(database, CACHE_KIB)) {
       if (sqlite.number("SELECT count(*) FROM sqlite_master WHERE name = 'file'") == 0) {
         return List.of();

@@ -72,6 +72,26 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void checkFailsForABackupWhoseFilesAreMissingOrDamaged() throws Exception {
+    String backup = folder.resolve("monday.backup").toString();
+    String id;
+    try (TestServers servers = TestServers.start(folder, 1);
+        RawClient client = servers.client(1)) {
+      TestServers.Person alice = servers.person("alice");
+      client.ok("LOGIN", TestServers.credentials(alice.name()));
+      id = FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
+      assertEquals(0, run(folder, "backup", backup), printed::toString);
+    }
+    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
+    Path moved = Files.move(Path.of(backup + ".files"), elsewhere.resolve("files"));
+    assertEquals(1, run(folder, "check", backup), printed::toString);
+    assertTrue(printed.toString().contains("incomplete: 1 of 1 files"), printed::toString);
+    assertEquals(0, run(folder, "check", backup, "--files=" + moved), printed::toString);
+    Files.write(FileClient.copyIn(elsewhere, id).orElseThrow(), new byte[1_000]);
+    assertEquals(1, run(folder, "check", backup, "--files=" + moved), printed::toString);
+  }
+
+  @Test
   void aBackupIsRestoredAtTheFirstAttemptAndLaterMessagesAreNamedBefore() throws Exception {
     Path machine = Files.createDirectories(folder.resolve("old"));
     String backup = folder.resolve("monday.backup").toString();

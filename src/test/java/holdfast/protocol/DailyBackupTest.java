@@ -1,14 +1,18 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.operate.RestoreTrial;
 import holdfast.storage.snapshot.StateFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,13 +56,7 @@ final class DailyBackupTest {
 
   @Test
   void theBackupGetsTheFilesOfMessagesAndLosesThoseThatNoBackupNames() throws Exception {
-    String id;
-    try (TestServers servers = TestServers.start(folder, 1)) {
-      TestServers.Person alice = servers.person("alice");
-      try (RawClient client = servers.as(alice, 1)) {
-        id = FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
-      }
-    }
+    String id = sendPicture();
     Path backups = folder.resolve("backups");
     Path shard = Files.createDirectories(backups.resolve("files/00"));
     Path outdated =
@@ -71,5 +69,70 @@ final class DailyBackupTest {
       }
     }
     assertTrue(FileClient.copyIn(backups, id).isPresent());
+  }
+
+  @Test
+  void aBackupThatLacksFilesSaysSoAcrossRestartsUntilItHasThem() throws Exception {
+    String id = sendPicture();
+    Path original = FileClient.copyIn(folder.resolve("data/server-1"), id).orElseThrow();
+    Path away = Files.move(original, folder.resolve("away"));
+    for (int start = 0; start < 2; start++) {
+      try (TestServers servers = startWithBackups();
+          RawClient client = servers.client(1)) {
+        await().until(() -> warning(client).contains(".incomplete.backup lacks 1 files"));
+        assertEquals(0, lastBackup(client));
+      }
+    }
+    Path backups = folder.resolve("backups");
+    List<Path> incomplete = files(backups);
+    assertEquals(1, incomplete.size(), incomplete.toString());
+
+    Files.move(away, original);
+    try (TestServers servers = startWithBackups();
+        RawClient client = servers.client(1)) {
+      await().until(() -> lastBackup(client) > 0 && !warning(client).contains("backup"));
+    }
+    Path complete = Path.of(incomplete.getFirst().toString().replace(".incomplete.", "."));
+    assertEquals(Set.of(complete, backups.resolve("files")), Set.copyOf(files(backups)));
+    assertTrue(FileClient.copyIn(backups, id).isPresent());
+  }
+
+  @Test
+  void anUnreadableBackupOfSomebodyElseKeepsAllFilesAndDoesNotSpoilTheDailyOne() throws Exception {
+    String id = sendPicture();
+    Path backups = folder.resolve("backups");
+    Path shard = Files.createDirectories(backups.resolve("files/00"));
+    Path perhapsNamed =
+        Files.writeString(shard.resolve("0".repeat(32) + "-2-1-" + "0".repeat(64)), "x");
+    Files.writeString(backups.resolve("monday.backup"), "no database");
+    try (TestServers servers = startWithBackups();
+        RawClient client = servers.client(1)) {
+      await().until(() -> lastBackup(client) > 0 && warning(client).contains("monday.backup"));
+      assertFalse(warning(client).contains("lacks files"));
+    }
+    assertTrue(FileClient.copyIn(backups, id).isPresent());
+    assertTrue(Files.exists(perhapsNamed));
+  }
+
+  /// Leaves the data of one server with a picture. Returns the picture's id.
+  private String sendPicture() throws Exception {
+    try (TestServers servers = TestServers.start(folder, 1)) {
+      TestServers.Person alice = servers.person("alice");
+      try (RawClient client = servers.as(alice, 1)) {
+        return FileClient.send(client, "@" + alice.name(), FileClient.picture(1_000));
+      }
+    }
+  }
+
+  private TestServers startWithBackups() throws Exception {
+    return TestServers.start(folder, 1, "backup.dir=backups");
+  }
+
+  private static String warning(RawClient client) throws IOException {
+    return client.ok("STATUS", "{}").path("warning").asString("");
+  }
+
+  private static long lastBackup(RawClient client) throws IOException {
+    return client.ok("STATUS", "{}").path("servers").path(0).path("last_backup").asLong(0);
   }
 }

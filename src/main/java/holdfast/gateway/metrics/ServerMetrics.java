@@ -258,7 +258,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_backup_timestamp_seconds",
-        "When the newest daily backup of this server was begun; 0: there is none",
+        "When the newest complete daily backup of this server was begun; 0: there is none",
         value ->
             from.stats()
                 .flatMap(ServerStats::lastBackup)

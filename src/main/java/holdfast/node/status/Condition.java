@@ -127,7 +127,7 @@ public sealed interface Condition {
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Condition {
     @Override
     public String text() {
-      return "the backup %s lacks %d files, which server %s has not fetched yet"
+      return "the backup %s lacks %d files, which server %s does not have: it adds them when it gets them, and the backup is made again until one is complete"
           .formatted(backup, files, server);
     }
   }
@@ -136,6 +136,15 @@ public sealed interface Condition {
     @Override
     public String text() {
       return "the backup %s lacks files: %s".formatted(backup, reason);
+    }
+  }
+
+  /// Old backups, or the files that only they name, could not be deleted.
+  record BackupsNotPruned(ServerId server, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "server %s could not delete old backups or their files, and tries again after its next backup: %s"
+          .formatted(server, reason);
     }
   }
 
@@ -148,8 +157,8 @@ public sealed interface Condition {
     public String text() {
       return "%s: one is due daily at %02d:00 UTC; the servers' logs say why there is none"
           .formatted(
-              age.map(old -> "the last backup is %d h old".formatted(old.toHours()))
-                  .orElse("there is no backup"),
+              age.map(old -> "the last complete backup is %d h old".formatted(old.toHours()))
+                  .orElse("there is no complete backup"),
               hour);
     }
   }

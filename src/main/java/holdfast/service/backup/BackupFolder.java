@@ -1,19 +1,22 @@
 package holdfast.service.backup;
 
+import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,18 +24,22 @@ import java.util.stream.Stream;
 
 /// The folder of the backups made by the clock. Their names tell when they were begun, so that the
 /// newest one is found after a restart, and by other servers that share the folder.
+///
+/// A backup's name ends with `.incomplete.backup` until `files/` has every file that it names. So
+/// that state survives a crash, and operators and other servers see it.
 final class BackupFolder {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private static final String SUFFIX = ".backup";
+  private static final String INCOMPLETE_SUFFIX = ".incomplete" + SUFFIX;
 
   private final Path folder;
   private final String prefix;
   private final int keep;
 
-  /// A backup.
-  private record Found(Path file, Instant begun) {}
+  /// A daily backup.
+  record Backup(Path file, Instant begun, boolean isComplete) {}
 
   BackupFolder(BackupConfig config, String clusterName) {
     this.folder = config.folder();
@@ -40,23 +47,36 @@ final class BackupFolder {
     this.keep = config.keep();
   }
 
-  /// The file of a backup that begins at `time`.
-  Path file(Instant time) {
-    return folder.resolve(prefix + TIME.format(time) + SUFFIX);
+  /// Names a backup that begins at `time`. It has no files yet.
+  Backup begin(Instant time) {
+    return new Backup(file(time, INCOMPLETE_SUFFIX), time, false);
   }
 
-  /// The file of a backup that is not complete yet.
+  /// The file of `backup` once it is complete.
+  Path completeName(Backup backup) {
+    return file(backup.begun(), SUFFIX);
+  }
+
+  private Path file(Instant time, String suffix) {
+    return folder.resolve(prefix + TIME.format(time) + suffix);
+  }
+
+  /// The file to which `server` copies the database before it is verified.
   Path draft(String server) {
     return folder.resolve(prefix + "server-" + server + ".part");
   }
 
-  /// When the newest backup was begun.
-  Optional<Instant> newest() throws IOException {
-    return newestFirst().stream().map(Found::begun).findFirst();
+  /// Refuses a folder that is another one for this process than for the operator.
+  void checkVisible() throws IOException {
+    Optional<String> refusal = SystemdMounts.ofThisProcess().refusal(folder);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
   }
 
   /// Creates the folder if only itself is missing: more would hide that a disk is not mounted.
   void create() throws IOException {
+    checkVisible();
     if (!Files.isDirectory(folder)) {
       try {
         OwnerOnly.createDirectory(folder);
@@ -69,47 +89,73 @@ final class BackupFolder {
     }
   }
 
-  /// Deletes all but the newest backups.
-  void prune() throws IOException {
-    for (Found old : newestFirst().stream().skip(keep).toList()) {
-      Files.deleteIfExists(old.file());
-    }
-  }
-
-  /// Adds the uploaded files that `backup` names to `files/`, which all backups of the folder
-  /// share, and deletes those that no backup names any more. Returns how many `uploads` lacks.
-  int addUploads(Path backup, FileDirectory uploads) throws IOException {
-    FileDirectory kept = FileDirectory.in(folder);
-    int missing = BackupFiles.collect(BackupFiles.namedBy(backup), List.of(uploads), kept).size();
-    try (Stream<Path> files = Files.list(folder)) {
-      // Also those of other clusters, and those that were made by hand.
-      BackupFiles.prune(kept, files.filter(file -> file.toString().endsWith(SUFFIX)).toList());
+  /// Adds the files that an incomplete backup names to `files/`, which all backups of the folder
+  /// share, and renames the backup if it has them all. Returns how many it still lacks.
+  int complete(Backup backup, FileDirectory uploads) throws IOException {
+    List<StoredFile> named = BackupFiles.namedBy(backup.file());
+    int missing = BackupFiles.collect(named, List.of(uploads), FileDirectory.in(folder)).size();
+    if (missing == 0) {
+      Files.move(backup.file(), completeName(backup), StandardCopyOption.ATOMIC_MOVE);
+      DataDirectory.sync(folder);
     }
     return missing;
   }
 
-  private List<Found> newestFirst() throws IOException {
+  /// Deletes all but the newest backups, and then the files that no backup names. Incomplete
+  /// backups that were made again do not count, so that they do not displace those of earlier days.
+  ///
+  /// @param due when the newest backup was due
+  void prune(Instant due) throws IOException {
+    int kept = 0;
+    for (Backup backup : newestFirst()) {
+      boolean isRepeated = kept > 0 && !backup.isComplete() && !backup.begun().isBefore(due);
+      if (isRepeated || kept == keep) {
+        Files.deleteIfExists(backup.file());
+      } else {
+        kept++;
+      }
+    }
+    BackupFiles.prune(FileDirectory.in(folder), usersOfFiles());
+  }
+
+  /// The backups that may use `files/`: also those of other clusters, and those made by hand. One
+  /// that belongs to another user is left out if it has a folder of its own.
+  private List<Path> usersOfFiles() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .filter(file -> file.toString().endsWith(SUFFIX))
+          .filter(file -> Files.isReadable(file) || !hasOwnFiles(file))
+          .toList();
+    }
+  }
+
+  private static boolean hasOwnFiles(Path backup) {
+    return Files.isDirectory(BackupFiles.beside(backup).folder());
+  }
+
+  /// The daily backups of this cluster.
+  List<Backup> newestFirst() throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    List<Found> all = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
-      files.forEach(file -> begun(file).ifPresent(time -> all.add(new Found(file, time))));
+      return files
+          .flatMap(file -> parse(file).stream())
+          .sorted(Comparator.comparing(Backup::begun).thenComparing(Backup::isComplete).reversed())
+          .toList();
     }
-    all.sort((a, b) -> b.begun().compareTo(a.begun()));
-    return all;
   }
 
-  private Optional<Instant> begun(Path file) {
+  private Optional<Backup> parse(Path file) {
     String name = file.getFileName().toString();
-    if (!name.startsWith(prefix)
-        || !name.endsWith(SUFFIX)
-        || name.length() < prefix.length() + SUFFIX.length()) {
+    boolean isComplete = !name.endsWith(INCOMPLETE_SUFFIX);
+    int end = name.length() - (isComplete ? SUFFIX : INCOMPLETE_SUFFIX).length();
+    if (!name.startsWith(prefix) || !name.endsWith(SUFFIX) || end < prefix.length()) {
       return Optional.empty();
     }
-    String time = name.substring(prefix.length(), name.length() - SUFFIX.length());
     try {
-      return Optional.of(LocalDateTime.parse(time, TIME).toInstant(ZoneOffset.UTC));
+      LocalDateTime begun = LocalDateTime.parse(name.substring(prefix.length(), end), TIME);
+      return Optional.of(new Backup(file, begun.toInstant(ZoneOffset.UTC), isComplete));
     } catch (DateTimeException e) {
       // Somebody else's file.
       return Optional.empty();

@@ -41,7 +41,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
 
   /// Whether this server should begin a backup now.
   ///
-  /// @param last when the newest backup in its own folder was begun; 0: there is none
+  /// @param last when the newest complete backup in its own folder was begun; 0: there is none
   /// @param suspects see `SnapshotManager.suspects`
   boolean isOurTurn(
       long now,
@@ -67,6 +67,12 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
         .forEach(row -> turns.add(row.serverId()));
     int turn = turns.indexOf(self.toString());
     return turn >= 0 && now - Math.max(due, upSince) >= turn * TURN_MS;
+  }
+
+  /// Whether a backup that lacks files may still get them. After a turn it is made again, since its
+  /// files may have been deleted with their messages.
+  boolean waitsForFiles(long now, long begun) {
+    return begun >= due(now) && now - begun < TURN_MS;
   }
 
   /// When the newest backup that is known was begun; 0: there is none.

@@ -8,6 +8,7 @@ import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.service.backup.BackupFolder.Backup;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.SnapshotStore;
@@ -24,19 +25,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes backups by the clock, on a thread of its own, when `BackupSchedule` says so. A backup that
-/// fails costs the server nothing; it is tried again.
+/// fails costs the server nothing; it is tried again. One that lacks files does not count: it gets
+/// them as this server fetches them, and otherwise the next server in turn makes another.
 public final class ScheduledBackups {
   private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
   private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
 
-  /// How often the folder is read again: somebody may have deleted or added files.
+  /// How often the folder is read again, and an incomplete backup gets the files that have arrived.
   private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
   private static final Duration RETRY_AFTER = Duration.ofMinutes(10);
@@ -49,10 +52,18 @@ public final class ScheduledBackups {
   /// Held while the store is read.
   private final Semaphore reading = new Semaphore(1);
 
-  /// When the newest backup in the folder was begun, ms since the epoch; 0: there is none.
+  /// When the newest complete backup in the folder was begun, ms since the epoch; 0: there is none.
   private volatile long last;
 
-  private volatile Optional<Condition> failure = Optional.empty();
+  /// The newest backup in the folder, if it is incomplete.
+  private Optional<Backup> incomplete = Optional.empty();
+
+  // Warnings: about the folder and the last attempt, about `incomplete`, and about the last
+  // pruning.
+  private final AtomicReference<Optional<Condition>> failure = noWarning();
+  private final AtomicReference<Optional<Condition>> lackOfFiles = noWarning();
+  private final AtomicReference<Optional<Condition>> notPruned = noWarning();
+
   private Optional<Workers.Worker> worker = Optional.empty();
 
   /// @param config empty: this server makes no backups by the clock
@@ -66,8 +77,8 @@ public final class ScheduledBackups {
     folder.ifPresent(this::look);
   }
 
-  /// When the newest backup in this server's folder was begun, ms since the epoch; 0: there is
-  /// none; empty: it makes none. For any thread.
+  /// When the newest complete backup in this server's folder was begun, ms since the epoch; 0:
+  /// there is none; empty: it makes none. For any thread.
   public Optional<Long> last() {
     return folder.map(_ -> last);
   }
@@ -102,15 +113,27 @@ public final class ScheduledBackups {
     if (folder.isEmpty()) {
       return List.of();
     }
-    return Stream.concat(
-            failure.stream(), schedule.warning(clock.millis(), last, view.servers()).stream())
+    return Stream.of(
+            failure.get(),
+            lackOfFiles.get(),
+            notPruned.get(),
+            schedule.warning(clock.millis(), last, view.servers()))
+        .flatMap(Optional::stream)
         .map(Condition::text)
         .toList();
   }
 
   private void look(BackupFolder found) {
     try {
-      last = found.newest().map(Instant::toEpochMilli).orElse(0L);
+      found.checkVisible();
+      List<Backup> all = found.newestFirst();
+      incomplete = all.stream().findFirst().filter(newest -> !newest.isComplete());
+      last =
+          all.stream()
+              .filter(Backup::isComplete)
+              .mapToLong(backup -> backup.begun().toEpochMilli())
+              .max()
+              .orElse(0);
     } catch (IOException e) {
       onFailure(e);
     }
@@ -118,12 +141,18 @@ public final class ScheduledBackups {
 
   private void onFailure(Exception cause) {
     String reason = cause instanceof IOException e ? FileOwner.sentence(e) : cause.getMessage();
-    warn(new Condition.BackupFailed(self, RETRY_AFTER, reason));
+    warn(failure, new Condition.BackupFailed(self, RETRY_AFTER, reason));
   }
 
-  private void warn(Condition condition) {
-    failure = Optional.of(condition);
-    log.warn(condition.text());
+  private static AtomicReference<Optional<Condition>> noWarning() {
+    return new AtomicReference<>(Optional.empty());
+  }
+
+  /// Sets a warning, and logs it unless it was set already.
+  private static void warn(AtomicReference<Optional<Condition>> warning, Condition condition) {
+    if (!warning.getAndSet(Optional.of(condition)).equals(Optional.of(condition))) {
+      log.warn(condition.text());
+    }
   }
 
   private final class Watch implements Workers.Work {
@@ -132,7 +161,7 @@ public final class ScheduledBackups {
     private final SnapshotStore snapshots;
     private final FileDirectory uploads;
     private final Supplier<List<ServerId>> suspects;
-    private long lookedNanos = System.nanoTime();
+    private long lookDueNanos = System.nanoTime();
 
     Watch(
         BackupFolder files,
@@ -149,9 +178,10 @@ public final class ScheduledBackups {
 
     @Override
     public long step() throws InterruptedException {
-      if (System.nanoTime() - lookedNanos >= LOOK_EVERY.toNanos()) {
+      if (System.nanoTime() - lookDueNanos >= 0) {
         look(files);
-        lookedNanos = System.nanoTime();
+        completeNewest();
+        lookDueNanos = System.nanoTime() + LOOK_EVERY.toNanos();
       }
       if (!isOurTurn()) {
         return CHECK_EVERY.toNanos();
@@ -173,38 +203,65 @@ public final class ScheduledBackups {
     private boolean isOurTurn() {
       ClusterView view = views.current();
       Optional<String> primary = ClusterViews.name(view.primary());
+      long now = clock.millis();
       return view.clusterId().isPresent()
-          && schedule.isOurTurn(clock.millis(), last, primary, view.servers(), suspects.get());
+          && incomplete
+              .filter(backup -> schedule.waitsForFiles(now, backup.begun().toEpochMilli()))
+              .isEmpty()
+          && schedule.isOurTurn(now, last, primary, view.servers(), suspects.get());
     }
 
     private void make() throws InterruptedException, IOException, StoreException {
-      Instant begun = clock.instant();
       long begunNanos = System.nanoTime();
-      Path file = files.file(begun);
+      Backup backup = files.begin(clock.instant());
       files.create();
-      StateFile made = copy(file);
-      failure = Optional.empty();
-      last = begun.toEpochMilli();
+      StateFile made = copy(backup.file());
+      failure.set(Optional.empty());
       log.info(
-          "backup {}: {} accounts and {} messages, verified, in {}",
-          file,
+          "daily backup: copied and verified {} accounts and {} messages in {}",
           made.accounts(),
           made.messages(),
           Durations.text(System.nanoTime() - begunNanos));
-      files.prune();
-      addUploads(file);
+      incomplete = Optional.of(backup);
+      completeNewest();
+      prune(backup);
     }
 
-    /// The database is backed up by now, so a failure here is reported and not retried: the next
-    /// backup adds what is missing.
-    private void addUploads(Path backup) {
+    /// Adds this server's files to an incomplete backup. Warns about the rest, unless any server
+    /// has a newer backup that is complete.
+    private void completeNewest() {
+      long newestComplete = BackupSchedule.newest(last, views.current().servers());
+      Optional<Condition> lack =
+          incomplete.flatMap(backup ->
+              complete(backup).filter(_ -> backup.begun().toEpochMilli() > newestComplete));
+      lack.ifPresentOrElse(
+          condition -> warn(lackOfFiles, condition), () -> lackOfFiles.set(Optional.empty()));
+    }
+
+    /// Returns why the backup is still incomplete, or empty.
+    private Optional<Condition> complete(Backup backup) {
       try {
-        int missing = files.addUploads(backup, uploads);
+        int missing = files.complete(backup, uploads);
         if (missing > 0) {
-          warn(new Condition.BackupLacksFiles(self, backup, missing));
+          return Optional.of(new Condition.BackupLacksFiles(self, backup.file(), missing));
         }
+        log.info("daily backup: {} is complete", files.completeName(backup));
+        look(files);
+        return Optional.empty();
       } catch (IOException e) {
-        warn(new Condition.BackupFilesFailed(self, backup, FileOwner.sentence(e)));
+        // A server that shares the folder may have completed it at the same time.
+        look(files);
+        return incomplete.map(
+            still -> new Condition.BackupFilesFailed(self, still.file(), FileOwner.sentence(e)));
+      }
+    }
+
+    private void prune(Backup made) {
+      try {
+        files.prune(Instant.ofEpochMilli(schedule.due(made.begun().toEpochMilli())));
+        notPruned.set(Optional.empty());
+      } catch (IOException e) {
+        warn(notPruned, new Condition.BackupsNotPruned(self, FileOwner.sentence(e)));
       }
     }
 

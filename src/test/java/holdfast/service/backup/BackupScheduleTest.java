@@ -73,6 +73,14 @@ final class BackupScheduleTest {
   }
 
   @Test
+  void anIncompleteBackupIsMadeAgainAfterATurnOrWhenTheNextIsDue() {
+    long begun = at("2026-12-22T03:00:00Z");
+    assertTrue(of(2).waitsForFiles(at("2026-12-22T04:59:59Z"), begun));
+    assertFalse(of(2).waitsForFiles(at("2026-12-22T05:00:00Z"), begun));
+    assertFalse(of(2).waitsForFiles(begun, at("2026-12-22T02:30:00Z")));
+  }
+
+  @Test
   void serverWhoseRowsDifferComesLast() {
     List<ServerStatus> servers = allWith(YESTERDAY);
     List<ServerId> suspects = List.of(new ServerId(2));
@@ -96,11 +104,11 @@ final class BackupScheduleTest {
     assertEquals(Optional.empty(), of(1).warning(at("2026-12-22T05:00:00Z"), 0, servers));
     assertEquals(
         Optional.of(
-            "the last backup is 30 h old: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
+            "the last complete backup is 30 h old: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
         of(1).warning(at("2026-12-22T09:30:00Z"), 0, servers).map(Condition::text));
     assertEquals(
         Optional.of(
-            "there is no backup: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
+            "there is no complete backup: one is due daily at 03:00 UTC; the servers' logs say why there is none"),
         of(1).warning(at("2026-12-22T09:30:00Z"), 0, allWith(0)).map(Condition::text));
   }
 }

@@ -1,0 +1,34 @@
+package holdfast.service.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.config.ServerConfig.BackupConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which daily backups are kept.
+final class BackupFolderTest {
+  @TempDir Path folder;
+
+  @Test
+  void repeatedIncompleteBackupsDoNotDisplaceThoseOfEarlierDays() throws IOException {
+    Path newest = Files.createFile(folder.resolve("chat-20261222-070000.incomplete.backup"));
+    Files.createFile(folder.resolve("chat-20261222-050000.incomplete.backup"));
+    Files.createFile(folder.resolve("chat-20261222-030000.incomplete.backup"));
+    Path yesterday = Files.createFile(folder.resolve("chat-20261221-230000.incomplete.backup"));
+    Path before = Files.createFile(folder.resolve("chat-20261220-030000.backup"));
+    Files.createFile(folder.resolve("chat-20261219-030000.backup"));
+    BackupFolder backups = new BackupFolder(new BackupConfig(folder, 3, 3), "chat");
+
+    backups.prune(Instant.parse("2026-12-22T03:00:00Z"));
+
+    assertEquals(
+        List.of(newest, yesterday, before),
+        backups.newestFirst().stream().map(BackupFolder.Backup::file).toList());
+  }
+}
