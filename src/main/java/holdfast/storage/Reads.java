@@ -32,6 +32,7 @@ import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.storage.chat.VerifiedMessages;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.SearchFile;
@@ -232,7 +233,7 @@ public final class Reads {
   }
 
   public Optional<RoomMember> member(long room, long account) {
-    return read(main -> new ChatRows(main).member(room, account));
+    return read(main -> new ChatRows(main).verifiedMember(room, account));
   }
 
   /// The rooms of `account`, ascending.
@@ -262,7 +263,13 @@ public final class Reads {
   }
 
   public Optional<Message> message(long id) {
-    return read(main -> new ChatRows(main).message(id));
+    return indexed((main, rows) -> new VerifiedMessages(main, rows).withId(id));
+  }
+
+  /// The message that the file `id` was sent with; a tombstone if it is deleted.
+  public Optional<Message> messageWithFile(String id) {
+    return indexed((main, rows) ->
+        new FileRows(main).message(id).filter(new VerifiedMessages(main, rows)::isConfirmed));
   }
 
   /// See `PushReads.after`. `upToId` is at most `appliedId`, so this hurries no transaction.
@@ -349,11 +356,15 @@ public final class Reads {
     checkLimit(limit);
     awaitAnnounced();
     return onReader(reader -> {
-      SearchReads search = new SearchReads(reader.main, reader.search);
       try {
-        return reader.search.inSnapshot(() ->
-            reader.main.inSnapshot(
-                () -> search.search(account, query, conversation, before, limit)));
+        return reader.search.inSnapshot(() -> {
+          long searched = SearchReads.searchedId(reader.search);
+          return index.read(
+              reader.main,
+              rows ->
+                  new SearchReads(reader.main, rows, reader.search)
+                      .search(searched, account, query, conversation, before, limit));
+        });
       } catch (DiskFailedException e) {
         SearchFile.condemnIfDamaged(reader.search.file(), e);
         throw e;
@@ -469,8 +480,7 @@ public final class Reads {
   /// page may be empty and still have `more`.
   public ExportPage exported(long account, long afterId, int limit) {
     checkLimit(limit);
-    return read(
-        main -> main.inSnapshot(() -> new ExportReads(main).exported(account, afterId, limit)));
+    return indexed((main, rows) -> new ExportReads(main, rows).exported(account, afterId, limit));
   }
 
   /// Returns the events that `account` has missed after the position (`afterId`, `afterPart`) up to

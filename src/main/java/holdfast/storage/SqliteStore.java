@@ -62,6 +62,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final SyncedFile writeAheadLog;
   private final AppliedState state;
   private final boolean hasState;
+  private final ConversationIndex index;
   private final SqliteChatState chat;
   private final SqliteRescuedWrites rescuedWrites;
   private final Checkpointer checkpointer;
@@ -168,7 +169,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     hasState = state.appliedIndex() >= logFiles.start().index();
     recordCluster();
     rescuedWrites = closedLater(new SqliteRescuedWrites(data, state::timelines, writes));
-    ConversationIndex index = ConversationIndex.open(main, settings.indexTailMax());
+    index = ConversationIndex.open(main, settings.indexTailMax());
     chat = new SqliteChatState(main, state, index);
     SearchFile words = closedLater(SearchFile.open(data.search(), memberKey(), appliedId()));
     Sqlite searched = closedLater(Sqlite.openToRead(data.main(), SEARCH_CACHE_KIB));
@@ -426,6 +427,7 @@ public final class SqliteStore implements Store, AutoCloseable {
       rollback();
       // With a record after it, damage to the last step cannot be taken for a torn write.
       logFiles.append(logFiles.hardState(), List.of(), state.committedIndex());
+      index.mergeAll();
     } catch (DiskFullException | DiskFailedException e) {
       log.warn("the store was not closed in order: {}", e.getMessage());
     } finally {

@@ -118,6 +118,10 @@ final class FileKeeper implements Workers.Work {
   private final List<Lacking> unavailable = new ArrayList<>();
 
   private final Map<StoredFile, Fetch> fetches = new HashMap<>();
+
+  /// Files on disk that the database contradicts.
+  private final Set<StoredFile> putAside = new HashSet<>();
+
   private final Deque<StoredFile> toScrub = new ArrayDeque<>();
 
   /// Shards that commands up to this id have changed are in `dirty`, or are compared already.
@@ -319,6 +323,11 @@ final class FileKeeper implements Workers.Work {
                   ? "and is fetching them"
                   : "and cannot fetch them now"));
     }
+    if (!putAside.isEmpty()) {
+      found.add(
+          "server %s keeps %d file%s that its database contradicts; its log names them: run `check`"
+              .formatted(settings.self(), putAside.size(), putAside.size() == 1 ? "" : "s"));
+    }
     if (!hasRoom && !sentBytes.isEmpty()) {
       found.add(
           "server %s stores no more files: it keeps 1 GiB and twice its database free for the log"
@@ -357,8 +366,7 @@ final class FileKeeper implements Workers.Work {
       if (row == null) {
         unsent.putIfAbsent(file, System.nanoTime());
       } else if (!row.live().equals(Optional.of(file))) {
-        // An id is sent once, so no other message can name this file.
-        directory.delete(file);
+        deleteOrPutAside(file, row);
       }
     }
     unsent.keySet().removeIf(file -> sent.containsKey(file.id()));
@@ -375,6 +383,31 @@ final class FileKeeper implements Workers.Work {
     }
     sentBytes.put(shard, bytes);
     discardUnwanted();
+  }
+
+  /// Handles a file that the message with its id does not name. An id is sent once, so no other
+  /// message can. But the row may be damaged, and this the only copy: it is deleted only with its
+  /// message, or when the file that the row names is here and intact. Until then it is kept under
+  /// its own name, which nothing delivers, and counts again once the row is repaired.
+  private void deleteOrPutAside(StoredFile file, SentFile row) throws IOException {
+    boolean isObsolete =
+        row.live().isPresent()
+            ? directory.isIntact(row.live().get())
+            : reads.files(rows -> rows.isDeleted(row));
+    if (isObsolete) {
+      directory.delete(file);
+      putAside.remove(file);
+    } else {
+      putAside(file);
+    }
+  }
+
+  private void putAside(StoredFile file) {
+    if (putAside.add(file)) {
+      log.warn(
+          "{} does not match its rows in the database, which may be damaged: the file is kept, but not delivered",
+          directory.path(file));
+    }
   }
 
   private Map<String, SentFile> sentFiles(String shard) {
@@ -404,8 +437,14 @@ final class FileKeeper implements Workers.Work {
     if (views.hasRescuedWrites() || reads.files(rows -> rows.mayReplay(views.time()))) {
       return;
     }
+    Set<StoredFile> named = reads.files(rows -> rows.named(Set.copyOf(expired)));
     for (StoredFile file : expired) {
-      if (!reads.files(rows -> rows.isSent(file.id()))) {
+      if (reads.files(rows -> rows.isSent(file.id()))) {
+        continue;
+      }
+      if (named.contains(file)) {
+        putAside(file);
+      } else {
         deleteUnlessLeased(file);
       }
     }

@@ -208,7 +208,9 @@ public final class PushSender implements Workers.Work {
     ConversationId conversation = receiver.conversation();
     if (views.time() - receiver.time() > WebPush.TTL.toMillis()
         || reads.readSeq(account, conversation) >= receiver.seq()
-        || (conversation.isRoom() && reads.member(conversation.roomId(), account).isEmpty())) {
+        || (conversation.isRoom()
+            ? reads.member(conversation.roomId(), account).isEmpty()
+            : !conversation.isDirectOf(account))) {
       return Optional.empty();
     }
     String name =

@@ -284,6 +284,8 @@ public final class Queries {
   private Optional<OkPayload.FoundMessage> readable(long id, Login login) {
     return reads
         .message(id)
+        .filter(
+            row -> row.conversation().isRoom() || row.conversation().isDirectOf(login.account()))
         .flatMap(row ->
             message(row.conversation(), row.seq(), login)
                 .filter(shown -> !shown.message().deleted())
@@ -471,6 +473,8 @@ public final class Queries {
     };
   }
 
+  /// Lists the login sessions of an account.
+  ///
   /// @param current the session of the asking connection; 0: none
   public static OkPayload.Sessions sessions(Reads reads, long account, long current) {
     return new OkPayload.Sessions(

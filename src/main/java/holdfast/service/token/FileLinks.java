@@ -106,7 +106,7 @@ public final class FileLinks {
             .filter(account -> account.generation() == claims.generation())
             .isPresent();
     return reads
-        .files(rows -> rows.message(claims.file()))
+        .messageWithFile(claims.file())
         .filter(message -> isSignedIn && isParty(claims.account(), message.conversation()))
         .flatMap(message ->
             message.files().stream()

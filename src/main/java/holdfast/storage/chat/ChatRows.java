@@ -12,11 +12,15 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.RequestIdColumn;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Look-ups of chat rows by key through one connection, and the conversion of rows and
@@ -53,6 +57,16 @@ public sealed class ChatRows permits AccountRelations {
 
   private static final String MEMBER_COLUMNS = "room, account, role, joined";
 
+  /// Requires a row `m` of `room_member` both in the table and in its index by account. SQLite
+  /// reads only one of them, where one wrong bit would make a stranger a member.
+  private static final String IN_TABLE_AND_INDEX =
+      """
+       AND EXISTS (SELECT 1 FROM room_member INDEXED BY sqlite_autoindex_room_member_1
+        WHERE room = m.room AND account = m.account)
+      AND EXISTS (SELECT 1 FROM room_member INDEXED BY room_member_by_account
+        WHERE room = m.room AND account = m.account)
+      """;
+
   final Sqlite main;
 
   public ChatRows(Sqlite main) {
@@ -65,10 +79,15 @@ public sealed class ChatRows permits AccountRelations {
         .first(ChatRows::readAccount);
   }
 
+  /// The subquery makes SQLite read the name from the row, and not from the index.
   public Optional<Account> accountNamed(String username) {
-    return main.query("SELECT " + ACCOUNT_COLUMNS + " FROM account WHERE username = ?")
+    return main.query(
+            "SELECT "
+                + ACCOUNT_COLUMNS
+                + " FROM account WHERE id = (SELECT id FROM account WHERE username = ?)")
         .set(1, username)
-        .first(ChatRows::readAccount);
+        .first(ChatRows::readAccount)
+        .filter(found -> requireName(found.username(), username));
   }
 
   public Optional<Room> room(long id) {
@@ -78,9 +97,21 @@ public sealed class ChatRows permits AccountRelations {
   }
 
   public Optional<Room> roomNamed(String name) {
-    return main.query("SELECT " + ROOM_COLUMNS + " FROM room WHERE name = ? AND closed = 0")
+    return main.query(
+            "SELECT "
+                + ROOM_COLUMNS
+                + " FROM room WHERE id = (SELECT id FROM room WHERE name = ? AND closed = 0)")
         .set(1, name)
-        .first(ChatRows::readRoom);
+        .first(ChatRows::readRoom)
+        .filter(found -> requireName(found.name(), name));
+  }
+
+  /// Returns true, or fails: a message for one name must not go to another.
+  private boolean requireName(String found, String asked) {
+    if (!asked.equals(found)) {
+      throw new DiskFailedException(main.file(), "row and index disagree about the name " + asked);
+    }
+    return true;
   }
 
   public Optional<RoomMember> member(long roomId, long accountId) {
@@ -90,10 +121,31 @@ public sealed class ChatRows permits AccountRelations {
         .first(ChatRows::readMember);
   }
 
+  /// As `member`, for deciding what an account may read.
+  public Optional<RoomMember> verifiedMember(long roomId, long accountId) {
+    return main.query(
+            "SELECT "
+                + MEMBER_COLUMNS
+                + " FROM room_member m WHERE room = ? AND account = ?"
+                + IN_TABLE_AND_INDEX)
+        .with(roomId, accountId)
+        .first(ChatRows::readMember);
+  }
+
   public List<Long> roomsOf(long accountId) {
-    return main.query("SELECT room FROM room_member WHERE account = ? ORDER BY room")
+    return new ArrayList<>(joined(accountId).keySet());
+  }
+
+  /// The rooms of an account, ascending, each with the id of the command by which it joined.
+  SortedMap<Long, Long> joined(long accountId) {
+    SortedMap<Long, Long> rooms = new TreeMap<>();
+    main.query("SELECT room, joined FROM room_member m WHERE account = ?" + IN_TABLE_AND_INDEX)
         .with(accountId)
-        .list(row -> row.getLong(1));
+        .visit(row -> {
+          rooms.put(row.getLong(1), row.getLong(2));
+          return true;
+        });
+    return rooms;
   }
 
   /// The login sessions of an account that have not ended, the last used first.

@@ -5,7 +5,6 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
-import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /// Reads ordered by conversation. Ids and read positions come from the index, in one snapshot with
 /// the messages. The time of a read is proportional to its result; for lists of an account's
@@ -22,6 +22,7 @@ public final class ConversationReads {
   private final Sqlite main;
   private final ChatRows rows;
   private final MessageRows messageRows;
+  private final VerifiedMessages messages;
   private final IndexRows index;
 
   public ConversationReads(Sqlite main, IndexRows index) {
@@ -29,6 +30,7 @@ public final class ConversationReads {
     this.index = index;
     rows = new ChatRows(main);
     messageRows = new MessageRows(main);
+    messages = new VerifiedMessages(main, index);
   }
 
   /// See `Reads.oldest`. Messages are purged in the order of their seqs.
@@ -94,7 +96,7 @@ public final class ConversationReads {
   public Optional<Message> messageAt(ConversationId conversation, long seq) {
     return seq < 1 || seq > index.lastSeq(conversation)
         ? Optional.empty()
-        : Optional.of(stored(ids(conversation, seq, seq).getFirst()));
+        : messages.indexed(conversation, seq, idOf(conversation, seq));
   }
 
   /// See `Reads.history`. Seqs have no gaps, so the page's seqs are known at once, except for
@@ -120,49 +122,41 @@ public final class ConversationReads {
                 conversation,
                 before.isPresent() ? Math.min(Math.max(before.getAsLong(), 1) - 1, last) : last,
                 limit);
-    List<Message> found = stored(conversation, seqs.items());
+    Page<Message> page = stored(conversation, seqs.items());
+    List<Message> found = page.items();
+    // Nobody can continue after an empty page.
     return new Page<>(
         messageRows.withReactions(forward ? found : found.reversed()),
-        seqs.more() || found.size() < seqs.items().size());
+        !found.isEmpty() && (seqs.more() || page.more()));
   }
 
   /// The messages with these seqs, which must exist and ascend or descend, up to `Page.TEXTS_MAX`.
-  private List<Message> stored(ConversationId conversation, List<Long> seqs) {
+  private Page<Message> stored(ConversationId conversation, List<Long> seqs) {
     List<Message> found = new ArrayList<>();
     if (seqs.isEmpty()) {
-      return found;
+      return new Page<>(found, false);
     }
     long first = Math.min(seqs.getFirst(), seqs.getLast());
     List<Long> ids = ids(conversation, first, Math.max(seqs.getFirst(), seqs.getLast()));
     int characters = 0;
     for (long seq : seqs) {
       if (characters > Page.TEXTS_MAX) {
-        break;
+        return new Page<>(found, true);
       }
-      Message message = stored(ids.get((int) (seq - first)));
-      characters += message.text().length();
-      found.add(message);
+      Optional<Message> message = messages.indexed(conversation, seq, ids.get((int) (seq - first)));
+      characters += message.map(one -> one.text().length()).orElse(0);
+      message.ifPresent(found::add);
     }
-    return found;
+    return new Page<>(found, false);
   }
 
-  /// The ids of the messages `from` to `to`, which must exist.
+  /// The ids of the messages `from` to `to`, which must exist; 0 for those that a damaged index
+  /// lacks.
   private List<Long> ids(ConversationId conversation, long from, long to) {
     List<Long> ids = index.ids(conversation, from, to);
-    Check.that(
-        ids.size() == Math.max(0, to - from + 1),
-        "%d of the messages %d to %d of %s are indexed",
-        ids.size(),
-        from,
-        to,
-        conversation);
-    return ids;
-  }
-
-  private Message stored(long id) {
-    Optional<Message> message = rows.message(id);
-    Check.that(message.isPresent(), "message %d is indexed but not stored", id);
-    return message.get();
+    return ids.size() == Math.max(0, to - from + 1)
+        ? ids
+        : LongStream.rangeClosed(from, to).mapToObj(seq -> idOf(conversation, seq)).toList();
   }
 
   /// A conversation in the list. `place` determines its order: the id of its last message or, for a
@@ -200,9 +194,9 @@ public final class ConversationReads {
       last =
           hides
               ? messageRows.shownDown(account, conversation, entry.lastSeq(), 1).items().stream()
-                  .map(seq -> stored(ids(conversation, seq, seq).getFirst()))
                   .findFirst()
-              : Optional.of(stored(entry.place()));
+                  .flatMap(seq -> messageAt(conversation, seq))
+              : messages.indexed(conversation, entry.lastSeq(), entry.place());
     }
     long mentions =
         conversation.isRoom() && entry.unread() > 0
@@ -314,15 +308,19 @@ public final class ConversationReads {
   }
 
   private long idOf(ConversationId conversation, long seq) {
-    return ids(conversation, seq, seq).getFirst();
+    List<Long> ids = index.ids(conversation, seq, seq);
+    if (ids.isEmpty()) {
+      messages.report(conversation, seq);
+      return 0;
+    }
+    return ids.getFirst();
   }
 
   /// All conversations of an account, in no particular order.
   private List<Entry> entries(long account) {
-    List<Entry> entries =
-        main.query("SELECT room, joined FROM room_member WHERE account = ?")
-            .with(account)
-            .list(row -> entry(account, ConversationId.room(row.getLong(1)), row.getLong(2)));
+    List<Entry> entries = new ArrayList<>();
+    rows.joined(account)
+        .forEach((room, joined) -> entries.add(entry(account, ConversationId.room(room), joined)));
     for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
       entries.add(entry(account, direct, 0));
     }

@@ -3,8 +3,8 @@ package holdfast.storage.chat;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -16,10 +16,12 @@ public final class ExportReads {
 
   private final Sqlite main;
   private final MessageRows messageRows;
+  private final VerifiedMessages messages;
 
-  public ExportReads(Sqlite main) {
+  public ExportReads(Sqlite main, IndexRows index) {
     this.main = main;
     messageRows = new MessageRows(main);
+    messages = new VerifiedMessages(main, index);
   }
 
   /// See `Reads.exported`.
@@ -45,13 +47,9 @@ public final class ExportReads {
             .with(afterId, end, account, limit)
             .list(ChatRows::readMessage);
     long last = found.size() == limit ? found.getLast().id() : end;
-    Set<Long> rooms =
-        new HashSet<>(
-            main.query("SELECT room FROM room_member WHERE account = ?")
-                .with(account)
-                .list(row -> row.getLong(1)));
+    Set<Long> rooms = new ChatRows(main).joined(account).keySet();
     List<MessageWithReactions> shown =
-        messageRows.withReactions(found).stream()
+        messageRows.withReactions(found.stream().filter(messages::isConfirmed).toList()).stream()
             .map(message -> isIn(message, rooms) ? message : withOwnReactions(message, account))
             .toList();
     return new ExportPage(shown, last, true);

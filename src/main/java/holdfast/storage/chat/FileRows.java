@@ -5,8 +5,10 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.StoredFile;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The files of messages, through one connection. The column `message.files` describes them, and is
@@ -21,7 +23,7 @@ public final class FileRows {
   /// A file that was sent.
   ///
   /// @param message the id of its message
-  /// @param live empty if the message is deleted
+  /// @param live empty if the message is deleted, or its row is damaged
   public record SentFile(String id, long message, Optional<StoredFile> live) {}
 
   /// What an account's files count against its quotas, in bytes.
@@ -36,7 +38,6 @@ public final class FileRows {
 
   /// Adds the rows for the files of a new message.
   void add(Message sent) {
-
     int part = 0;
     for (StoredFile file : Attachment.stored(sent.files())) {
       main.query("INSERT INTO file(id, part, account, size, time, file) VALUES (?, ?, ?, ?, ?, ?)")
@@ -80,6 +81,39 @@ public final class FileRows {
                   .filter(file -> file.id().equals(id))
                   .findFirst());
         });
+  }
+
+  /// Whether the message of a file was deleted or purged. A file is deleted on this answer, so no
+  /// single wrong bit can make it true: the table must confirm its index, and a deletion must have
+  /// left its marks.
+  public boolean isDeleted(SentFile sent) {
+    // kind 1: DELETED, see MessageRows.
+    return main.query(
+                """
+                SELECT EXISTS (SELECT 1 FROM file INDEXED BY sqlite_autoindex_file_1
+                    WHERE id = ?1 AND file = ?2)
+                  AND coalesce((SELECT deleted = 1 AND files = '' FROM message WHERE id = ?1),
+                    (SELECT 1 FROM message_change WHERE id > ?1 AND kind = 1 AND message = ?1
+                      ORDER BY id DESC), 0)
+                """)
+            .with(sent.message())
+            .set(2, sent.id())
+            .number()
+        != 0;
+  }
+
+  /// Those of `files` that a message names. Reads all messages with files, and so does not rely on
+  /// the index by id.
+  public Set<StoredFile> named(Set<StoredFile> files) {
+    Set<StoredFile> named = new HashSet<>();
+    main.query("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
+        .visit(row -> {
+          Attachment.stored(decode(row.getString(1))).stream()
+              .filter(files::contains)
+              .forEach(named::add);
+          return true;
+        });
+    return named;
   }
 
   /// The first two characters of the ids of all files.

@@ -15,10 +15,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedCollection;
-import java.util.TreeMap;
 
 /// Finds the events that an account missed by reading a range of log-ordered rows again. SQL
 /// excludes most rows of others, `EventFilter` the rest.
@@ -49,12 +47,14 @@ public final class MissedEventsScan {
   private final ConversationReads conversations;
   private final int rowsPerConversation;
   private final ChatRows rows;
+  private final VerifiedMessages messages;
   private final MessageRows messageRows;
 
   public MissedEventsScan(Sqlite main, IndexRows index, int rowsPerConversation) {
     this.main = main;
     conversations = new ConversationReads(main, index);
     rows = new ChatRows(main);
+    messages = new VerifiedMessages(main, index);
     this.rowsPerConversation = rowsPerConversation;
     messageRows = new MessageRows(main);
   }
@@ -65,14 +65,7 @@ public final class MissedEventsScan {
     if (afterId > upToId || timelines.isLost(afterId)) {
       return new MissedEvents.TooOld();
     }
-    Map<Long, Long> joined = new TreeMap<>();
-    main.query("SELECT room, joined FROM room_member WHERE account = ?")
-        .with(account)
-        .visit(row -> {
-          joined.put(row.getLong(1), row.getLong(2));
-          return true;
-        });
-    EventFilter filter = new EventFilter(account, joined);
+    EventFilter filter = new EventFilter(account, rows.joined(account));
     long end = timelines.idAt(EntryId.indexOf(afterId) + SCAN_IDS_MAX);
     Stretch stretch = new Stretch(afterId, afterPart, Math.min(upToId, end));
     readMessages(filter, stretch, limit);
@@ -107,7 +100,11 @@ public final class MissedEventsScan {
         stretch.completeTo(id - 1);
         break;
       }
-      Message message = rows.message(id).orElseThrow();
+      Optional<Message> verified = messages.withId(id);
+      if (verified.isEmpty()) {
+        continue;
+      }
+      Message message = verified.get();
       boolean hidden =
           hides && messageRows.isHidden(filter.account(), message.conversation(), message.seq());
       if (!hidden && filter.accepts(message.conversation(), message.id())) {
@@ -159,9 +156,13 @@ public final class MissedEventsScan {
   /// The event for the rows of one command, with the present state of its messages.
   private Optional<ChatEvent> eventOf(List<MessageChange> command) {
     MessageChange first = command.getFirst();
+    if (!messages.isConfirmed(first.conversation(), first.seq(), first.message())) {
+      return Optional.empty();
+    }
     return switch (first.kind()) {
       case EDITED ->
-          rows.message(first.message())
+          messages
+              .indexed(first.conversation(), first.seq(), first.message())
               .filter(message -> !message.deleted())
               .map(message ->
                   new ChatEvent.MessageEdited(

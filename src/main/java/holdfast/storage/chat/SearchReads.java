@@ -5,6 +5,7 @@ import holdfast.chat.SearchWords;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.SearchIndexer.SearchTerms;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
@@ -54,24 +55,33 @@ public final class SearchReads {
   private final Sqlite main;
   private final Sqlite index;
   private final ChatRows rows;
+  private final VerifiedMessages messages;
   private final MessageRows messageRows;
 
-  public SearchReads(Sqlite main, Sqlite index) {
+  public SearchReads(Sqlite main, IndexRows conversations, Sqlite index) {
     this.main = main;
     this.index = index;
     rows = new ChatRows(main);
+    messages = new VerifiedMessages(main, conversations);
     messageRows = new MessageRows(main);
   }
 
-  /// See `Reads.search`. Needs a transaction of each file that has not read yet. The index is read
-  /// first, so that the main file has everything that it refers to.
+  /// The id up to which the full-text index has all messages.
+  public static long searchedId(Sqlite index) {
+    return index.query("SELECT id FROM searched").number();
+  }
+
+  /// See `Reads.search`. Needs a transaction of each file.
+  ///
+  /// @param searched the `searchedId`, read before the transaction of the main file began, so that
+  ///   this has everything that the index refers to
   public SearchPage search(
+      long searched,
       long account,
       SearchQuery query,
       Optional<ConversationId> conversation,
       long before,
       int limit) {
-    long searched = index.query("SELECT id FROM searched").number();
     List<Long> rooms = conversation.isPresent() ? List.of() : rows.roomsOf(account);
     Search search = new Search(account, query, conversation, rooms, limit);
     long top = Math.min(before - 1, main.query("SELECT applied_id FROM state").number());
@@ -204,6 +214,7 @@ public final class SearchReads {
       if (!message.deleted()
           && maySee(message.conversation())
           && query.matches(SearchWords.of(message.text()))
+          && messages.isConfirmed(message)
           && !(hides && messageRows.isHidden(account, message.conversation(), message.seq()))) {
         found.add(message);
         characters += message.text().length();

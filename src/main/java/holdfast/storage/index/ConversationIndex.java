@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// bounded, and nobody waits for a merge.
 ///
 /// The database has everything up to its merge point, and perhaps a part of the next memtable. A
-/// start adds the messages and read marks after the merge point again.
+/// start adds the messages and read marks after the merge point again: none after an orderly stop.
 ///
 /// All methods but `read` belong to the thread that writes.
 public final class ConversationIndex {
@@ -48,6 +48,7 @@ public final class ConversationIndex {
 
   private final Sqlite main;
   private final int tableWeightMax;
+  private final IndexDamage damage;
 
   /// Replaced between transactions, once `older` is merged and committed.
   private volatile Memtables memtables = new Memtables(new Memtable(), 0, new Memtable());
@@ -65,6 +66,7 @@ public final class ConversationIndex {
   private ConversationIndex(Sqlite main, int weightMax) {
     this.main = main;
     tableWeightMax = weightMax / 2;
+    damage = new IndexDamage(main.file());
   }
 
   /// Completes the index from its merge point. That is all messages in a restored database.
@@ -112,13 +114,24 @@ public final class ConversationIndex {
     // Otherwise each start of a quiet server would read the same rows again.
     if (memtables.filling.weight() > LOAD_ROWS) {
       beforeStep.run();
-      main.inTransaction(() -> {
-        mergeDownTo(memtables.older, 0);
-        mergeDownTo(memtables.filling, 0);
-      });
-      merged.clear();
-      memtables = new Memtables(new Memtable(), 0, new Memtable());
+      mergeAll();
     }
+  }
+
+  /// Writes both memtables to the database; no transaction may be open. What is written is a second
+  /// record of where each message belongs, while what a start derives trusts the rows.
+  public void mergeAll() {
+    if (memtables.older.weight() + memtables.filling.weight() == 0) {
+      return;
+    }
+    main.inTransaction(() -> {
+      mergeDownTo(memtables.older, 0);
+      if (memtables.filling.weight() > 0) {
+        mergeDownTo(memtables.filling, 0);
+      }
+    });
+    merged.clear();
+    memtables = new Memtables(new Memtable(), 0, new Memtable());
   }
 
   /// Both tables are in log order, so SQLite merges them without sorting.
@@ -239,7 +252,12 @@ public final class ConversationIndex {
 
   /// The index as the writer sees it, with its open transaction.
   public IndexRows rows() {
-    return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE);
+    return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE, damage);
+  }
+
+  /// What is known about damage to the indexes of this database, for any thread.
+  public IndexDamage damage() {
+    return damage;
   }
 
   /// Runs `work` in one snapshot of `reader`, for any thread. If the memtables were replaced while
@@ -253,7 +271,7 @@ public final class ConversationIndex {
             long appliedId = reader.query("SELECT applied_id FROM state").number();
             return seen.equals(memtables)
                 ? Optional.of(
-                    work.apply(new IndexRows(reader, seen.older, seen.filling, appliedId)))
+                    work.apply(new IndexRows(reader, seen.older, seen.filling, appliedId, damage)))
                 : Optional.empty();
           });
     }

@@ -15,15 +15,22 @@ public final class IndexRows {
   private final Memtable older;
   private final Memtable filling;
   private final long upToId;
+  private final IndexDamage damage;
 
   /// The newest message of a conversation.
   public record Head(long lastSeq, long lastId) {}
 
-  IndexRows(Sqlite main, Memtable older, Memtable filling, long upToId) {
+  IndexRows(Sqlite main, Memtable older, Memtable filling, long upToId, IndexDamage damage) {
     this.main = main;
     this.older = older;
     this.filling = filling;
     this.upToId = upToId;
+    this.damage = damage;
+  }
+
+  /// Where to report that a look-up disagrees with the rows.
+  public IndexDamage damage() {
+    return damage;
   }
 
   public Optional<Head> head(ConversationId conversation) {
@@ -94,9 +101,11 @@ public final class IndexRows {
     return found;
   }
 
-  /// Up to `limit` direct conversations of the account.
+  /// Up to `limit` direct conversations of the account. A damaged entry cannot name one of others.
   public List<ConversationId> directs(long account, int limit) {
-    return main.query("SELECT low, high FROM account_conversation WHERE account = ? LIMIT ?")
+    return main.query(
+            "SELECT low, high FROM account_conversation WHERE account = ?1"
+                + " AND ?1 IN (low, high) AND low BETWEEN 1 AND high LIMIT ?2")
         .with(account, limit)
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
   }

@@ -1,0 +1,166 @@
+package holdfast.protocol;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.EventCursor;
+import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/// A wrong value in a row or an index shows no message to a stranger, and deletes no file.
+@Timeout(180)
+final class DamagedRowsTest {
+  private static final String TOWN = "(SELECT id FROM room WHERE name = '#town')";
+  private static final String SECRET = "(SELECT id FROM message WHERE text = 'word secret')";
+  private static final byte[] PHOTO = FileClient.picture(5_000);
+
+  @TempDir private Path folder;
+  private TestServers servers;
+  private Person ann;
+  private Person bob;
+  private String photo;
+
+  /// Ann writes in `#town`, where bob has pinned and saved a message, and to herself.
+  private void start() throws Exception {
+    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
+    ann = servers.person("ann");
+    bob = servers.person("bob");
+    try (RawClient a = servers.as(ann, 1);
+        RawClient b = servers.as(bob, 1)) {
+      b.ok("CREATE_ROOM", "{'room':'#town'}");
+      a.ok("JOIN_ROOM", "{'room':'#town'}");
+      a.ok("SEND", "{'to':'#town','text':'word one'}");
+      a.ok("SEND", "{'to':'#town','text':'word two'}");
+      photo = FileClient.send(a, "@" + ann.name(), PHOTO);
+      a.ok("SEND", "{'to':'@%s','text':'word secret'}".formatted(ann.name()));
+      b.ok("PIN", "{'room':'#town','seq':2}");
+      b.ok("SAVE", "{'conversation':'#town','seq':2}");
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    servers.close();
+  }
+
+  @Test
+  void anIndexEntryThatNamesAnotherMessageShowsNeitherThere() throws Exception {
+    start();
+    restartAfter(
+        "UPDATE message_index SET ids = unhex(hex(substr(ids, 1, 8)) || format('%016X', "
+            + SECRET
+            + ")) WHERE low = 0");
+    String seen = seenBy(bob);
+    assertTrue(seen.contains("word one"), seen);
+    assertFalse(seen.contains("secret") || seen.contains("word two"), seen);
+    assertTrue(seenBy(ann).contains("secret"));
+  }
+
+  @Test
+  void aRowThatNamesAnotherConversationIsShownToNobody() throws Exception {
+    start();
+    restartAfter(
+        "UPDATE message SET low = 0, seq = 3, high = %s WHERE id = %s".formatted(TOWN, SECRET));
+    String seen = seenBy(bob) + seenBy(ann);
+    assertTrue(seen.contains("word two"), seen);
+    assertFalse(seen.contains("secret"), seen);
+  }
+
+  @Test
+  void listsOfAnAccountLeadToNoConversationOfOthers() throws Exception {
+    start();
+    restartAfter(
+        "UPDATE saved SET message = " + SECRET,
+        "UPDATE account_conversation SET account = (SELECT account FROM saved)");
+    assertFalse(seenBy(bob).contains("secret"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE message SET files = replace(files, '-5000-', '-5001-')",
+        "UPDATE message SET files = ''",
+        "UPDATE file SET id = id + 1",
+        "UPDATE file SET id = id + 1000"
+      })
+  void aFileThatItsRowsContradictIsKept(String damage) throws Exception {
+    start();
+    restartAfter(damage);
+    await().until(() -> warning().contains("contradicts"));
+    assertArrayEquals(
+        PHOTO, Files.readAllBytes(FileClient.copyIn(directory(), photo).orElseThrow()));
+  }
+
+  /// All that `person` gets by any kind of read.
+  private String seenBy(Person person) throws Exception {
+    List<JsonNode> seen = new ArrayList<>();
+    try (RawClient client = servers.as(person, 1)) {
+      seen.add(client.ok("HISTORY", "{'conversation':'#town'}"));
+      seen.add(client.ok("HISTORY", "{'conversation':'@%s'}".formatted(person.name())));
+      seen.add(client.ok("CONVERSATIONS", "{}"));
+      seen.add(client.ok("PINS", "{'room':'#town'}"));
+      seen.add(client.ok("SAVED", "{}"));
+      seen.add(client.ok("SEARCH", "{'query':'word'}"));
+      String cursor = EventCursor.text(value("SELECT cluster_id FROM state"), 1, 0);
+      client.send("SYNC", "{'cursor':'%s'}".formatted(cursor));
+      do {
+        seen.add(client.next());
+      } while (!seen.getLast().has("id"));
+      RawClient.okPayload(seen.getLast());
+    }
+    return seen.toString();
+  }
+
+  private String warning() throws Exception {
+    try (RawClient client = servers.operator(1)) {
+      return client.ok("STATUS", "{}").path("warning").asString("");
+    }
+  }
+
+  private Path directory() {
+    return servers.config().directory(new ServerId(1));
+  }
+
+  private Connection connect() throws SQLException {
+    return DriverManager.getConnection("jdbc:sqlite:" + directory().resolve("holdfast.db"));
+  }
+
+  private String value(String query) throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+
+  private void restartAfter(String... changes) throws Exception {
+    servers.endAll();
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      for (String change : changes) {
+        assertTrue(statement.executeUpdate(change) > 0, change);
+      }
+    }
+    servers.restart(1);
+    servers.awaitPrimary();
+  }
+}
