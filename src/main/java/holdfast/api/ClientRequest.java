@@ -554,8 +554,15 @@ public sealed interface ClientRequest {
   record PostWebhook(RequestHeader header, @As(secret = true) String secret, String text)
       implements Open {
     public PostWebhook {
-      Rules.webhookSecret(secret);
+      checkSecret(secret);
       Rules.message(text);
+    }
+
+    /// Checks the form of a secret.
+    ///
+    /// @throws InvalidRequestException if no webhook can have it
+    public static void checkSecret(String secret) {
+      Rules.webhookSecret(secret);
     }
   }
 

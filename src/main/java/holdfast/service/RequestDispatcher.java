@@ -4,6 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
@@ -169,10 +170,11 @@ public final class RequestDispatcher implements ChatService {
     });
   }
 
-  private void post(Responder responder, ClientRequest.PostWebhook request) {
+  private void post(
+      Responder responder, RequestHeader header, String secret, ChatSession.PostText text) {
     responder.answer(() -> {
       gate.refuseWhenStopping();
-      responder.ok(webhookPosts.post(responder.connection(), request));
+      responder.ok(webhookPosts.post(responder.connection(), header, secret, text));
     });
   }
 
@@ -202,7 +204,8 @@ public final class RequestDispatcher implements ChatService {
           connection.run(() -> readHandler.exists(responder, exists), false);
       case ClientRequest.Invitation invitation ->
           connection.run(() -> invitation(responder, invitation), false);
-      case ClientRequest.PostWebhook post -> connection.run(() -> post(responder, post), false);
+      case ClientRequest.PostWebhook post ->
+          connection.run(() -> post(responder, post.header(), post.secret(), post::text), false);
       case ClientRequest.Quit _ -> {
         // Wait for all requests except QUIT itself, which is answered last.
         connection.endAfterReplies(
@@ -409,6 +412,13 @@ public final class RequestDispatcher implements ChatService {
               responder.answer(
                   () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))),
           false);
+    }
+
+    @Override
+    public boolean submitPost(
+        RequestHeader header, String secret, PostText text, Function<Answer, byte[]> encoder) {
+      Responder responder = connection.beginRequest(secret.length(), encoder);
+      return connection.run(() -> post(responder, header, secret, text), false);
     }
 
     @Override

@@ -167,7 +167,7 @@ final class FilesTest {
   }
 
   @Test
-  void eachIrcClientGetsALinkOfItsOwn(@TempDir Path own) throws Exception {
+  void eachAccountOnIrcGetsALinkOfItsOwn(@TempDir Path own) throws Exception {
     int irc = FreePorts.take(1).getFirst();
     try (TestServers one = TestServers.start(own, 1, WEB, "irc.port=" + irc)) {
       Person alice = one.person("alice");
@@ -175,7 +175,8 @@ final class FilesTest {
       byte[] photo = picture(4_000);
       try (RawClient sender = one.as(alice, 1);
           IrcSocket ofAlice = IrcSocket.signIn(irc, alice.name(), "");
-          IrcSocket ofBob = IrcSocket.signIn(irc, bob.name(), "")) {
+          IrcSocket ofBob = IrcSocket.signIn(irc, bob.name(), "");
+          IrcSocket alsoOfBob = IrcSocket.signIn(irc, bob.name(), "setname")) {
         for (IrcSocket client : List.of(ofAlice, ofBob)) {
           client.send("JOIN #photos");
           client.until(" 366 ");
@@ -191,6 +192,7 @@ final class FilesTest {
           assertArrayEquals(photo, download(one, 1, paths.getLast()));
         }
         assertNotEquals(paths.getFirst(), paths.getLast());
+        assertTrue(alsoOfBob.until("/f/").getLast().endsWith(paths.getLast()));
       }
     }
   }

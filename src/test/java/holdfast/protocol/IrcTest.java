@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -299,6 +300,29 @@ class IrcTest {
       client.until(alices + "KICK " + room + " " + bob + " :go home");
       other.send("JOIN " + room);
       other.until(" 473 ");
+    }
+  }
+
+  @Test
+  void aFloodOfAwayIsMergedAndItsLastStateArrives() throws Exception {
+    String alice = servers.person("alice").name();
+    String bob = servers.person("bob").name();
+    int changes = 1_000;
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "away-notify");
+        IrcSocket other = IrcSocket.signIn(irc, bob, "")) {
+      for (IrcSocket member : List.of(client, other)) {
+        member.send("JOIN #" + alice);
+        member.until(" 366 ");
+      }
+      other.send(IntStream.range(0, changes).mapToObj(i -> "AWAY :" + i).toArray(String[]::new));
+      other.send("AWAY");
+      other.until(" 305 ");
+      client.until(" AWAY 0");
+      int notifications = 1;
+      while (!client.until(" AWAY").getLast().endsWith(" AWAY")) {
+        notifications++;
+      }
+      assertTrue(notifications < changes / 10, notifications + " notifications");
     }
   }
 

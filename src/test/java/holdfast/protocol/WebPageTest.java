@@ -209,6 +209,29 @@ final class WebPageTest {
     assertFalse(get("/readyz", "Origin: http://evil.example").contains("Access-Control"));
   }
 
+  /// nginx counts a server as failed if the head of its response exceeds 4 KiB.
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "1.", ":", "\u009b"})
+  void anInvalidHostIsRefusedAndNotRepeated(String piece) throws IOException {
+    for (String host : List.of(piece.repeat(2_000), "[" + piece.repeat(2_000) + "]")) {
+      try (Socket socket = connect()) {
+        send(socket, "GET / HTTP/1.1\nHost: %s\n\n".formatted(host));
+        String answer = answer(socket);
+        assertStatus(400, answer);
+        assertFalse(answer.contains(piece.repeat(5)), answer);
+      }
+    }
+  }
+
+  @Test
+  void anInvalidOriginIsRefusedAndNotRepeated() throws IOException {
+    for (String origin : List.of("http://" + "evil".repeat(2_000), "http://evil\u009b2J")) {
+      String answer = get("/ws", "Origin: " + origin);
+      assertStatus(403, answer);
+      assertFalse(answer.contains("evil"), answer);
+    }
+  }
+
   /// A name that points to 127.0.0.1 would make a foreign page one of the same origin.
   @Test
   void requestsUnderAnotherNameAreRefused() throws IOException {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +102,39 @@ final class WebhookTest {
   private static boolean isOnline(RawClient asker, Person person) throws IOException {
     JsonNode users = asker.ok("USERS", "{'pattern':'%s'}".formatted(person.name())).path("users");
     return users.path(0).path("online").asBoolean(false);
+  }
+
+  /// Sends a head that announces a body. Returns the first line of the answer, without sending it.
+  private static String answerToHead(String secret) throws IOException {
+    int port = URI.create(servers.server(1).web().orElseThrow()).getPort();
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(RawClient.PATIENCE_MS);
+      String head =
+          "POST /hooks/%s HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: 200000\r\n\r\n"
+              .formatted(secret);
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
+    }
+  }
+
+  @Test
+  void aWrongSecretIsRefusedBeforeTheBodyIsRead() throws Exception {
+    assertEquals("HTTP/1.1 400", answerToHead("x"));
+    await(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
+  }
+
+  @Test
+  void theRateOfAWebhookIsCheckedBeforeTheBodyIsRead() throws Exception {
+    await(() -> answerToHead(secret).equals("HTTP/1.1 100"));
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> answerToHead(secret).equals("HTTP/1.1 503"));
+    assertEquals(0, messages(1).size());
+  }
+
+  @Test
+  void anUnreadableBodyIsRefused() throws Exception {
+    assertTrue(post(1, "{\"text\":").startsWith("HTTP/1.1 400 "));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package holdfast.api.service;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.RequestHeader;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -20,6 +21,19 @@ public interface ChatSession {
   /// Answers with an OK, in its turn, once the client has been sent every event of this server that
   /// its earlier requests caused. Otherwise like `submit`.
   boolean submitAfterEvents(int bytes, Function<Answer, byte[]> encoder);
+
+  /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called only after the
+  /// secret and the rate limit are checked, on a thread that may block. Otherwise like `submit`.
+  boolean submitPost(
+      RequestHeader header, String secret, PostText text, Function<Answer, byte[]> encoder);
+
+  /// Receives the text of a webhook's post.
+  interface PostText {
+    /// Waits for the text.
+    ///
+    /// @throws RequestRefused BAD_REQUEST if it does not arrive, or is not valid for a message
+    String read() throws RequestRefused, InterruptedException;
+  }
 
   /// Whether the client may send more now. If not, `ClientProtocol.resume` follows.
   boolean isReady();

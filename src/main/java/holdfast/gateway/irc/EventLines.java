@@ -24,10 +24,22 @@ record EventLines(
     Set<Capability> capabilities,
     Optional<ChatSession> session)
     implements SharedEvent.Format {
-  /// Lines for one client.
+  /// The capabilities that these lines depend on. Clients that differ in others share an encoding.
+  static final Set<Capability> CAPABILITIES =
+      Set.of(
+          Capability.ACCOUNT_TAG,
+          Capability.AWAY_NOTIFY,
+          Capability.BATCH,
+          Capability.CHATHISTORY,
+          Capability.EXTENDED_JOIN,
+          Capability.MESSAGE_TAGS,
+          Capability.MULTILINE,
+          Capability.SERVER_TIME);
+
+  /// Lines for the clients of one account.
   static EventLines of(IrcClient client) {
     return new EventLines(
-        client.shared(), client.nick(), client.capabilities(), Optional.of(client.session()));
+        client.shared(), client.nick(), client.eventCapabilities(), Optional.of(client.session()));
   }
 
   /// These lines for every client with the same capabilities.
@@ -35,7 +47,7 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// The most widely shared format that shows `message` correctly. Links are signed for a session,
+  /// The most widely shared format that shows `message` correctly. Links are signed for an account,
   /// and direct messages and mentions of all name the receiver.
   EventLines sharedFor(ServerEvent.Message message) {
     if (!message.files().isEmpty()) {
@@ -44,6 +56,21 @@ record EventLines(
     return message.conversation().startsWith("#") && !message.all()
         ? forAnybody()
         : new EventLines(shared, nick, capabilities, Optional.empty());
+  }
+
+  /// Ignores which session signs: all sessions of an account get the same links.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof EventLines lines
+        && shared.equals(lines.shared)
+        && nick.equals(lines.nick)
+        && capabilities.equals(lines.capabilities)
+        && session.isPresent() == lines.session.isPresent();
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * nick.hashCode() + capabilities.hashCode();
   }
 
   @Override

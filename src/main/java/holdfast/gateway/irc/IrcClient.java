@@ -59,13 +59,11 @@ final class IrcClient {
   private final Queue<CompletableFuture<?>> awaited = new ConcurrentLinkedQueue<>();
 
   private volatile Set<Capability> capabilities = Set.of();
+  private volatile Set<Capability> eventCapabilities = Set.of();
   private volatile String nick = "*";
   private volatile Optional<SignedIn> account = Optional.empty();
   private volatile boolean isWelcome;
   private volatile Profiles.Profile profile = new Profiles.Profile("", "", Optional.empty());
-
-  /// When the others were last told why the user is away; used by one line at a time.
-  private Optional<Long> saidWhyNanos = Optional.empty();
 
   /// The reply that gets the events which it causes.
   private volatile Optional<Reply> asker = Optional.empty();
@@ -197,6 +195,15 @@ final class IrcClient {
 
   void setCapabilities(Set<Capability> asked) {
     capabilities = Set.copyOf(asked);
+    eventCapabilities =
+        asked.stream()
+            .filter(EventLines.CAPABILITIES::contains)
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// The client's capabilities that change how events are encoded.
+  Set<Capability> eventCapabilities() {
+    return eventCapabilities;
   }
 
   boolean has(Capability capability) {
@@ -246,16 +253,6 @@ final class IrcClient {
 
   void setProfile(Profiles.Profile said) {
     profile = said;
-  }
-
-  /// Whether the others may be told why the user is away, which happens once in `everyNanos`.
-  boolean maySayWhy(long everyNanos) {
-    long now = System.nanoTime();
-    if (saidWhyNanos.isPresent() && now - saidWhyNanos.get() < everyNanos) {
-      return false;
-    }
-    saidWhyNanos = Optional.of(now);
-    return true;
   }
 
   /// How lines name this user as their source.

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// WHO, WHOIS, WHOWAS, ISON, USERHOST, AWAY, SETNAME and MONITOR.
 final class People {
@@ -291,11 +291,10 @@ final class People {
   /// What the IRC clients of this server say about their users: names, and that they are away.
   /// Other servers do not know it. Thread-safe.
   static final class Profiles {
-    /// Others are told a new reason for being away once in this time, and in between only the fact:
-    /// it is a text that they did not ask for.
-    private static final long REASON_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private final Map<String, Connected> accounts = new ConcurrentHashMap<>();
 
-    private final Map<String, Set<IrcClient>> clients = new ConcurrentHashMap<>();
+    /// An account with at least one client.
+    private record Connected(Set<IrcClient> clients, AwayRate awayRate) {}
 
     /// What one client says, without control characters: some clients print them to a terminal.
     ///
@@ -316,7 +315,8 @@ final class People {
 
     /// What is said about an account. One with several clients is away if all of them say so.
     Profile of(String account) {
-      return clients.getOrDefault(account, Set.of()).stream()
+      return Stream.ofNullable(accounts.get(account))
+          .flatMap(connected -> connected.clients().stream())
           .map(IrcClient::profile)
           .min(Comparator.comparing(profile -> profile.away().isPresent()))
           .orElse(new Profile(account, account, Optional.empty()));
@@ -324,22 +324,25 @@ final class People {
 
     /// The client was welcomed.
     void add(IrcClient client) {
-      clients.compute(
+      accounts.compute(
           client.nick(),
           (_, present) -> {
-            Set<IrcClient> all = present == null ? ConcurrentHashMap.newKeySet() : present;
-            all.add(client);
-            return all;
+            Connected account =
+                present == null
+                    ? new Connected(ConcurrentHashMap.newKeySet(), new AwayRate())
+                    : present;
+            account.clients().add(client);
+            return account;
           });
     }
 
     /// The client's connection has ended.
     void remove(IrcClient client) {
-      clients.computeIfPresent(
+      accounts.computeIfPresent(
           client.nick(),
           (_, present) -> {
-            present.remove(client);
-            return present.isEmpty() ? null : present;
+            present.clients().remove(client);
+            return present.clients().isEmpty() ? null : present;
           });
     }
 
@@ -348,18 +351,26 @@ final class People {
       Profile old = of(client.nick());
       Profile own = client.profile();
       client.setProfile(new Profile(own.user(), own.realName(), why));
-      if (!of(client.nick()).away().equals(old.away())) {
-        ServerLine line =
-            of(client.nick())
-                .away()
-                .map(text -> client.maySayWhy(REASON_EVERY_NANOS) ? text : "away")
-                .map(text -> new ServerLine(client.source(), "AWAY", text))
-                .orElse(new ServerLine(client.source(), "AWAY"));
-        clients.values().stream()
-            .flatMap(Set::stream)
-            .filter(other -> isToldOf(client, other))
-            .forEach(other -> other.send(line));
+      Connected account = accounts.get(client.nick());
+      if (account != null && !of(client.nick()).away().equals(old.away())) {
+        account.awayRate().onChange(() -> notifyAway(client, account));
       }
+    }
+
+    private void notifyAway(IrcClient client, Connected account) {
+      if (account.clients().isEmpty()) {
+        return; // Presence tells the others that it has disconnected.
+      }
+      ServerLine line =
+          of(client.nick())
+              .away()
+              .map(text -> account.awayRate().takeReason() ? text : "away")
+              .map(text -> new ServerLine(client.source(), "AWAY", text))
+              .orElse(new ServerLine(client.source(), "AWAY"));
+      accounts.values().stream()
+          .flatMap(connected -> connected.clients().stream())
+          .filter(other -> isToldOf(client, other))
+          .forEach(other -> other.send(line));
     }
 
     private static boolean isToldOf(IrcClient client, IrcClient other) {

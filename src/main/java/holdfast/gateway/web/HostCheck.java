@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 /// names. Any other name may be one that a foreign page has pointed to this server (DNS rebinding);
 /// its browser would take the two for one site. With TLS the certificate prevents that.
 public final class HostCheck {
-  /// A host with or without a port, as browsers write it.
+  /// A host with or without a port, as browsers write it, within the lengths of IPv6 and DNS.
   private static final Pattern HOST =
-      Pattern.compile("(\\[[0-9a-f:.]++]|[a-z0-9_.-]++)(?::\\d{1,5})?+");
+      Pattern.compile("(\\[[0-9a-f:.]{2,45}+]|[a-z0-9_.-]{1,254}+)(?::\\d{1,5})?+");
 
   /// IP addresses and the one name that no name server can point elsewhere.
-  private static final Pattern FIXED = Pattern.compile("\\[.*+|[\\d.]++|localhost");
+  private static final Pattern FIXED =
+      Pattern.compile("\\[.*+|\\d{1,3}+(?:\\.\\d{1,3}+){3}|localhost");
 
   private final Supplier<Stream<String>> configured;
 

@@ -24,6 +24,9 @@ public record HttpRequest(
 
   private static final int HEADERS_MAX = 100;
 
+  /// Memory of a header beyond its characters: two strings and a map entry.
+  private static final int HEADER_OVERHEAD_BYTES = 144;
+
   /// Begins the path of a webhook; its secret follows.
   private static final String WEBHOOKS = "/hooks/";
 
@@ -75,6 +78,9 @@ public record HttpRequest(
       throw new RefusedException(400, "the header host is missing");
     }
     HttpRequest request = new HttpRequest(first.group(1), first.group(2), headers, isNew);
+    if (!request.host().isEmpty() && HostCheck.name(request.host()).isEmpty()) {
+      throw new RefusedException(400, "the header host is not a host name or an IP address");
+    }
     boolean hasBody =
         headers.containsKey("transfer-encoding")
             || !headers.getOrDefault("content-length", "0").equals("0");
@@ -84,6 +90,15 @@ public record HttpRequest(
     return request.has("connection", "close")
         ? new HttpRequest(request.method, request.path, headers, false)
         : request;
+  }
+
+  /// Estimates the memory that this object holds.
+  int heapBytes() {
+    int bytes = path.length();
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      bytes += HEADER_OVERHEAD_BYTES + header.getKey().length() + header.getValue().length();
+    }
+    return bytes;
   }
 
   Optional<String> header(String name) {
@@ -102,7 +117,7 @@ public record HttpRequest(
     return method.equals("GET") || method.equals("HEAD");
   }
 
-  /// What the client calls this server; empty only in HTTP/1.0.
+  /// What the client calls this server: a valid host, perhaps with a port. Empty in HTTP/1.0.
   public String host() {
     return headers.getOrDefault("host", "");
   }

@@ -8,6 +8,7 @@ import holdfast.api.service.Answer;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.RequestRefused;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
@@ -27,8 +28,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// One connection of a browser or of a webhook's sender. Answers HTTP requests; after the upgrade
 /// at `/ws` each text message is a frame of the JSON protocol.
@@ -59,6 +63,9 @@ public final class WebConnection implements LineHandler {
   private static final byte[] CONTINUE =
       "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
+  /// A longer path is not repeated in a redirect: proxies accept only short response heads.
+  private static final int REDIRECT_PATH_CHARACTERS_MAX = 512;
+
   private static final int KEY_BYTES = 16;
   private static final byte[] NOTHING = {};
 
@@ -67,11 +74,14 @@ public final class WebConnection implements LineHandler {
   private final WebSite site;
   private Optional<WebSocket> webSocket = Optional.empty();
 
-  /// The head of a POST to a webhook, which is the last request of its connection.
-  private Optional<HttpRequest> post = Optional.empty();
-
-  /// The session in which that is handled, once its body has arrived.
+  /// The session of a POST to a webhook, which is the last request of its connection.
   private Optional<ChatSession> posting = Optional.empty();
+
+  /// The body of that POST; cancelled when the connection closes.
+  private final CompletableFuture<byte[]> body = new CompletableFuture<>();
+
+  /// Memory of the request that awaits its answer, as counted in the budget.
+  private final AtomicInteger heldBytes = new AtomicInteger();
 
   private record WebSocket(WebSocketChannel channel, JsonConnection session) {}
 
@@ -97,7 +107,7 @@ public final class WebConnection implements LineHandler {
       return onMessage(webSocket.get(), frame);
     }
     try {
-      return post.isPresent() ? onBody(post.get(), frame) : onRequest(HttpRequest.parse(frame));
+      return posting.isPresent() ? onBody(frame) : onRequest(HttpRequest.parse(frame));
     } catch (HttpRequest.RefusedException e) {
       end(HttpResponse.text(e.status(), e.getMessage()));
       return false;
@@ -115,12 +125,13 @@ public final class WebConnection implements LineHandler {
       return upgrade(request);
     }
     if (request.webhookSecret().isPresent()) {
-      return awaitBody(request);
+      return post(request);
     }
     if (!request.isRead()) {
       return answer(request, HttpResponse.ONLY_READ);
     }
     Optional<FileDownloads> downloads = site.downloadsFor(request);
+    hold(request.heapBytes());
     if (downloads.isPresent()) {
       return downloads
           .get()
@@ -141,6 +152,7 @@ public final class WebConnection implements LineHandler {
   }
 
   private void onDownloadEnd(HttpRequest request, Optional<HttpResponse> refusal) {
+    hold(0);
     if (refusal.isPresent()) {
       answer(request, refusal.get());
     } else if (!request.isKeptAlive()) {
@@ -149,8 +161,14 @@ public final class WebConnection implements LineHandler {
     channel.resume();
   }
 
+  /// Sets the memory that the current request holds. The channel counts only unparsed input.
+  private void hold(int bytes) {
+    channel.memory().add(bytes - heldBytes.getAndSet(bytes));
+  }
+
   /// Returns true if further requests may follow.
   private boolean answer(HttpRequest request, HttpResponse response) {
+    hold(0);
     if (!request.isKeptAlive()) {
       end(request.method().equals("HEAD") ? response.withoutBody() : response);
       return false;
@@ -181,57 +199,81 @@ public final class WebConnection implements LineHandler {
 
   // ---- webhooks
 
-  private boolean awaitBody(HttpRequest request) throws HttpRequest.RefusedException {
-    input.startBody(request);
-    post = Optional.of(request);
-    channel.closeAfterSilence(WebInput.BODY_TIME_MAX);
-    if (request.has("expect", "100-continue")) {
-      channel.send(CONTINUE);
-      channel.flush();
-    }
-    return true;
-  }
-
-  /// Submits the post. Reading goes on, so that it is noticed if the sender gives up.
-  private boolean onBody(HttpRequest request, byte[] body) throws HttpRequest.RefusedException {
-    String text;
+  /// Submits the post, and stops reading until its secret is checked. The head is not kept.
+  private boolean post(HttpRequest request) throws HttpRequest.RefusedException {
+    String secret = request.webhookSecret().orElseThrow();
     try {
-      text = WebhookText.of(body);
-    } catch (WebhookText.UnreadableException e) {
-      throw new HttpRequest.RefusedException(400, e.getMessage());
-    }
-    RequestHeader header =
-        DELIVERY_IDS.stream()
-            .flatMap(name -> request.header(name).stream())
-            .filter(id -> !id.isEmpty())
-            .map(id -> HexFormat.of().formatHex(Digest.of(Digest.bytesOf(id)).toBytes()))
-            .map(RequestHeader::of)
-            .findFirst()
-            .orElse(RequestHeader.PLAIN);
-    ClientRequest.PostWebhook posted;
-    try {
-      posted = new ClientRequest.PostWebhook(header, request.webhookSecret().orElseThrow(), text);
+      ClientRequest.PostWebhook.checkSecret(secret);
     } catch (InvalidRequestException e) {
       throw new HttpRequest.RefusedException(400, ErrorSentences.of(e));
     }
+    input.startBody(request);
+    RequestHeader header = deliveryHeader(request);
+    boolean expectsContinue = request.has("expect", "100-continue");
+    ChatSession session = site.chat().open(channel, new WithoutEvents());
+    posting = Optional.of(session);
+    session.submitPost(
+        header,
+        secret,
+        () -> textOf(header, secret, awaitBody(expectsContinue)),
+        answer -> {
+          end(answer instanceof Answer.Refused refused ? notPosted(refused) : POSTED);
+          return NOTHING;
+        });
+    return false;
+  }
+
+  private static RequestHeader deliveryHeader(HttpRequest request) {
+    return DELIVERY_IDS.stream()
+        .flatMap(name -> request.header(name).stream())
+        .filter(id -> !id.isEmpty())
+        .map(id -> HexFormat.of().formatHex(Digest.of(Digest.bytesOf(id)).toBytes()))
+        .map(RequestHeader::of)
+        .findFirst()
+        .orElse(RequestHeader.PLAIN);
+  }
+
+  /// Resumes reading and waits for the body, on the session's thread.
+  private byte[] awaitBody(boolean expectsContinue) throws RequestRefused, InterruptedException {
+    channel.closeAfterSilence(WebInput.BODY_TIME_MAX);
+    if (expectsContinue) {
+      channel.send(CONTINUE);
+      channel.flush();
+    }
+    channel.resume();
+    try {
+      return body.get();
+    } catch (CancellationException | ExecutionException e) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, "the body did not arrive");
+    }
+  }
+
+  /// Hands the body to the session's thread. Reading continues, to notice if the sender gives up.
+  private boolean onBody(byte[] bytes) {
+    hold(bytes.length);
     channel.closeAfterSilence(HTTP_IDLE_MAX);
-    posting = Optional.of(site.chat().open(channel, new WithoutEvents()));
-    posting
-        .get()
-        .submit(
-            posted,
-            Character.BYTES * text.length(),
-            answer -> {
-              end(answer instanceof Answer.Refused refused ? notPosted(refused) : POSTED);
-              return NOTHING;
-            });
+    body.complete(bytes);
     return true;
+  }
+
+  private static String textOf(RequestHeader header, String secret, byte[] body)
+      throws RequestRefused {
+    try {
+      return new ClientRequest.PostWebhook(header, secret, WebhookText.of(body)).text();
+    } catch (WebhookText.UnreadableException e) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
+    } catch (InvalidRequestException e) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, ErrorSentences.of(e));
+    }
   }
 
   /// Never 429, after which Alertmanager gives up until its next interval.
   private static HttpResponse notPosted(Answer.Refused refused) {
     if (refused.code() == ErrorCode.BAD_CREDENTIALS) {
       return HttpResponse.text(404, Webhook.NOT_VALID);
+    }
+    if (refused.code() == ErrorCode.BAD_REQUEST) {
+      return HttpResponse.text(400, refused.message());
     }
     long seconds = TimeUnit.MILLISECONDS.toSeconds(refused.retryAfterMs().orElse(0)) + 1;
     return HttpResponse.text(503, ErrorSentences.of(refused))
@@ -286,7 +328,7 @@ public final class WebConnection implements LineHandler {
     if (!origin.isEmpty() && !site.origins().allows(origin, request.host())) {
       String why =
           "pages from %s may not connect to %s: set web.url to the first, or have the proxy between pass on the host"
-              .formatted(origin, request.host());
+              .formatted(WebOrigins.printable(origin), request.host());
       site.logRefusal(why);
       return Optional.of(HttpResponse.text(403, why));
     }
@@ -383,7 +425,8 @@ public final class WebConnection implements LineHandler {
     int end = text.indexOf("\r\n\r\n");
     try {
       HttpRequest request = HttpRequest.parse(Arrays.copyOf(begin, Math.max(0, end)));
-      return HttpResponse.empty(307).with("Location", "https://" + request.host() + request.path());
+      String path = request.path().length() <= REDIRECT_PATH_CHARACTERS_MAX ? request.path() : "/";
+      return HttpResponse.empty(307).with("Location", "https://" + request.host() + path);
     } catch (HttpRequest.RefusedException e) {
       return HttpResponse.text(
           426, "this server accepts only encrypted connections from other machines: use https");
@@ -409,6 +452,8 @@ public final class WebConnection implements LineHandler {
   @Override
   public void onClosed(String why) {
     webSocket.ifPresent(open -> open.session().onClosed(why));
+    body.cancel(false);
+    hold(0);
     posting.ifPresent(session -> session.onClosed(why));
   }
 }

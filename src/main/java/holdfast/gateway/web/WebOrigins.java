@@ -6,11 +6,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Where the page of this cluster may come from, and which servers it may connect to.
 public final class WebOrigins {
+  /// The policy repeats the request's host only up to this length. nginx counts a server as failed
+  /// if the head of a response exceeds 4 KiB.
+  private static final int POLICY_CHARACTERS_MAX = 3_000;
+
+  /// An `Origin` as browsers write it.
+  private static final Pattern ORIGIN =
+      Pattern.compile("null|[a-z-]{1,32}+://[\\w.:\\[\\]-]{0,260}+");
+
   private final Supplier<List<String>> servers;
   private final List<String> others;
   private final Supplier<Optional<String>> own;
@@ -57,6 +66,11 @@ public final class WebOrigins {
         || all(host).anyMatch(known -> uniform(known).equals(asked));
   }
 
+  /// Returns a request's `Origin` in a form that is safe to log and to repeat.
+  static String printable(String origin) {
+    return ORIGIN.matcher(origin).matches() ? origin : "an invalid origin";
+  }
+
   private static String uniform(String address) {
     return address
         .toLowerCase(Locale.ROOT)
@@ -66,6 +80,11 @@ public final class WebOrigins {
 
   /// The Content-Security-Policy of the page. Some browsers do not count WebSockets as `'self'`.
   String policy(String host) {
+    String policy = policyNaming(host);
+    return policy.length() <= POLICY_CHARACTERS_MAX ? policy : policyNaming("");
+  }
+
+  private String policyNaming(String host) {
     List<String> sources = new ArrayList<>();
     if (HostCheck.name(host).isPresent()) {
       sources.add("ws://" + host);

@@ -1,9 +1,9 @@
 package holdfast.service.webhook;
 
-import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.api.service.ChatSession;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
@@ -106,27 +106,30 @@ public final class WebhookPosts {
     this.process = writeHandler.newRequestId();
   }
 
-  public OkPayload post(ClientConnection connection, ClientRequest.PostWebhook post)
+  /// Checks the secret and the limits, and only then reads and posts the text.
+  public OkPayload post(
+      ClientConnection connection, RequestHeader header, String secret, ChatSession.PostText body)
       throws RequestRefused, InterruptedException {
     // Afterwards this server has every webhook, and what a dead server has posted.
     consistency.confirm(CONFIRM);
     Webhook webhook =
         reads
-            .webhook(Webhook.digest(post.secret()))
+            .webhook(Webhook.digest(secret))
             .filter(reads::works)
             .orElseThrow(() -> new RequestRefused(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
     limits.onPost(webhook.id());
     diskBudget.checkWrite(webhook.by());
-    Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
-    if (post.header().requestId().isPresent()) {
+    String text = body.read();
+    Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(text));
+    if (header.requestId().isPresent()) {
       // Webhooks share accounts, so the id must be one of this webhook alone.
-      Digest id = Digest.of(content.toBytes(), Digest.bytesOf(post.header().requestId().get()));
-      return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
+      Digest id = Digest.of(content.toBytes(), Digest.bytesOf(header.requestId().get()));
+      return submit(connection, webhook, text, HexFormat.of().formatHex(id.toBytes()), content);
     }
     String requestId = begin(connection, content, orphans(webhook, content));
     boolean isAnswered = false;
     try {
-      OkPayload written = submit(connection, webhook, post, requestId, content);
+      OkPayload written = submit(connection, webhook, text, requestId, content);
       isAnswered = !connection.isClosed();
       return written;
     } finally {
@@ -198,15 +201,11 @@ public final class WebhookPosts {
   }
 
   private OkPayload submit(
-      ClientConnection connection,
-      Webhook webhook,
-      ClientRequest.PostWebhook post,
-      String requestId,
-      Digest content)
+      ClientConnection connection, Webhook webhook, String text, String requestId, Digest content)
       throws RequestRefused, InterruptedException {
     RequestKey key = new RequestKey(webhook.account(), Optional.empty(), requestId, content);
     Command.Write command =
-        new Command.PostWebhook(WriteHandler.UNSTAMPED, key, webhook.secret(), post.text());
+        new Command.PostWebhook(WriteHandler.UNSTAMPED, key, webhook.secret(), text);
     long deadline = System.nanoTime() + SUBMIT_MAX.toNanos();
     while (true) {
       WriteFuture pending = new WriteFuture();

@@ -30,9 +30,7 @@ import tools.jackson.core.json.JsonReadFeature;
 public final class WebhookText {
   private static final int DEPTH_MAX = 32;
 
-  // Strangers' bodies are converted on an I/O thread. These bounds keep that near the cost of
-  // reading
-  // them, and leave more than a message can show.
+  // These bounds limit the cost of converting a body, and leave more than a message can show.
   private static final int TOKENS_MAX = 50_000;
   private static final int ITEMS_MAX = 100;
   private static final int CLEANED_CHARACTERS_MAX = 4 * ClientRequest.TEXT_CHARACTERS_MAX;

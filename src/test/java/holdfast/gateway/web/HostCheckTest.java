@@ -20,6 +20,7 @@ final class HostCheckTest {
     "chat.example.org, true",
     "'', true",
     "evil.example, false",
+    "1111111111111111111111, false",
     "192.168.1.5.evil.example, false",
     "localhost.evil.example, false",
     "chat.example.org.evil.example:8191, false",

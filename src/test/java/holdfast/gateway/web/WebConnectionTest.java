@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.service.ClientChannel;
 import holdfast.node.status.ServerHealth;
+import holdfast.transport.budget.ConnectionBudget;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -27,6 +28,7 @@ final class WebConnectionTest {
             (_, method, arguments) ->
                 switch (method.getName()) {
                   case "origin" -> origin;
+                  case "memory" -> new ConnectionBudget(1 << 20, 1 << 20).open(origin);
                   case "isEncrypted" -> isEncrypted;
                   case "send", "closeAfterFlush" -> {
                     sent.append(new String((byte[]) arguments[0], UTF_8));
@@ -78,6 +80,24 @@ final class WebConnectionTest {
     assertTrue(
         sent.toString().contains("\r\nLocation: https://192.168.1.5:8190/cluster\r\n"),
         sent::toString);
+  }
+
+  @Test
+  void aLongPathIsNotRepeatedInARedirect() throws Exception {
+    try (WebSite site = site()) {
+      new WebConnection(channel("192.168.1.7", false), new WebInput(), site)
+          .onPlainRefused(
+              "GET /%s HTTP/1.1\r\nHost: h\r\n\r\n".formatted("x".repeat(5_000)).getBytes(UTF_8));
+    }
+    assertTrue(sent.toString().contains("\r\nLocation: https://h/\r\n"), sent::toString);
+  }
+
+  /// With TLS any valid name is answered, and each server of this machine repeats it six times.
+  @Test
+  void theLongestHostNameKeepsThePolicyWithinAProxysBuffer() throws Exception {
+    try (WebSite site = site()) {
+      assertTrue(site.origins().policy("a".repeat(253) + ":8191").length() <= 3_000);
+    }
   }
 
   /// The servers know each other as 127.0.0.1, a phone does not.
