@@ -55,6 +55,13 @@
     <!-- With -Pall also tests with the tag "slow" run, and random tests try all their cases. -->
     <test.excluded>slow</test.excluded>
     <test.all>false</test.all>
+    <!-- What tests and their servers print; see TestReport. -->
+    <test.logs>${project.build.directory}/test-logs</test.logs>
+    <test.clusters>2</test.clusters>
+    <!-- .ci/run gives each of its parts a folder, since they run side by side. -->
+    <test.reports>${project.build.directory}</test.reports>
+    <!-- Ends a test JVM in which a test ignores its timeout. -->
+    <test.jvm.seconds>2400</test.jvm.seconds>
   </properties>
 
   <dependencyManagement>
@@ -276,9 +283,12 @@
         <configuration>
           <argLine>${test.jvm}</argLine>
           <excludedGroups>${test.excluded}</excludedGroups>
+          <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
           <systemPropertyVariables>
             <test.all>${test.all}</test.all>
+            <test.logs>${test.logs}</test.logs>
           </systemPropertyVariables>
+          <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -287,16 +297,22 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${test.jvm}</argLine>
+          <!-- Servers that the product starts inherit these flags and the jar, and with them the start-up cache. -->
+          <argLine>--enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g -XX:+UseCompactObjectHeaders "-XX:AOTCache=${project.build.directory}/holdfast.aot" -Xlog:aot=off</argLine>
+          <classesDirectory>${project.build.directory}/holdfast.jar</classesDirectory>
           <excludedGroups>${test.excluded}</excludedGroups>
-          <!-- One after the other: each starts several servers. -->
+          <reportsDirectory>${test.reports}/failsafe-reports</reportsDirectory>
+          <summaryFile>${test.reports}/failsafe-reports/failsafe-summary.xml</summaryFile>
+          <!-- Two classes at a time: each starts several servers. -->
           <properties>
-            <configurationParameters>junit.jupiter.execution.parallel.config.fixed.parallelism=1</configurationParameters>
+            <configurationParameters>junit.jupiter.execution.parallel.config.fixed.parallelism=${test.clusters}</configurationParameters>
           </properties>
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <holdfast.jar>${project.build.directory}/holdfast.jar</holdfast.jar>
+            <test.all>${test.all}</test.all>
+            <test.logs>${test.logs}</test.logs>
           </systemPropertyVariables>
+          <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
         <executions>

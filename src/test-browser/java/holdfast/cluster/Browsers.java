@@ -5,14 +5,12 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
-import java.nio.file.Files;
+import holdfast.util.Programs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /// Chromium of this machine, driven by Playwright. Each visitor has storage of their own, as if on
 /// another machine.
@@ -38,20 +36,12 @@ final class Browsers implements AutoCloseable {
             .launch(new BrowserType.LaunchOptions().setExecutablePath(chromium).setArgs(FLAGS));
   }
 
-  /// Starts Chromium, or skips the test where there is none.
+  /// Starts the Chromium on the PATH.
   static Browsers start() {
-    Path chromium =
-        Stream.of(System.getenv("PATH").split(java.io.File.pathSeparator))
-            .map(folder -> Path.of(folder, "chromium"))
-            .filter(Files::isExecutable)
-            .findFirst()
-            .orElse(Path.of(""));
-    return start(chromium);
+    return start(Programs.require("chromium"));
   }
 
-  /// Starts this Chromium, or skips the test if it does not exist.
   static Browsers start(Path chromium) {
-    Assumptions.assumeTrue(Files.isExecutable(chromium), "there is no chromium on PATH");
     return new Browsers(chromium);
   }
 
@@ -102,9 +92,16 @@ final class Browsers implements AutoCloseable {
         .toList();
   }
 
+  /// Closes all visitors and forgets their problems, so that the next test can use this Chromium.
+  void reset() {
+    visitors.forEach(BrowserContext::close);
+    visitors.clear();
+    problems.clear();
+  }
+
   @Override
   public void close() {
-    visitors.forEach(BrowserContext::close);
+    reset();
     browser.close();
     playwright.close();
   }

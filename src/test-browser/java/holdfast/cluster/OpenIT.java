@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.PlaywrightException;
+import holdfast.util.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// From the delivered `servers.properties` to a phone in the same network. Servers and phone are in
 /// network namespaces of their own, joined by a cable, which only root can make.
+@Tag("browser")
 final class OpenIT {
   private static final String SERVERS = "hf-servers-" + ProcessHandle.current().pid();
   private static final String PHONE = "hf-phone-" + ProcessHandle.current().pid();
@@ -28,6 +31,7 @@ final class OpenIT {
   private static final long COMMAND_MINUTES_MAX = 4;
 
   @TempDir private Path folder;
+  private boolean isConnected;
 
   /// Runs a command and returns what it printed.
   private static String run(String... words) throws Exception {
@@ -56,10 +60,10 @@ final class OpenIT {
   @BeforeEach
   void connect() throws Exception {
     Assumptions.assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
-    Assumptions.assumeTrue(
-        Files.isExecutable(Path.of("/sbin/ip")) || Files.isExecutable(Path.of("/usr/bin/ip")),
-        "needs `ip`");
+    Programs.require("ip");
+    Programs.require("chromium");
     run("ip", "netns", "add", SERVERS);
+    isConnected = true;
     run("ip", "netns", "add", PHONE);
     run("ip", "-n", SERVERS, "link", "add", "wire", "type", "veth", "peer", "wire", "netns", PHONE);
     run("ip", "-n", SERVERS, "address", "add", ADDRESS + "/24", "dev", "wire");
@@ -72,6 +76,9 @@ final class OpenIT {
 
   @AfterEach
   void disconnect() throws Exception {
+    if (!isConnected) {
+      return;
+    }
     holdfast("down");
     run("ip", "netns", "delete", SERVERS);
     run("ip", "netns", "delete", PHONE);

@@ -12,11 +12,16 @@ import com.microsoft.playwright.options.FilePayload;
 import com.microsoft.playwright.options.RequestOptions;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uses every button, menu entry and switch of the chat page, and looks at another person's page
 /// for what it did. A new one has to be used here, too.
+@Tag("browser")
 final class WebPageButtonsIT {
   /// Notes the names of the controls that were on the screen, and of those that were clicked.
   private static final String RECORDER =
@@ -45,16 +50,34 @@ final class WebPageButtonsIT {
 
   private static final String NEW_PASSWORD = "staple battery horse";
 
+  private static Browsers browsers;
+
   private ChatPage alice;
   private ChatPage bob;
   private boolean onPhone;
+
+  @BeforeAll
+  static void startBrowser() {
+    browsers = Browsers.start();
+  }
+
+  @AfterEach
+  void closeVisitors() {
+    browsers.reset();
+  }
+
+  @AfterAll
+  static void endBrowser() {
+    if (browsers != null) {
+      browsers.close();
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void everyButtonDoesWhatItPromises(boolean isPhone) throws Exception {
     onPhone = isPhone;
-    try (ServerProcesses servers = WebPageIT.cluster(1);
-        Browsers browsers = Browsers.start()) {
+    try (ServerProcesses servers = WebPageIT.cluster(1)) {
       String address = WebPageIT.address(servers, 1);
       bob = new ChatPage(browsers.open(browsers.visitor(), address));
       bob.createAccount("bob");
@@ -76,7 +99,7 @@ final class WebPageButtonsIT {
       inviteAndRemove();
       changeRoles();
       useSettings();
-      signInElsewhere(browsers);
+      signInElsewhere();
       leave();
       assertEquals(List.of(), alice.page().evaluate("unusedControls()"), "nobody used these");
       assertEquals(List.of(), browsers.problems());
@@ -374,7 +397,7 @@ final class WebPageButtonsIT {
     assertThat(face).hasCount(0);
   }
 
-  private void signInElsewhere(Browsers browsers) {
+  private void signInElsewhere() {
     alice.textbox("Your password").fill(NEW_PASSWORD);
     click("Show a link");
     click("Copy");

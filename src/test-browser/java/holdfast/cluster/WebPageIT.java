@@ -26,14 +26,17 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /// The chat page in a real browser, while servers die, hang and come back.
+@Tag("browser")
 final class WebPageIT {
   private static final String HOSTILE =
       "<img src=x onerror=alert(1)> </script> \u202Egnp.exe 'quotes\" & \uD83D\uDC69\u200D\uD83D\uDD2C";
@@ -49,15 +52,20 @@ final class WebPageIT {
 
   private static final String LOCATION = "GPS 52.5163 N 13.3777 E";
 
-  private Browsers browsers;
+  private static Browsers browsers;
 
-  @BeforeEach
-  void startBrowser() {
+  @BeforeAll
+  static void startBrowser() {
     browsers = Browsers.start();
   }
 
   @AfterEach
-  void endBrowser() {
+  void closeVisitors() {
+    browsers.reset();
+  }
+
+  @AfterAll
+  static void endBrowser() {
     if (browsers != null) {
       browsers.close();
     }

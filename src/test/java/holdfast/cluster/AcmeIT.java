@@ -3,7 +3,7 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.protocol.FreePorts;
-import holdfast.protocol.Promtool;
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;
@@ -23,6 +23,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.shredzone.acme4j.util.CSRBuilder;
 import org.shredzone.acme4j.util.CertificateUtils;
@@ -30,6 +31,7 @@ import org.shredzone.acme4j.util.KeyPairUtils;
 
 /// Servers get a certificate from Pebble, the authority that Let's Encrypt tests with (Debian's
 /// package `pebble`; the test is skipped without it).
+@Tag("slow")
 final class AcmeIT {
   private static final String NAME = "chat.example.org";
   private static final int RSA_BITS = 2048;
@@ -58,8 +60,8 @@ final class AcmeIT {
   /// The authority asks server 2. Server 1 orders the certificate. Server 3 is dead.
   @Test
   void allServersShowTheCertificateThatOneOrderedAndAnotherOneProved() throws Exception {
-    String pebble = Promtool.program("pebble");
-    String dns = Promtool.program("pebble-challtestsrv");
+    String pebble = Programs.require("pebble").toString();
+    String dns = Programs.require("pebble-challtestsrv").toString();
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
       Path configuration = configuration(servers.folder());
       for (int number : servers.all()) {

@@ -3,8 +3,8 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.protocol.FreePorts;
-import holdfast.protocol.Promtool;
 import holdfast.protocol.RawClient;
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -42,7 +42,7 @@ final class AlertsIT {
 
   @Test
   void eachFaultFiresItsAlert() throws Exception {
-    String program = Promtool.program("prometheus");
+    String program = Programs.require("prometheus").toString();
     try (ServerProcesses servers = ServerProcesses.create(SERVERS, ServerProcesses.CALM)) {
       FaultShim shim = servers.withFaults();
       for (int number : servers.all()) {

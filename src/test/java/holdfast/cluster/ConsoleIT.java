@@ -3,9 +3,9 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.protocol.RawClient;
+import holdfast.util.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The console in a real terminal with real servers, one of which is killed. Whole screens are
 /// compared as text, with times and server numbers normalized.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 final class ConsoleIT {
   private static final Path PICTURES = Path.of("src/test/resources/holdfast/console");
   private static final String PASSWORD = "correct horse";
@@ -36,9 +38,7 @@ final class ConsoleIT {
 
   @BeforeAll
   static void start() throws Exception {
-    assumeTrue(
-        TerminalSession.isPossible(),
-        "tmux is not installed, so the console is not driven in a real terminal");
+    Programs.require("tmux");
     servers = ServerProcesses.create(5);
     servers.startAll();
     servers.awaitPrimary();

@@ -14,12 +14,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A server with the JVM flags of the launcher, and processes that attack it.
 @Tag("slow")
+@Tag("floods")
+@Isolated
 final class FloodIT {
   static final String ACCOUNT = "{'username':'ann','password':'12345678'}";
 
@@ -93,6 +97,7 @@ final class FloodIT {
   }
 
   @Test
+  @Timeout(value = 11, unit = TimeUnit.MINUTES)
   void tenThousandPeopleBehindOneRouterSignInAtOnce() throws Exception {
     assumeTrue(server.encrypts(), "no TLS here");
     String token;

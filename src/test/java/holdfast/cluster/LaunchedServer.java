@@ -39,7 +39,11 @@ final class LaunchedServer implements AutoCloseable {
             folder.resolve("servers.properties"),
             "server.1=%s:%d:%d\ncluster.secret=%s\nhttp.address=off\nweb.address=127.0.0.1:%d\n"
                 .formatted(address.getHostAddress(), clientPort(), peerPort(), SECRET, webPort()));
-    server = java(flags(), "holdfast.Holdfast", "server", "1", "--config", config.toString());
+    List<String> arguments = new ArrayList<>(flags());
+    arguments.addAll(TestJvm.CACHE);
+    arguments.addAll(
+        List.of("-jar", TestJvm.JAR.toString(), "server", "1", "--config", config.toString()));
+    server = java(arguments);
     ServerProcesses.await(
         "a primary",
         () -> {
@@ -69,13 +73,16 @@ final class LaunchedServer implements AutoCloseable {
 
   /// Starts a program of this class path.
   Process java(List<String> flags, String main, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(javaHome("java"));
-    command.addAll(flags);
-    command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp"));
-    command.add(System.getProperty("java.class.path"));
-    command.add(main);
-    command.addAll(Arrays.asList(arguments));
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
+    all.addAll(Arrays.asList(arguments));
+    return java(all);
+  }
+
+  private Process java(List<String> arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of(javaHome("java"), "--enable-native-access=ALL-UNNAMED"));
+    command.addAll(arguments);
     Process process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Starting, observing and stopping servers on a machine where other tools do that, too.
+@Tag("slow")
 final class LifecycleIT {
   @Test
   void upAndDownIgnoreServersStartedByOthers() throws Exception {

@@ -1,13 +1,13 @@
 package holdfast.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import holdfast.demo.FaultProxy;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
 /// Runs servers as separate processes, from the jar, in a temporary folder and on free ports of
@@ -37,7 +39,11 @@ final class ServerProcesses implements AutoCloseable {
   static final int STAYS = -1;
 
   private static final int STAY_SECONDS = 5;
-  private static final long POLL_MS = 20;
+
+  /// A wait polls less and less often, since each look costs the servers processor time.
+  private static final long POLL_STEP_MS = 10;
+
+  private static final long POLL_MAX_MS = 250;
   private static final int ANSWER_MS = 10_000;
 
   private final Path folder;
@@ -292,9 +298,8 @@ final class ServerProcesses implements AutoCloseable {
   /// Returns a fault injector for servers started from now on. Skips the test if there is no C
   /// compiler.
   FaultShim withFaults() throws IOException, InterruptedException {
-    Optional<FaultShim> found = withFaultsIfPossible();
-    assumeTrue(found.isPresent(), "no C compiler");
-    return found.get();
+    return withFaultsIfPossible()
+        .orElseThrow(() -> Programs.missing("gcc cannot compile faults.c"));
   }
 
   /// Like `withFaults`, but empty without a C compiler.
@@ -368,25 +373,24 @@ final class ServerProcesses implements AutoCloseable {
     boolean holds() throws IOException, InterruptedException;
   }
 
+  /// Waits until `condition` holds. An IOException counts as "not yet": a server is not reachable.
   static void await(String what, Condition condition) throws InterruptedException {
     await(what, PATIENCE_SECONDS, condition);
   }
 
-  private static void await(String what, long seconds, Condition condition)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    while (true) {
-      try {
-        if (condition.holds()) {
-          return;
-        }
-      } catch (IOException e) {
-        // Not reachable, or not yet.
-      }
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("timed out waiting for: " + what);
-      }
-      Thread.sleep(POLL_MS);
+  private static void await(String what, long seconds, Condition condition) {
+    try {
+      Awaitility.await(what)
+          .pollInSameThread()
+          .dontCatchUncaughtExceptions()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(
+              (count, _) -> Duration.ofMillis(Math.min(count * POLL_STEP_MS, POLL_MAX_MS)))
+          .atMost(Duration.ofSeconds(seconds))
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(condition::holds);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("timed out waiting for: " + what, e);
     }
   }
 

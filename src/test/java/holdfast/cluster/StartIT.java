@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /// Starts that must be refused with a message and an exit code, and damaged files. The other
 /// servers continue.
+@Tag("slow")
 final class StartIT {
   private static final String ROOM = "#ledger";
   private static final int MESSAGES = 30;
@@ -211,7 +212,6 @@ final class StartIT {
     return contents;
   }
 
-  @Tag("slow")
   @Test
   void foreignDatabaseIsRefusedByName() throws Exception {
     refusedWhenDamaged(
@@ -233,7 +233,6 @@ final class StartIT {
             d -> sql(d.resolve("holdfast.db"), "PRAGMA user_version=999")));
   }
 
-  @Tag("slow")
   @Test
   void killedServerStartsOnlyWithItsLog() throws Exception {
     String first = "log/0000000001";
@@ -249,7 +248,6 @@ final class StartIT {
   }
 
   /// The log still has every entry.
-  @Tag("slow")
   @Test
   void lostDatabasesOfAllServersAreRebuiltFromTheirLogs() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
@@ -274,7 +272,6 @@ final class StartIT {
     }
   }
 
-  @Tag("slow")
   @Test
   void aDamagedSearchIndexIsRebuilt() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
@@ -323,7 +320,6 @@ final class StartIT {
     }
   }
 
-  @Tag("slow")
   @Test
   void serverWithAnotherSecretIsNotLinkedAndTheLogSaysWhy() throws Exception {
     String secret = "cluster.secret=0123456789abcdef0123456789abcdef";
@@ -363,7 +359,6 @@ final class StartIT {
     }
   }
 
-  @Tag("slow")
   @Test
   void unauthenticatedConnectionsToThePeerPortHaveNoEffect() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {

@@ -27,18 +27,6 @@ public final class TerminalSession implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// Whether tmux is installed.
-  static boolean isPossible() {
-    try {
-      return new ProcessBuilder("tmux", "-V").redirectErrorStream(true).start().waitFor() == 0;
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
   /// Starts a program.
   ///
   /// @param folder for tmux's socket

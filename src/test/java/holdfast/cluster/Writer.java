@@ -4,6 +4,7 @@ import static holdfast.protocol.RawClient.json;
 
 import holdfast.protocol.RawClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,12 @@ final class Writer implements AutoCloseable {
   /// start or elect a primary.
   private static final long PAUSE_MS = 10;
 
+  /// The pause while the test waits for something other than messages, such as a server's start.
+  private static final long RELAXED_PAUSE_MS = 50;
+
+  /// How long the short pause lasts after a wait for messages. A test injects its fault then.
+  private static final Duration HURRY = Duration.ofSeconds(2);
+
   /// The content of an OK.
   record Acknowledged(String text, long seq, long nanos) {}
 
@@ -49,6 +56,8 @@ final class Writer implements AutoCloseable {
   private int at;
   private final AtomicInteger refusals = new AtomicInteger();
   private volatile boolean stopping;
+  private volatile boolean relaxes;
+  private volatile long hurryEndNanos = System.nanoTime();
   private volatile Optional<String> failure = Optional.empty();
 
   private Writer(
@@ -91,7 +100,8 @@ final class Writer implements AutoCloseable {
           acknowledged.add(new Acknowledged(text, sent.path("seq").asLong(), System.nanoTime()));
         }
         ready.countDown();
-        Thread.sleep(PAUSE_MS);
+        Thread.sleep(
+            relaxes && System.nanoTime() - hurryEndNanos > 0 ? RELAXED_PAUSE_MS : PAUSE_MS);
       }
     } catch (InterruptedException e) {
       // Stopped while no server answered.
@@ -195,21 +205,38 @@ final class Writer implements AutoCloseable {
     }
   }
 
+  /// Lets this writer slow down while the test does not wait for its messages.
+  void relax() {
+    relaxes = true;
+  }
+
   /// Waits until `more` further messages are acknowledged.
   void awaitMore(int more) throws InterruptedException {
-    int wanted = acknowledged().size() + more;
-    ServerProcesses.await(
-        name + " acknowledged " + wanted,
-        () -> acknowledged().size() >= wanted || failure.isPresent());
-    if (failure.isPresent()) {
-      throw new AssertionError(failure.get());
+    awaitMore(List.of(this), more);
+  }
+
+  /// Waits until each of `writers` has `more` further messages acknowledged.
+  static void awaitMore(List<Writer> writers, int more) throws InterruptedException {
+    int[] before = writers.stream().mapToInt(writer -> writer.acknowledged().size()).toArray();
+    for (int i = 0; i < before.length; i++) {
+      Writer writer = writers.get(i);
+      int wanted = before[i] + more;
+      ServerProcesses.await(
+          writer.name + " acknowledged " + wanted,
+          () -> {
+            writers.forEach(each -> each.hurryEndNanos = System.nanoTime() + HURRY.toNanos());
+            return writer.acknowledged().size() >= wanted || writer.failure.isPresent();
+          });
+      if (writer.failure.isPresent()) {
+        throw new AssertionError(writer.failure.get());
+      }
     }
   }
 
   /// Stops after the current message.
   void stop() throws InterruptedException {
     stopping = true;
-    if (!thread.join(java.time.Duration.ofSeconds(ServerProcesses.PATIENCE_SECONDS))) {
+    if (!thread.join(Duration.ofSeconds(ServerProcesses.PATIENCE_SECONDS))) {
       throw new AssertionError(name + " got no acknowledgement for its last message");
     }
     if (failure.isPresent()) {

@@ -29,6 +29,7 @@ final class Writers implements AutoCloseable {
       }
       for (Writer writer : writers.all) {
         writer.awaitReady();
+        writer.relax();
       }
     } catch (InterruptedException | AssertionError e) {
       writers.close();
@@ -39,9 +40,7 @@ final class Writers implements AutoCloseable {
 
   /// Waits until each has `more` further messages acknowledged.
   void awaitMore(int more) throws InterruptedException {
-    for (Writer writer : all) {
-      writer.awaitMore(more);
-    }
+    Writer.awaitMore(all, more);
   }
 
   /// Stops each writer after its current message.

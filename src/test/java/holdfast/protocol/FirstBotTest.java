@@ -1,9 +1,8 @@
 package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ final class FirstBotTest {
   /// nothing, and then what it has missed.
   @Test
   void botAnswersOnceAlthoughItDiesInBetween() throws Exception {
-    assumeTrue(hasPython(), "no python3");
+    Programs.require("python3");
     try (TestServers servers = TestServers.start(folder, 3)) {
       TestServers.Person bot = servers.person("bot");
       TestServers.Person alice = servers.person("alice");
@@ -61,11 +60,6 @@ final class FirstBotTest {
       event = asker.event("MESSAGE");
     }
     return event.path("reply_to").asLong();
-  }
-
-  private static boolean hasPython() {
-    return List.of(System.getenv("PATH").split(File.pathSeparator)).stream()
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "python3")));
   }
 
   private Process start(TestServers servers, TestServers.Person bot) throws IOException {

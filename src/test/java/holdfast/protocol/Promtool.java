@@ -1,13 +1,11 @@
 package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,21 +13,12 @@ import java.util.List;
 /// Prometheus' own checks. Tests that need them are skipped without Prometheus, which is Debian's
 /// package `prometheus`.
 public final class Promtool {
-  private static final Path FOLDER = Path.of("/usr/bin");
-
   private Promtool() {}
-
-  /// The path of a program of Prometheus; skips the test if it is missing.
-  public static String program(String name) {
-    Path program = FOLDER.resolve(name);
-    assumeTrue(Files.isExecutable(program), program + " is missing");
-    return program.toString();
-  }
 
   /// Runs promtool, and returns its output.
   public static String run(String input, String... arguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(program("promtool")));
+    List<String> command = new ArrayList<>(List.of(Programs.require("promtool").toString()));
     command.addAll(Arrays.asList(arguments));
     Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (OutputStream to = promtool.getOutputStream()) {

@@ -6,13 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.util.Cases;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Isolated: it takes all cores, and would make tests with real sockets miss their timeouts.
+/// Isolated: it takes all cores, and would make tests with real sockets miss their timeouts. The
+/// gate runs it at the lowest priority, so its own timeout is long.
 @Isolated
+@Tag("simulation")
+@Timeout(value = 35, unit = TimeUnit.MINUTES)
 final class SimulationTest {
   private static final int SEEDS = Cases.of(300);
   private static final long MORE_SEEDS = 3_000;

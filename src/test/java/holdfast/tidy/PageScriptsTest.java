@@ -2,8 +2,8 @@ package holdfast.tidy;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
@@ -32,14 +32,14 @@ final class PageScriptsTest {
 
   @Test
   void scriptsOfThePagePassTheirTests() throws Exception {
-    assumeTrue(hasNode(), "the page's scripts are not tested: no Node 20.19 or later on the PATH");
+    requireNode();
     Result tests = run(TESTS, "node", "--test", "--test-reporter=dot");
     assertEquals(0, tests.status, tests.output);
   }
 
   @Test
   void scriptsUseOnlyWhatExists(@TempDir Path tools) throws Exception {
-    assumeTrue(hasNode(), "the page's scripts are not checked: no Node 20.19 or later on the PATH");
+    requireNode();
     unpack("org.webjars.npm/typescript", "typescript.js|lib\\..*\\.d\\.ts", tools);
     unpack("org.mvnpm/htm", "htm.mjs", tools);
     Result check = run(TESTS, "node", "types/check.js", tools.toString());
@@ -57,6 +57,12 @@ final class PageScriptsTest {
           Files.copy(jar.getInputStream(entry), target.resolve(name), REPLACE_EXISTING);
         }
       }
+    }
+  }
+
+  private static void requireNode() throws InterruptedException {
+    if (!hasNode()) {
+      throw Programs.missing("Node 20.19 or later is not on the PATH");
     }
   }
 

@@ -1,0 +1,126 @@
+package holdfast.tidy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+
+/// Keeps the output of a test run short. What tests and their servers print goes to a file in the
+/// folder that the property `test.logs` names, and is shown only for a test that fails. The run
+/// ends with the skipped tests and the slowest classes. Without the property this does nothing.
+public final class TestReport implements TestExecutionListener {
+  private static final String FOLDER = System.getProperty("test.logs", "");
+  private static final int SHOWN_LINES_MAX = 150;
+  private static final int SLOWEST_CLASSES = 10;
+
+  private final Path file = Path.of(FOLDER, ProcessHandle.current().pid() + ".log");
+  private final Map<String, Start> starts = new ConcurrentHashMap<>();
+  private final Map<String, Duration> classTimes = new ConcurrentHashMap<>();
+  private final Queue<String> skipped = new ConcurrentLinkedQueue<>();
+  private PrintStream console = System.out;
+  private PrintStream errors = System.err;
+
+  private record Start(long nanos, long logBytes) {}
+
+  @Override
+  public void testPlanExecutionStarted(TestPlan plan) {
+    if (FOLDER.isEmpty()) {
+      return;
+    }
+    console = System.out;
+    errors = System.err;
+    try {
+      Files.createDirectories(file.getParent());
+      PrintStream log = new PrintStream(new FileOutputStream(file.toFile()), true, UTF_8);
+      System.setOut(log);
+      System.setErr(log);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void executionStarted(TestIdentifier test) {
+    if (!FOLDER.isEmpty()) {
+      starts.put(test.getUniqueId(), new Start(System.nanoTime(), file.toFile().length()));
+    }
+  }
+
+  @Override
+  public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+    Start start = starts.remove(test.getUniqueId());
+    if (start == null) {
+      return;
+    }
+    if (test.getSource().orElse(null) instanceof ClassSource) {
+      classTimes.put(name(test), Duration.ofNanos(System.nanoTime() - start.nanos()));
+    }
+    switch (result.getStatus()) {
+      case SUCCESSFUL -> {}
+      case ABORTED ->
+          skipped.add(name(test) + ": " + result.getThrowable().orElseThrow().getMessage());
+      case FAILED -> showLog(test, start.logBytes());
+    }
+  }
+
+  @Override
+  public void testPlanExecutionFinished(TestPlan plan) {
+    if (FOLDER.isEmpty()) {
+      return;
+    }
+    StringBuilder report = new StringBuilder("\nSlowest classes:\n");
+    classTimes.entrySet().stream()
+        .sorted(Map.Entry.<String, Duration>comparingByValue().reversed())
+        .limit(SLOWEST_CLASSES)
+        .forEach(one ->
+            report.append(
+                String.format(
+                    Locale.ROOT, "%6d s  %s%n", one.getValue().toSeconds(), one.getKey())));
+    skipped.stream().sorted().forEach(one -> report.append("Skipped ").append(one).append('\n'));
+    console.println(report.append("Logs: ").append(file));
+    System.setOut(console);
+    System.setErr(errors);
+  }
+
+  private void showLog(TestIdentifier test, long fromByte) {
+    try (InputStream log = Files.newInputStream(file)) {
+      log.skipNBytes(fromByte);
+      List<String> lines = new String(log.readAllBytes(), UTF_8).lines().toList();
+      console.printf(
+          "%s failed. The last lines logged meanwhile, by other classes too (all are in %s):%n%s%n",
+          name(test),
+          file,
+          String.join(
+              "\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES_MAX), lines.size())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String name(TestIdentifier test) {
+    return switch (test.getSource().orElse(null)) {
+      case ClassSource type -> type.getJavaClass().getSimpleName();
+      case MethodSource method ->
+          method.getJavaClass().getSimpleName() + "." + method.getMethodName();
+      case null, default -> test.getDisplayName();
+    };
+  }
+}
