@@ -1,6 +1,5 @@
 package holdfast.api;
 
-import holdfast.api.Rules.TextRules;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.text.Normalizer;

@@ -1,6 +1,5 @@
 package holdfast.api;
 
-import holdfast.api.Rules.TextRules;
 import java.util.Optional;
 
 /// What every request can say besides what it asks for.

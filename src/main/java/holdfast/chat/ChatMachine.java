@@ -1,8 +1,8 @@
 package holdfast.chat;
 
+import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.dedup.RequestTable;
-import holdfast.chat.dedup.RequestTable.DedupFreeze;
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;

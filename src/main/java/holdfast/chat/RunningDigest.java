@@ -2,7 +2,7 @@ package holdfast.chat;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
-import holdfast.chat.model.Digest.DigestInput;
+import holdfast.chat.model.DigestInput;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.util.Check;

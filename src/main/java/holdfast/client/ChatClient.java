@@ -7,7 +7,6 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
-import holdfast.client.PendingRequests.PendingRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -5,8 +5,6 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
-import holdfast.client.KnownServers.KnownServer;
-import holdfast.client.PendingRequests.PendingRequest;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;

@@ -3,23 +3,19 @@ package holdfast.command;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.config.ConfigException;
-import holdfast.config.ServerConfig;
 import holdfast.operate.OperatorClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /// A command that reads the configuration, and returns its exit status.
@@ -90,52 +86,5 @@ abstract class ConfiguredCommand implements Callable<Integer> {
       say("cancelled");
     }
     return isYes;
-  }
-
-  /// Options of all commands that read the configuration.
-  static final class CommonOptions {
-    @Option(
-        names = "--config",
-        scope = ScopeType.INHERIT,
-        paramLabel = "FILE",
-        defaultValue = "servers.properties",
-        description = "The configuration file (default: ${DEFAULT-VALUE}).")
-    private Path config = Path.of("servers.properties");
-
-    @Option(
-        names = "--set",
-        scope = ScopeType.INHERIT,
-        paramLabel = "KEY=VALUE",
-        description = "Override a key of the file and of the environment. May be repeated.")
-    private List<String> sets = new ArrayList<>();
-
-    /// The configuration file.
-    public Path file() {
-      return config;
-    }
-
-    public List<String> sets() {
-      return List.copyOf(sets);
-    }
-
-    /// Other users of the machine see the arguments of every process.
-    private void refuseSecret() throws ConfigException {
-      if (sets.stream().anyMatch(set -> set.strip().startsWith("cluster.secret="))) {
-        throw new ConfigException(
-            "--set cluster.secret shows the secret to every user of this machine, in the list of"
-                + " processes: write it into the file cluster.secret beside the configuration");
-      }
-    }
-
-    public ServerConfig load() throws ConfigException {
-      refuseSecret();
-      return ServerConfig.load(config, System.getenv(), sets);
-    }
-
-    /// Reads the configuration for a chat client, whose user may not be allowed to read the secret.
-    public ServerConfig loadForClient() throws ConfigException {
-      refuseSecret();
-      return ServerConfig.loadForClient(config, System.getenv(), sets);
-    }
   }
 }

@@ -8,7 +8,7 @@ import holdfast.operate.PidFile;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.storage.sqlite.DirectoryUser;
 import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.util.ArrayList;

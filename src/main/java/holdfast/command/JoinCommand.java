@@ -11,7 +11,7 @@ import holdfast.operate.LocalAddresses;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.DirectorySeeder;
-import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
+import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.StandardOutput;

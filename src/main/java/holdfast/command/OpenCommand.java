@@ -17,7 +17,7 @@ import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
-import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.storage.sqlite.DirectoryUser;
 import holdfast.util.OwnHost;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;

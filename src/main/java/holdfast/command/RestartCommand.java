@@ -13,7 +13,7 @@ import holdfast.operate.SilentServers;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.storage.sqlite.DirectoryUser;
 import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.time.Duration;

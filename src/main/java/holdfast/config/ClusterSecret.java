@@ -1,6 +1,5 @@
 package holdfast.config;
 
-import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
 import holdfast.util.TextFile;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.KDF;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.HKDFParameterSpec;
@@ -181,35 +179,5 @@ public final class ClusterSecret {
   @Override
   public String toString() {
     return "secret";
-  }
-
-  /// The key that an operator's command proves to a server with an HMAC. It is derived from the
-  /// cluster's secret and the salt that the server names.
-  public static final class OperatorKey {
-    private static final String ALGORITHM = "HmacSHA256";
-
-    private final String salt;
-    private final byte[] key;
-
-    public OperatorKey(ClusterSecret secret, String salt) {
-      this.salt = salt;
-      this.key = secret.key(ClusterSecret.Use.OPERATORS, salt);
-    }
-
-    public String salt() {
-      return salt;
-    }
-
-    /// The proof for server `id` over its `nonce`: HMAC-SHA-256, hex.
-    public String proof(String nonce, ServerId id) {
-      try {
-        Mac mac = Mac.getInstance(ALGORITHM);
-        mac.init(new SecretKeySpec(key, ALGORITHM));
-        String text = "admin" + nonce + id;
-        return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-      } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
-      }
-    }
   }
 }

@@ -1,6 +1,6 @@
 package holdfast.config;
 
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
+import holdfast.replication.PrimaryPreference;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.FileOwner;

@@ -13,7 +13,6 @@ import holdfast.client.ChatException;
 import holdfast.console.LineRenderer.Dates;
 import holdfast.console.Output.PrintedMessage;
 import holdfast.console.SavedSessions.Saved;
-import holdfast.console.SavedSessions.SessionSaver;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.wire.ErrorSentences;
 import java.time.InstantSource;

@@ -9,7 +9,6 @@ import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
-import holdfast.console.SavedSessions.SessionSaver;
 import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,7 +6,6 @@ import holdfast.api.ServerEvent;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
-import holdfast.console.SavedSessions.SessionSaver;
 import holdfast.wire.ClientCodec;
 import java.io.LineNumberReader;
 import java.io.PrintWriter;

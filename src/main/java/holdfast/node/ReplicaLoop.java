@@ -1,17 +1,13 @@
 package holdfast.node;
 
 import holdfast.node.log.Applier;
-import holdfast.node.members.ClusterClock;
-import holdfast.node.status.ClusterViews;
 import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.Event;
-import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
-import holdfast.replication.log.ServerId;
 import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
 import holdfast.storage.Store;
@@ -19,16 +15,11 @@ import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Check;
 import holdfast.util.Durations;
 import holdfast.util.LatencyHistogram;
-import holdfast.wire.peer.PeerFrame;
-import holdfast.wire.peer.Peers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -396,67 +387,6 @@ public final class ReplicaLoop {
     void saved() {
       hardState = Optional.empty();
       entries = List.of();
-    }
-  }
-
-  /// Sends the core's messages to the other servers. Heartbeats and their answers also carry what
-  /// the servers report about themselves. Owned by the replica thread.
-  static final class CoreMessageSender {
-    /// The STATUS table is sent with every n-th heartbeat round.
-    private static final long STATUS_EVERY_ROUNDS = 5;
-
-    private final Peers peers;
-    private final ClusterClock clock;
-    private final Supplier<PeerFrame.Report> report;
-    private final ClusterViews views;
-
-    /// COMMIT messages of the current pass. Each is sent at the end of the pass, unless a REPLICATE
-    /// to the same backup has carried the commit index.
-    private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
-
-    /// @param report what this server reports about itself
-    CoreMessageSender(
-        Peers peers, ClusterClock clock, Supplier<PeerFrame.Report> report, ClusterViews views) {
-      this.peers = peers;
-      this.clock = clock;
-      this.report = report;
-      this.views = views;
-    }
-
-    /// Queues a message. A COMMIT is delayed to the end of the pass.
-    void send(Envelope envelope) {
-      PeerMessage message = envelope.message();
-      if (message instanceof PeerMessage.Commit commit) {
-        commits.put(envelope.to(), commit);
-        return;
-      }
-      if (message instanceof PeerMessage.Replicate) {
-        commits.remove(envelope.to());
-      }
-      PeerFrame frame =
-          switch (message) {
-            case PeerMessage.Heartbeat heartbeat ->
-                new PeerFrame.Heartbeat(
-                    heartbeat,
-                    heartbeat.round() % STATUS_EVERY_ROUNDS == 0
-                        ? Optional.of(views.clusterReport())
-                        : Optional.empty());
-            case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, report.get());
-            case PeerMessage.VoteResponse vote -> new PeerFrame.VoteResponse(vote, clock.wallMs());
-            case PeerMessage other -> new PeerFrame.Core(other);
-          };
-      peers.send(envelope.to(), frame);
-    }
-
-    /// Queues the COMMITs of this pass.
-    void sendCommits() {
-      commits.forEach((to, commit) -> peers.send(to, new PeerFrame.Core(commit)));
-      commits.clear();
-    }
-
-    /// Sends what is queued.
-    void flush() {
-      peers.flush();
     }
   }
 }

@@ -2,7 +2,7 @@ package holdfast.operate;
 
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.storage.sqlite.DirectoryUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -6,7 +6,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
-import holdfast.storage.sqlite.DataDirectory.DirectoryUser;
+import holdfast.storage.sqlite.DirectoryUser;
 import holdfast.util.OwnHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
 package holdfast.replication;
 
 import holdfast.replication.PeerMessage.VoteDenial;
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.RoleState.Backup;
 import holdfast.replication.RoleState.Candidate;
 import holdfast.replication.RoleState.PreCandidate;
@@ -11,7 +10,7 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;

@@ -1,9 +1,8 @@
 package holdfast.replication;
 
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
+import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;

@@ -1,17 +1,16 @@
 package holdfast.replication;
 
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
+import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.LogReader;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.JointMembership;
-import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ReplicatedLog.EntriesLostException;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
-import holdfast.replication.log.StoredLog.LogReader;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
 import holdfast.replication.member.MemberRules.ChangeDenial;

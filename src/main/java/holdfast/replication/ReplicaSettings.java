@@ -1,9 +1,6 @@
 package holdfast.replication;
 
-import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
-import java.util.List;
-import java.util.Set;
 
 /// Limits and times of the core. The server defines the length of a tick (10 ms).
 ///
@@ -73,44 +70,5 @@ public record ReplicaSettings(
   public static ReplicaSettings defaults() {
     return new ReplicaSettings(
         60, 120, 10, 3, 200, 65_536, 8L << 20, 8_192, 1 << 20, 32L << 20, 128L << 10, 0);
-  }
-
-  /// The operator's preferred primary. Among servers that could be elected, preferred ones stand
-  /// earlier. Safety does not depend on it.
-  ///
-  /// @param lowest the server with the lowest number is preferred; `order` is empty then
-  /// @param order servers by preference, the most preferred first; those not named come last with
-  ///   equal rank
-  public record PrimaryPreference(boolean lowest, List<ServerId> order) {
-    /// The maximum number of preferred servers a candidate waits for. Electing a primary quickly
-    /// matters more than electing the preferred one.
-    private static final int HEAD_STARTS_MAX = 3;
-
-    /// No preference.
-    public static final PrimaryPreference NONE = new PrimaryPreference(false, List.of());
-
-    public PrimaryPreference {
-      order = List.copyOf(order);
-    }
-
-    /// Returns how many of `voters` are preferred to `self` and not known to have died, at most
-    /// `HEAD_STARTS_MAX`.
-    int preferredTo(ServerId self, List<ServerId> voters, Set<ServerId> dead) {
-      long preferred =
-          voters.stream().filter(voter -> prefers(voter, self) && !dead.contains(voter)).count();
-      return (int) Math.min(preferred, HEAD_STARTS_MAX);
-    }
-
-    public boolean prefers(ServerId one, ServerId other) {
-      return rank(one) < rank(other);
-    }
-
-    int rank(ServerId server) {
-      if (lowest) {
-        return server.value();
-      }
-      int place = order.indexOf(server);
-      return place < 0 ? order.size() : place;
-    }
   }
 }

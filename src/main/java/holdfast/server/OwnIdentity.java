@@ -2,21 +2,14 @@ package holdfast.server;
 
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.Member;
-import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
-import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.PeerIdentity;
-import holdfast.wire.peer.PeerIdentity.DirectoryContent;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Who this server is, as it tells other servers. Thread-safe; never blocks.
 public final class OwnIdentity implements Supplier<PeerIdentity> {
@@ -66,43 +59,5 @@ public final class OwnIdentity implements Supplier<PeerIdentity> {
             views.commandVersions(),
             new DirectoryContent(views.lastIndex(), accounts.last(), putAside, databaseLost))
         .at(Optional.of(address));
-  }
-
-  /// The number of accounts as of a moment ago. Counted when it is created, so that no server calls
-  /// itself empty that has data. Thread-safe.
-  static final class AccountCount {
-    /// Minimum time between two counts. Accounts are counted only on request.
-    private static final Duration INTERVAL = Duration.ofSeconds(2);
-
-    private static final Logger log = LoggerFactory.getLogger(AccountCount.class);
-
-    private final LongSupplier accounts;
-    private final AtomicLong nextCount;
-    private volatile long last;
-
-    /// @param accounts reads the database
-    AccountCount(LongSupplier accounts) {
-      this.accounts = accounts;
-      count();
-      this.nextCount = new AtomicLong(System.nanoTime() + INTERVAL.toNanos());
-    }
-
-    /// The last count. Never blocks; begins another count if this one is old.
-    long last() {
-      long now = System.nanoTime();
-      long next = nextCount.get();
-      if (now - next >= 0 && nextCount.compareAndSet(next, now + INTERVAL.toNanos())) {
-        Thread.ofVirtual().name("count-accounts").start(this::count);
-      }
-      return last;
-    }
-
-    private void count() {
-      try {
-        last = accounts.getAsLong();
-      } catch (RejectedReadException | DiskFailedException e) {
-        log.debug("accounts not counted: {}", e.getMessage());
-      }
-    }
   }
 }

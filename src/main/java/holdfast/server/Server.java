@@ -2,7 +2,7 @@ package holdfast.server;
 
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
-import holdfast.api.ServerStatus.ServerStats;
+import holdfast.api.ServerStats;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.ChatLimits;

@@ -7,7 +7,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.keys.ServerEncryption;
 import holdfast.server.keys.ServerKeys;
-import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
+import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;

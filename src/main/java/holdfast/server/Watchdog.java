@@ -2,7 +2,7 @@ package holdfast.server;
 
 import holdfast.api.ErrorCode;
 import holdfast.node.status.ClusterViews;
-import holdfast.node.status.ClusterViews.ReplicaHeartbeat;
+import holdfast.node.status.ReplicaHeartbeat;
 import holdfast.service.request.RequestGate;
 import holdfast.session.ClientConnections;
 import holdfast.util.Durations;

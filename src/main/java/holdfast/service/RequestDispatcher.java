@@ -24,6 +24,7 @@ import holdfast.service.login.LoginHandler;
 import holdfast.service.login.LoginWrites;
 import holdfast.service.login.PasswordHasher;
 import holdfast.service.push.WebPush;
+import holdfast.service.read.PageBudget;
 import holdfast.service.read.Queries;
 import holdfast.service.read.ReadHandler;
 import holdfast.service.request.NameResolver;
@@ -42,7 +43,7 @@ import holdfast.session.ResultCounts;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.Reads;
-import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.RejectedReadException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -122,7 +123,7 @@ public final class RequestDispatcher implements ChatService {
     this.ownWarnings = ownWarnings;
     this.loginHandler = loginHandler;
     this.names = new NameResolver(nameCache, reads);
-    Queries queries = new Queries(reads, nameCache, names, presence, Queries.PageBudget.ofFrame());
+    Queries queries = new Queries(reads, nameCache, names, presence, PageBudget.ofFrame());
     this.readHandler =
         new ReadHandler(
             gate, limits, consistency, loginHandler, queries, webPush, nameCache::isGuest);

@@ -4,8 +4,7 @@ import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.session.RecentEvents.EventIndex;
-import holdfast.session.RecentEvents.EventIndex.Party;
+import holdfast.session.EventIndex.Party;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.model.Account;
 import holdfast.storage.Reads;
-import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,7 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.service.Answer;
 import holdfast.api.service.RequestRefused;
-import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.RejectedReadException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,7 +5,6 @@ import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.util.Collection;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Sends typing notifications to the other accounts of a conversation, on this server and through
@@ -56,33 +55,5 @@ public final class TypingNotifier {
   /// A user of another server is typing.
   void onFrame(PeerFrame.Typing frame) {
     publisher.pushTyping(frame.account(), frame.conversation());
-  }
-
-  /// Limits the typing notifications that one connection may cause. Owned by the replica thread.
-  static final class TypingLimit {
-    /// Minimum interval between two notifications for the same conversation; a quarter of it after
-    /// a change of conversation.
-    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private static final int CONVERSATIONS_PER_INTERVAL = 4;
-
-    private Optional<ConversationId> last = Optional.empty();
-    private long lastNanos;
-
-    /// Admits a notification. Returns false if it comes too early and must not be sent.
-    public boolean take(ConversationId conversation, long nowNanos) {
-      if (last.isPresent()) {
-        long wait =
-            last.get().equals(conversation)
-                ? EVERY_NANOS
-                : EVERY_NANOS / CONVERSATIONS_PER_INTERVAL;
-        if (nowNanos - lastNanos < wait) {
-          return false;
-        }
-      }
-      last = Optional.of(conversation);
-      lastNanos = nowNanos;
-      return true;
-    }
   }
 }

@@ -2,7 +2,7 @@ package holdfast.storage;
 
 import holdfast.chat.RunningDigest;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.StateFile.SnapshotState;
+import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Schema;

@@ -26,8 +26,8 @@ import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.MissedEventsScan;
-import holdfast.storage.chat.MissedEventsScan.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
@@ -39,19 +39,12 @@ import holdfast.storage.index.SearchFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;
-import holdfast.storage.sqlite.Threads;
 import holdfast.util.Check;
-import holdfast.util.ProcessEnd;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -518,109 +511,6 @@ public final class Reads {
       try (main) {
         search.close();
       }
-    }
-  }
-
-  /// A few platform threads that read, with a bounded queue. Virtual threads do not read
-  /// themselves, because native calls would pin their carrier threads.
-  static final class ReaderPool implements AutoCloseable {
-    static final int THREADS = 2;
-
-    private final BlockingQueue<Job<?>> queue;
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean closing;
-
-    private record Job<T>(Function<Connections, T> work, CompletableFuture<T> result) {
-      void run(Connections reader) {
-        try {
-          result.complete(work.apply(reader));
-        } catch (RuntimeException | Error e) {
-          result.completeExceptionally(e);
-        }
-      }
-    }
-
-    ReaderPool(List<Connections> readers, int waitingMax) {
-      queue = new ArrayBlockingQueue<>(waitingMax);
-      for (int i = 0; i < readers.size(); i++) {
-        Connections reader = readers.get(i);
-        threads.add(
-            ProcessEnd.vitalThread("reader-" + (i + 1)).daemon().start(() -> serve(reader)));
-      }
-    }
-
-    private void serve(Connections reader) {
-      try {
-        while (!closing) {
-          queue.take().run(reader);
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
-
-    /// Runs `work` on a reading thread and waits for it. Throws what it throws, or
-    /// RejectedReadException.
-    <T> T read(Function<Connections, T> work) {
-      Job<T> job = new Job<>(work, new CompletableFuture<>());
-      if (closing || !queue.offer(job)) {
-        throw new RejectedReadException(
-            closing ? "the store is closing" : "too many reads are waiting; try again", false);
-      }
-      if (closing) {
-        // The job may have been queued after `close` rejected the waiting ones.
-        rejectWaiting();
-      }
-      try {
-        return job.result().get();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new RejectedReadException("interrupted while waiting for a read", false);
-      } catch (ExecutionException e) {
-        if (e.getCause() instanceof Error error) {
-          throw error;
-        }
-        // Only runtime exceptions and errors are stored.
-        throw (RuntimeException) e.getCause();
-      }
-    }
-
-    private void rejectWaiting() {
-      List<Job<?>> waiting = new ArrayList<>();
-      queue.drainTo(waiting);
-      for (Job<?> job : waiting) {
-        job.result()
-            .completeExceptionally(new RejectedReadException("the store is closing", false));
-      }
-    }
-
-    /// Waits for the running reads and rejects the waiting ones. The connections stay open.
-    @Override
-    public void close() {
-      closing = true;
-      threads.forEach(Thread::interrupt);
-      threads.forEach(Threads::join);
-      rejectWaiting();
-    }
-  }
-
-  /// A read was not started: too many reads are waiting, the store is closing, the caller was
-  /// interrupted, or a full disk delays data that the read must see. The same read may succeed
-  /// later.
-  public static final class RejectedReadException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    private final boolean behind;
-
-    RejectedReadException(String message, boolean behind) {
-      super(message);
-      this.behind = behind;
-    }
-
-    /// Whether this server lacks data that the read must see, so that only another server can
-    /// answer soon.
-    public boolean isBehind() {
-      return behind;
     }
   }
 }

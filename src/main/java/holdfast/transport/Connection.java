@@ -1,6 +1,6 @@
 package holdfast.transport;
 
-import holdfast.transport.tls.ServerTrust.SecuredSocket;
+import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

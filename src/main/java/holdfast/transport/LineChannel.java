@@ -2,7 +2,7 @@ package holdfast.transport;
 
 import holdfast.api.service.ClientChannel;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.budget.ConnectionBudget.Origin;
+import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.SocketStream;
 import holdfast.transport.tls.TlsPort;
 import java.io.IOException;

@@ -1,31 +1,21 @@
 package holdfast.transport;
 
 import holdfast.api.ServerStatus;
-import holdfast.transport.Handshake.HandshakeException;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SocketStream;
-import holdfast.transport.tls.SocketStream.PlainStream;
-import holdfast.util.Durations;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.StandardSocketOptions;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -469,191 +459,6 @@ final class PeerDialer {
     if (!stopped) {
       linkLog.onFailed(level, reason, System.nanoTime());
       handler.onNoLink(address.id(), why);
-    }
-  }
-
-  /// Makes connections to one peer: connects, encrypts what leaves the machine, and performs the
-  /// handshake. Owned by the dialler's thread.
-  private static final class PeerConnector {
-    /// A connection whose other end has proven who it is.
-    record Proven(SocketStream stream, PeerIdentity other) {}
-
-    private final PeerLinks.Settings settings;
-    private volatile PeerLinks.PeerAddress address;
-    private final Supplier<PeerIdentity> identity;
-    private final PeerLinks.Handler handler;
-
-    private volatile boolean stopped;
-    private volatile Optional<Socket> socket = Optional.empty();
-
-    private Duration roundTrip = Duration.ZERO;
-
-    PeerConnector(
-        PeerLinks.Settings settings,
-        PeerLinks.PeerAddress address,
-        Supplier<PeerIdentity> identity,
-        PeerLinks.Handler handler) {
-      this.settings = settings;
-      this.address = address;
-      this.identity = identity;
-      this.handler = handler;
-    }
-
-    /// The address of the next attempt.
-    PeerLinks.PeerAddress address() {
-      return address;
-    }
-
-    void to(PeerLinks.PeerAddress next) {
-      address = next;
-    }
-
-    /// How long the last connection took to be accepted.
-    Duration roundTrip() {
-      return roundTrip;
-    }
-
-    /// Ends an attempt. For any thread.
-    void stop() {
-      stopped = true;
-      socket.ifPresent(Connection::closeQuietly);
-    }
-
-    /// Makes a connection.
-    ///
-    /// @param within the time for the TCP connection
-    /// @param isWanted asked when the peer has proven itself; if not, the result is empty, and the
-    ///   peer keeps the link that it has
-    /// @throws HandshakeException if one side does not want the other
-    Optional<Proven> connect(Duration within, BooleanSupplier isWanted)
-        throws IOException, HandshakeException {
-      Optional<Proven> proven = Optional.empty();
-      SocketChannel channel = SocketChannel.open();
-      try {
-        socket = Optional.of(channel.socket());
-        if (!stopped) {
-          connect(channel.socket(), within);
-          proven = prove(channel, isWanted);
-        }
-        return proven;
-      } finally {
-        if (proven.isEmpty()) {
-          Connection.closeQuietly(channel.socket());
-        }
-      }
-    }
-
-    private void connect(Socket dialled, Duration within) throws IOException {
-      dialled.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
-      long begun = System.nanoTime();
-      dialled.connect(target, (int) within.toMillis());
-      roundTrip = Duration.ofNanos(System.nanoTime() - begun);
-    }
-
-    private Optional<Proven> prove(SocketChannel channel, BooleanSupplier isWanted)
-        throws IOException, HandshakeException {
-      PeerSocket proving =
-          PeerSocket.dialled(channel, settings.encryption(), settings.handshakeTimeout());
-      Handshake handshake = new Handshake(proving, settings, identity);
-      Optional<PeerIdentity> other = handshake.dial(address.id(), isWanted);
-      if (other.isEmpty()) {
-        return Optional.empty();
-      }
-      Optional<PeerLinks.Refusal> refusal = handler.admit(address.id(), other.get());
-      if (refusal.isPresent()) {
-        throw new HandshakeException("it is refused here: " + refusal.get().sentence());
-      }
-      SocketStream stream =
-          proving.tls().<SocketStream>map(tls -> tls).orElse(new PlainStream(channel));
-      return Optional.of(new Proven(stream, other.get()));
-    }
-  }
-
-  /// Logs when a peer cannot be reached, why, and when it can again, however often it is dialled in
-  /// between. Owned by the dialler's thread.
-  static final class PeerLinkLog {
-    /// A peer that is away for longer needs an operator. A restart takes less.
-    static final long RESTART_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-
-    /// Different reasons, and short links, that are logged in one outage.
-    static final int REASONS_MAX = 8;
-
-    private static final Logger log = LoggerFactory.getLogger(PeerLinkLog.class);
-
-    /// The server and its address.
-    private String peer;
-
-    /// The reasons logged in this outage.
-    private final Set<String> reasons = new HashSet<>();
-
-    private Optional<String> end = Optional.empty();
-    private long sinceNanos;
-    private boolean warned;
-
-    /// Links in this outage that did not last.
-    private int links;
-
-    PeerLinkLog(PeerLinks.PeerAddress address, long nowNanos) {
-      this.peer = text(address);
-      this.sinceNanos = nowNanos;
-    }
-
-    /// The peer was reached at another address.
-    void onMoved(PeerLinks.PeerAddress address) {
-      log.info("{} is now {}", peer, text(address));
-      peer = text(address);
-    }
-
-    private static String text(PeerLinks.PeerAddress address) {
-      return "server %d at %s:%d".formatted(address.id(), address.host(), address.port());
-    }
-
-    /// @param restarted whether another process answers than before
-    void onLinked(boolean restarted, long nowNanos) {
-      if (links++ >= REASONS_MAX) {
-        return;
-      }
-      String after = Durations.text(nowNanos - sinceNanos);
-      if (end.isPresent()) {
-        log.info(
-            "linked to {} again after {}; {}",
-            peer,
-            after,
-            restarted ? "it has restarted" : "the last link ended: " + end.get());
-      } else {
-        log.info("linked to {}", peer);
-      }
-    }
-
-    /// @param lasted false: it ended soon, as if it had not been there
-    void onEnded(String why, boolean lasted, long nowNanos) {
-      if (!lasted) {
-        onFailed(Level.INFO, why, nowNanos);
-        return;
-      }
-      end = Optional.of(why);
-      sinceNanos = nowNanos;
-      reasons.clear();
-      links = 0;
-      warned = false;
-    }
-
-    /// An attempt to link failed.
-    ///
-    /// @param level WARN for what does not mend itself
-    void onFailed(Level level, String reason, long nowNanos) {
-      if (reasons.size() < REASONS_MAX && reasons.add(reason)) {
-        log.atLevel(level).log("no link to {}: {}", peer, reason);
-      }
-      if (!warned && nowNanos - sinceNanos >= RESTART_NANOS_MAX) {
-        warned = true;
-        log.warn(
-            "no link to {} for {}: {}; check its process, its machine and the network",
-            peer,
-            Durations.text(nowNanos - sinceNanos),
-            reason);
-      }
     }
   }
 }

@@ -1,6 +1,5 @@
 package holdfast.transport;
 
-import holdfast.transport.FrameCutter.LineCutter;
 import holdfast.transport.tls.SocketStream;
 import holdfast.wire.FrameException;
 import java.io.IOException;

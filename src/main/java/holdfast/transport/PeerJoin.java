@@ -1,6 +1,5 @@
 package holdfast.transport;
 
-import holdfast.transport.Handshake.HandshakeException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package holdfast.transport;
 
-import holdfast.transport.Handshake.HandshakeException;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.TlsStream;
 import java.io.EOFException;

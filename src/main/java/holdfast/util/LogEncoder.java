@@ -1,20 +1,14 @@
 package holdfast.util;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.encoder.JsonEscapeUtil;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Map;
-import java.util.Optional;
 
 /// Writes each log event as one line: as text, or as a JSON object for log collectors.
 public final class LogEncoder extends EncoderBase<ILoggingEvent> {
@@ -99,50 +93,5 @@ public final class LogEncoder extends EncoderBase<ILoggingEvent> {
   private static void add(StringBuilder line, String name, String value) {
     line.append(line.length() == 1 ? "\"" : ",\"").append(name).append("\":\"");
     line.append(JsonEscapeUtil.jsonEscapeString(value)).append('"');
-  }
-
-  /// The prefix by which systemd's journal knows how urgent a line is (sd-daemon(3)), so that
-  /// `journalctl -p warning` shows the warnings. Only where standard error leads to the journal.
-  public static final class JournalPriority {
-    /// Whether standard error leads to the journal.
-    static final boolean IS_JOURNAL =
-        isJournal(Optional.ofNullable(System.getenv("JOURNAL_STREAM")), Path.of("/proc/self/fd/2"));
-
-    private JournalPriority() {}
-
-    /// @param stream device and inode of the stream to the journal, as systemd states them
-    static boolean isJournal(Optional<String> stream, Path standardError) {
-      if (stream.isEmpty()) {
-        return false;
-      }
-      try {
-        Map<String, Object> file = Files.readAttributes(standardError, "unix:dev,ino");
-        return stream.get().equals(file.get("dev") + ":" + file.get("ino"));
-      } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-        return false;
-      }
-    }
-
-    /// Puts the priority before each line of `text`.
-    static byte[] prefixed(byte[] text, Level level) {
-      String prefix = "<" + priority(level) + ">";
-      String lines = new String(text, StandardCharsets.UTF_8);
-      return (prefix + lines.stripTrailing().replace("\n", "\n" + prefix) + "\n")
-          .getBytes(StandardCharsets.UTF_8);
-    }
-
-    /// The prefix of an error that ends the process; empty without a journal.
-    public static String ofError() {
-      return IS_JOURNAL ? "<" + priority(Level.ERROR) + ">" : "";
-    }
-
-    private static int priority(Level level) {
-      return switch (level.toInt()) {
-        case Level.ERROR_INT -> 3;
-        case Level.WARN_INT -> 4;
-        case Level.INFO_INT -> 6;
-        default -> 7;
-      };
-    }
   }
 }

@@ -2,7 +2,6 @@ package holdfast.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.wire.Json.Utf8;
 import java.util.Arrays;
 
 /// JSON text read in one pass and without a parser, as long as it is exactly what `JsonWriter`

@@ -4,7 +4,6 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
-import holdfast.wire.Json.Utf8;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;

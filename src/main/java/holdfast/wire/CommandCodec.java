@@ -8,7 +8,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.MembershipReader;
 import holdfast.util.Check;
 import holdfast.util.RecordShape;
 import java.nio.charset.StandardCharsets;

@@ -12,7 +12,6 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.wire.ClientCodec.RequestFrame;
-import holdfast.wire.Json.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package holdfast.chat;
 
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.chat.model.Message.MessageChange;
 import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;

@@ -1,6 +1,6 @@
 package holdfast.chat;
 
-import holdfast.chat.dedup.RequestTable.DedupFreeze;
+import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;

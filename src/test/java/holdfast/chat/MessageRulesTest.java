@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatMachine.ApplyResult;
-import holdfast.chat.MessageRules.Mentions;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.chat.model.Message.MessageChange;
-import holdfast.chat.model.Message.MessageChange.Kind;
 import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.MessageChange;
+import holdfast.chat.model.MessageChange.Kind;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.ChatMachine.Remembered;
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ServerEvent;
-import holdfast.client.Session.EventDeduplicator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ServerAddress;
-import holdfast.client.KnownServers.KnownServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.RawClient;
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.transport.tls.ServerTrust;
-import holdfast.transport.tls.ServerTrust.SecuredSocket;
 import holdfast.wire.HostileFrames;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
-import holdfast.command.StatusCommand.StatusStory;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;

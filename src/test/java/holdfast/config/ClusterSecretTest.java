@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import holdfast.config.ClusterSecret.OperatorKey;
 import holdfast.replication.log.ServerId;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -3,7 +3,6 @@ package holdfast.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.console.LineRenderer.Wrapping;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
-import holdfast.node.ReplicaExecutor.TaskQueue;
 import holdfast.transport.PeerInbox;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.config.ClusterSecret.OperatorKey;
 import holdfast.config.LocalSecret;
+import holdfast.config.OperatorKey;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;

@@ -1,9 +1,9 @@
 package holdfast.protocol;
 
 import holdfast.chat.model.ChatLimits;
-import holdfast.config.ClusterSecret.OperatorKey;
 import holdfast.config.ConfigException;
 import holdfast.config.LocalSecret;
+import holdfast.config.OperatorKey;
 import holdfast.config.ServerConfig;
 import holdfast.node.repair.Scrubber;
 import holdfast.replication.log.ServerId;

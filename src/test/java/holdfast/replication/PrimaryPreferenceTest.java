@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import holdfast.replication.PeerMessage.ElectionTiming;
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

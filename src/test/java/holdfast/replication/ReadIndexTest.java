@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.replication.PeerMessage.Heartbeat;
 import holdfast.replication.PeerMessage.RequestVote;
-import holdfast.replication.Primary.ReadIndexes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

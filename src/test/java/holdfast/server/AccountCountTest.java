@@ -2,7 +2,6 @@ package holdfast.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.server.OwnIdentity.AccountCount;
 import org.junit.jupiter.api.Test;
 
 final class AccountCountTest {

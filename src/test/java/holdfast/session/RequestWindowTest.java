@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.session.ClientConnection.RequestWindow;
 import holdfast.transport.budget.ConnectionBudget;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,6 @@ package holdfast.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.session.ClientConnection.SerialExecutor;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.session.TypingNotifier.TypingLimit;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

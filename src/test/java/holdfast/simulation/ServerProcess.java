@@ -1,7 +1,7 @@
 package holdfast.simulation;
 
 import holdfast.api.ServerEvent;
-import holdfast.api.ServerStatus.ServerStats;
+import holdfast.api.ServerStats;
 import holdfast.node.PeerLinkHandler;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaLoop;
@@ -10,8 +10,8 @@ import holdfast.node.members.ClusterFounding;
 import holdfast.node.status.ClusterView;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.storage.Reads.Connections;
-import holdfast.storage.Reads.ReaderPool;
-import holdfast.storage.Reads.RejectedReadException;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import java.nio.file.Path;

@@ -18,7 +18,7 @@ import holdfast.storage.chat.ConversationReads.MessageWithReactions;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.RoomRow;
-import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.util.Cases;

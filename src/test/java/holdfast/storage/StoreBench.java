@@ -14,7 +14,7 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.StoreException;
 import java.nio.charset.StandardCharsets;

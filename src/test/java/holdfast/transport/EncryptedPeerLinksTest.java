@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.transport.Handshake.HandshakeException;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.ServerCertificates;
 import holdfast.wire.peer.HandshakeCodec;

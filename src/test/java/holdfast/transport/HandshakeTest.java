@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.transport.Handshake.HandshakeException;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.wire.peer.HandshakeCodec;

@@ -3,7 +3,6 @@ package holdfast.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.transport.PeerDialer.PeerLinkLog;
 import holdfast.util.LogLines;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package holdfast.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.transport.PeerLinks.RepeatedLines;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,6 @@ package holdfast.util;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.util.LogThrottle.LineLimit;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

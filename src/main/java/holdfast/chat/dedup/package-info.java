@@ -3,7 +3,7 @@
 ///
 /// Requests are forgotten by command time and by counts, both of which follow from the log, so that
 /// every server forgets the same ones. While a member without a vote may still bring writes of its
-/// own, nothing is forgotten ([RequestTable.DedupFreeze]).
+/// own, nothing is forgotten ([DedupFreeze]).
 ///
 /// The tables are arrays of numbers, 40 bytes for a request: two million objects would cost the
 /// garbage collector a long pause.

@@ -98,33 +98,6 @@ public record Message(
         List.of());
   }
 
-  /// A change of one message, recorded for clients that were offline or have a copy of the message.
-  ///
-  /// @param id the id of the command
-  /// @param part numbers the rows of one command from 0
-  /// @param message the message's id
-  /// @param account who did it
-  /// @param detail the emoji of a reaction; the reason of a deletion, in its first row; otherwise
-  ///   empty
-  public record MessageChange(
-      long id,
-      int part,
-      MessageChange.Kind kind,
-      long message,
-      ConversationId conversation,
-      long seq,
-      long account,
-      String detail) {
-    public enum Kind {
-      EDITED,
-      DELETED,
-      /// Hidden from the account only.
-      HIDDEN,
-      REACTED,
-      UNREACTED
-    }
-  }
-
   /// An account's emoji on a message.
   ///
   /// @param id the id of the REACT that added it

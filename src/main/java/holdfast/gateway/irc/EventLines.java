@@ -6,7 +6,6 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.SharedEvent;
-import holdfast.gateway.irc.IrcClient.Capability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,8 +5,6 @@ import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.gateway.irc.People.Profiles;
 import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -39,7 +37,7 @@ final class IrcClient {
   private final ChatSession session;
   private final ClientChannel channel;
   private final IrcConnection.Shared shared;
-  private final History.ReadMarkers markers = new History.ReadMarkers();
+  private final ReadMarkers markers = new ReadMarkers();
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong batches = new AtomicLong();
 
@@ -67,73 +65,6 @@ final class IrcClient {
 
   /// The reply that gets the events which it causes.
   private volatile Optional<Reply> asker = Optional.empty();
-
-  /// What a client can ask for with CAP (IRCv3).
-  enum Capability {
-    ACCOUNT_NOTIFY("account-notify"),
-    ACCOUNT_REGISTRATION("draft/account-registration"),
-    ACCOUNT_TAG("account-tag"),
-    AWAY_NOTIFY("away-notify"),
-    BATCH("batch"),
-    CAP_NOTIFY("cap-notify"),
-    CHATHISTORY("draft/chathistory"),
-    READ_MARKER("draft/read-marker"),
-    ECHO_MESSAGE("echo-message"),
-    EXTENDED_MONITOR("extended-monitor"),
-    EXTENDED_JOIN("extended-join"),
-    INVITE_NOTIFY("invite-notify"),
-    LABELED_RESPONSE("labeled-response"),
-    MESSAGE_TAGS("message-tags"),
-    MESSAGE_REDACTION("draft/message-redaction"),
-    MULTILINE("draft/multiline"),
-    MULTI_PREFIX("multi-prefix"),
-    NO_IMPLICIT_NAMES("no-implicit-names"),
-    SASL("sasl"),
-    SERVER_TIME("server-time"),
-    SETNAME("setname"),
-    STANDARD_REPLIES("standard-replies"),
-    USERHOST_IN_NAMES("userhost-in-names"),
-    SELF_MESSAGE("znc.in/self-message");
-
-    /// Bytes and lines of one message in a `draft/multiline` batch.
-    static final int MULTILINE_BYTES_MAX = 8_192;
-
-    static final int MULTILINE_LINES_MAX = 100;
-
-    private final String text;
-
-    Capability(String text) {
-      this.text = text;
-    }
-
-    /// The capability of this name.
-    static Optional<Capability> named(String text) {
-      return Arrays.stream(values()).filter(one -> one.text.equals(text)).findFirst();
-    }
-
-    /// The list for CAP LS.
-    ///
-    /// @param withValues the client knows version 302, which has values
-    static String offered(boolean withValues) {
-      return Arrays.stream(values())
-          .map(one -> one.text + (withValues ? one.value() : ""))
-          .collect(Collectors.joining(" "));
-    }
-
-    private String value() {
-      return switch (this) {
-        case SASL -> "=PLAIN";
-        case ACCOUNT_REGISTRATION -> "=before-connect";
-        case MULTILINE -> "=max-bytes=" + MULTILINE_BYTES_MAX + ",max-lines=" + MULTILINE_LINES_MAX;
-        default -> "";
-      };
-    }
-
-    /// The names, with spaces between.
-    static String join(Collection<Capability> some) {
-      return some.stream().map(one -> one.text).collect(Collectors.joining(" "));
-    }
-  }
 
   /// The account that is signed in.
   ///
@@ -177,7 +108,7 @@ final class IrcClient {
     return shared.name();
   }
 
-  History.ReadMarkers markers() {
+  ReadMarkers markers() {
     return markers;
   }
 

@@ -10,7 +10,6 @@ import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.SharedEvent;
 import holdfast.gateway.irc.People.Profiles;
-import holdfast.gateway.irc.ServerLine.Numeric;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ErrorSentences;
 import java.time.Duration;
@@ -53,7 +52,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private final IrcClient client;
   private final EventStream events;
   private final SignIn signIn;
-  private final Messages.Multiline multiline = new Messages.Multiline();
+  private final Multiline multiline = new Multiline();
 
   /// Asks the client for signs of life; cancelled at the end, since it keeps all that the
   /// connection held. Owned by the I/O thread.

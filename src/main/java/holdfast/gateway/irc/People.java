@@ -5,8 +5,6 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.IrcClient.Capability;
-import holdfast.gateway.irc.ServerLine.Numeric;
 import holdfast.wire.ErrorSentences;
 import java.util.ArrayList;
 import java.util.Collections;

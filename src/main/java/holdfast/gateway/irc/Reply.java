@@ -6,8 +6,6 @@ import holdfast.api.EventCursor;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
 import holdfast.api.service.Answer;
-import holdfast.gateway.irc.IrcClient.Capability;
-import holdfast.gateway.irc.ServerLine.Numeric;
 import holdfast.wire.ErrorSentences;
 import java.time.Duration;
 import java.util.ArrayList;

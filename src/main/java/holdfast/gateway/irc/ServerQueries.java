@@ -5,7 +5,6 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
 import holdfast.gateway.irc.Reply.Refusal;
-import holdfast.gateway.irc.ServerLine.Numeric;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -8,10 +8,8 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.IrcClient.Capability;
 import holdfast.gateway.irc.People.Profiles;
 import holdfast.gateway.irc.Reply.Refusal;
-import holdfast.gateway.irc.ServerLine.Numeric;
 import holdfast.wire.ErrorSentences;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -406,7 +404,7 @@ final class SignIn {
     client.welcome();
     ServerQueries.greet(reply);
     Optional<String> place =
-        EventStream.DevicePlace.of(
+        DevicePlace.of(
             reply
                 .ask(
                     new ClientRequest.Preferences(RequestHeader.PLAIN), OkPayload.Preferences.class)

@@ -1,8 +1,8 @@
 package holdfast.gateway.metrics;
 
 import holdfast.api.OkPayload;
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaLoop;
 import holdfast.replication.log.ServerId;

@@ -5,7 +5,7 @@ import holdfast.api.service.ClientChannel;
 import holdfast.api.service.RequestRefused;
 import holdfast.service.files.FileService;
 import holdfast.service.token.FileLinks;
-import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.RejectedReadException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;

@@ -1,6 +1,6 @@
 package holdfast.gateway.web;
 
-import holdfast.wire.Json.Utf8;
+import holdfast.wire.Utf8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

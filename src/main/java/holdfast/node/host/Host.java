@@ -1,6 +1,6 @@
 package holdfast.node.host;
 
-import holdfast.api.ServerStatus.ServerStats;
+import holdfast.api.ServerStats;
 import holdfast.replication.log.Member;
 import holdfast.transport.PeerLinks;
 import java.time.InstantSource;

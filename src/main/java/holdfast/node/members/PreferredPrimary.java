@@ -1,8 +1,8 @@
 package holdfast.node.members;
 
 import holdfast.replication.Event;
+import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.replication.Role;
 import holdfast.replication.log.ServerId;
 import java.util.HashMap;

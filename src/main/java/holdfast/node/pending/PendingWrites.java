@@ -6,7 +6,6 @@ import holdfast.api.service.RequestRefused;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
-import holdfast.replication.SendWindow;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -565,147 +563,5 @@ public final class PendingWrites {
   /// Whether no write is pending.
   public boolean isEmpty() {
     return active.isEmpty();
-  }
-
-  /// Answers repeated requests from what this server remembers, without logging them again. What is
-  /// not remembered here may be in the log all the same: that is decided when it is applied. Owned
-  /// by the replica thread.
-  public static final class RepeatedRequests {
-    private final Supplier<ChatMachine> machine;
-
-    RepeatedRequests(Supplier<ChatMachine> machine) {
-      this.machine = machine;
-    }
-
-    /// The outcome of the first attempt, if it is remembered.
-    public Optional<ChatMachine.Remembered> remembered(RequestKey key) {
-      return machine.get().remembered(key);
-    }
-
-    /// Answers a request that cannot be logged: with the first outcome if it is a repeat, or with
-    /// FORGOTTEN if that can no longer be known. Returns false if it was not executed or is still
-    /// pending.
-    public boolean answer(RequestKey key, WriteReply reply) {
-      if (answerRemembered(key, reply)) {
-        return true;
-      }
-      Optional<RequestRefused> forgotten = forgotten(key);
-      forgotten.ifPresent(reply::failed);
-      return forgotten.isPresent();
-    }
-
-    /// Answers a repeat with the first outcome. Returns false if that is not remembered.
-    boolean answerRemembered(RequestKey key, WriteReply reply) {
-      Optional<ChatMachine.Remembered> known = remembered(key);
-      known.ifPresent(first -> {
-        switch (first) {
-          case ChatMachine.Remembered.First(Outcome outcome) ->
-              reply.applied(outcome, true, OptionalInt.empty());
-          case ChatMachine.Remembered.OtherContent() ->
-              reply.failed(
-                  new RequestRefused(
-                      ErrorCode.BAD_REQUEST,
-                      "request_id %s was already used for another request; use a new one"
-                          .formatted(key.requestId())));
-        }
-      });
-      return known.isPresent();
-    }
-
-    /// The refusal of a request that is not remembered, but may have been executed and forgotten.
-    public Optional<RequestRefused> forgotten(RequestKey key) {
-      return machine.get().forgotten(key).map(why -> new RequestRefused(ErrorCode.FORGOTTEN, why));
-    }
-  }
-
-  /// Paces the writes that are forwarded to another primary: how many bytes of them may be under
-  /// way, and after which time without an answer one is sent again. Both follow what is measured.
-  /// Owned by the replica thread.
-  static final class ForwardFlow {
-    /// Bytes under way on the fastest line.
-    private static final long BYTES_MAX = 8L << 20;
-
-    /// How long answers to heartbeats may wait behind forwarded writes. More than the queue of the
-    /// way back, which the answers to these writes pass, too: else that one would count as theirs.
-    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-    /// The shortest time after which a write is sent again. The link keeps the order and loses
-    /// nothing while it lasts, so there is no hurry.
-    static final long RESEND_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /// The longest one.
-    private static final long RESEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-
-    // As TCP does for its retransmissions (RFC 6298).
-    private static final int MEAN_SHARE = 8;
-    private static final int DEVIATION_SHARE = 4;
-    private static final int DEVIATIONS = 4;
-
-    private final SendWindow window = new SendWindow(BYTES_MAX, QUEUE_NANOS);
-    private long lastNumber;
-    private long mean;
-    private long deviation;
-    private long resendNanos = RESEND_NANOS_MIN;
-
-    /// When something was sent or answered last.
-    private long movedNanos;
-
-    /// Whether another write may be sent.
-    boolean hasRoom() {
-      return window.room() > 0;
-    }
-
-    /// Returns the number of the sending, for `onAnswered`.
-    long onSent(long bytes, long nowNanos) {
-      movedNanos = nowNanos;
-      window.onSent(++lastNumber, bytes, nowNanos);
-      return lastNumber;
-    }
-
-    /// The primary has handled a sending, and so all before it: the link keeps the order.
-    void onAnswered(long number, long nowNanos) {
-      movedNanos = nowNanos;
-      window.onAcknowledged(number, nowNanos);
-    }
-
-    /// Gives up what is under way if nothing has moved for long. There may be nobody left to hear
-    /// the answers: those who wrote have gone.
-    void onTime(long nowNanos) {
-      if (!window.isEmpty() && nowNanos - movedNanos >= resendNanos) {
-        window.clear();
-      }
-    }
-
-    /// A write that was sent once was applied after `nanos`.
-    void onRoundTrip(long nanos) {
-      if (mean == 0) {
-        mean = nanos;
-        deviation = nanos / 2;
-      } else {
-        deviation += (Math.abs(nanos - mean) - deviation) / DEVIATION_SHARE;
-        mean += (nanos - mean) / MEAN_SHARE;
-      }
-      resendNanos = bounded(mean + DEVIATIONS * deviation);
-    }
-
-    /// Writes were sent again for want of an answer. Their answers do not tell which sending they
-    /// are for, so the next time is twice as long until there is a measurement.
-    void onResent() {
-      resendNanos = bounded(2 * resendNanos);
-    }
-
-    private static long bounded(long nanos) {
-      return Math.clamp(nanos, RESEND_NANOS_MIN, RESEND_NANOS_MAX);
-    }
-
-    /// A write without an answer for so long is sent again.
-    long resendNanos() {
-      return resendNanos;
-    }
-
-    /// There is another primary, or another link to it: what was under way may be lost.
-    void restart() {
-      window.clear();
-    }
   }
 }

@@ -1,7 +1,7 @@
 package holdfast.node.status;
 
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;

@@ -1,7 +1,7 @@
 package holdfast.node.status;
 
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.Registration;
 import holdfast.node.host.Host;
 import holdfast.node.log.Applier;
@@ -317,77 +317,5 @@ public final class ClusterViews {
   /// A server's id as clients see it.
   public static Optional<String> name(Optional<ServerId> server) {
     return server.map(ServerId::toString);
-  }
-
-  /// The cluster's time as far as this server knows it: what the primary told last, or the time of
-  /// the last applied command if that is later, and what has passed since. So it goes on while
-  /// nobody writes. The replica thread sets it, any thread reads it.
-  static final class ClusterTime {
-    private final LongSupplier nanoTime;
-    private volatile Reading last;
-
-    /// The time was `ms` when `System.nanoTime` was `nanos`.
-    private record Reading(long ms, long nanos) {}
-
-    /// @param appliedMs time of the last applied command, ms since the epoch
-    ClusterTime(long appliedMs, LongSupplier nanoTime) {
-      this.nanoTime = nanoTime;
-      this.last = new Reading(appliedMs, nanoTime.getAsLong());
-    }
-
-    /// Milliseconds since the epoch.
-    long now() {
-      Reading reading = last;
-      return reading.ms() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - reading.nanos());
-    }
-
-    void onApplied(long ms) {
-      if (ms > now()) {
-        onTold(ms);
-      }
-    }
-
-    /// The time may go back a little here: the cluster's runs slower while it is ahead of the
-    /// clocks.
-    void onTold(long ms) {
-      last = new Reading(ms, nanoTime.getAsLong());
-    }
-  }
-
-  /// The time of the replica thread's last pass. It makes several a second, so other threads can
-  /// tell a blocked thread from an idle one. Thread-safe.
-  public static final class ReplicaHeartbeat {
-    /// A longer pass is overdue: this server's view of the cluster may be outdated, and the other
-    /// servers consider it down.
-    static final long PASS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-
-    private final LongSupplier nanoTime;
-    private volatile long passedNanos;
-
-    /// @param nanoTime as `System.nanoTime`
-    public ReplicaHeartbeat(LongSupplier nanoTime) {
-      this.nanoTime = nanoTime;
-      passed();
-    }
-
-    /// Called by the replica thread at the start of each pass.
-    public void passed() {
-      passedNanos = nanoTime.getAsLong();
-    }
-
-    /// The start of the last pass, in `nanoTime`. It changes with every pass.
-    public long lastPass() {
-      return passedNanos;
-    }
-
-    /// The time since the last pass began.
-    long ageNanos() {
-      return nanoTime.getAsLong() - passedNanos;
-    }
-
-    /// Whether the current pass is overdue.
-    boolean isOverdue() {
-      return ageNanos() > PASS_NANOS_MAX;
-    }
   }
 }

@@ -1,6 +1,6 @@
 package holdfast.node.status;
 
-import holdfast.api.ServerStatus.ServerStats;
+import holdfast.api.ServerStats;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.Member;
@@ -45,6 +45,8 @@ public final class HealthMonitor {
     this.ticksPerSecond = (double) TimeUnit.SECONDS.toNanos(1) / tickNanos;
   }
 
+  /// Returns the warnings about this server and its cluster.
+  ///
   /// @param syncMs the duration of a sync of this server's disk
   /// @param stopped why this server has stopped to apply its log, if it has
   public List<Condition> warnings(

@@ -1,6 +1,6 @@
 package holdfast.node.status;
 
-import holdfast.api.ServerStatus.ServerStats;
+import holdfast.api.ServerStats;
 import holdfast.storage.sqlite.DiskFailedException;
 import java.io.IOException;
 import java.nio.file.Files;

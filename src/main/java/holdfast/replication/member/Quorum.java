@@ -1,7 +1,7 @@
 package holdfast.replication.member;
 
+import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.ServerId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -37,6 +37,8 @@ public final class ServerEncryption implements AutoCloseable {
     this.worker = worker;
   }
 
+  /// Prepares this server's certificates and TLS ports.
+  ///
   /// @param browserHosts names and addresses of all servers
   public static ServerEncryption start(
       ServerConfig config,

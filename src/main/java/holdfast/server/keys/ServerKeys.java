@@ -1,7 +1,7 @@
 package holdfast.server.keys;
 
 import holdfast.config.ClusterSecret;
-import holdfast.config.ClusterSecret.OperatorKey;
+import holdfast.config.OperatorKey;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;

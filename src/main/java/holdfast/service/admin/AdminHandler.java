@@ -6,7 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRefused;
-import holdfast.config.ClusterSecret.OperatorKey;
+import holdfast.config.OperatorKey;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.log.Applier;

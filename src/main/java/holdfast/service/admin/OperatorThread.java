@@ -2,7 +2,7 @@ package holdfast.service.admin;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
-import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.RejectedReadException;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import java.io.IOException;

@@ -17,6 +17,7 @@ import holdfast.chat.model.Room;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.service.login.PasswordHasher;
+import holdfast.service.read.PageBudget;
 import holdfast.service.read.Queries;
 import holdfast.service.request.NameResolver;
 import holdfast.service.write.WriteFuture;
@@ -52,7 +53,7 @@ final class UserRequests {
   private final ReadConsistency consistency;
   private final Reads reads;
   private final PasswordHasher hasher;
-  private final Queries.PageBudget budget;
+  private final PageBudget budget;
   private final Queries messages;
   private final NameCache nameCache;
   private final Presence presence;
@@ -70,7 +71,7 @@ final class UserRequests {
     this.hasher = hasher;
     this.nameCache = nameCache;
     this.presence = presence;
-    this.budget = Queries.PageBudget.ofFrame();
+    this.budget = PageBudget.ofFrame();
     this.messages =
         new Queries(reads, nameCache, new NameResolver(nameCache, reads), presence, budget);
   }

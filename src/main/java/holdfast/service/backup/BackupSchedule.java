@@ -1,7 +1,7 @@
 package holdfast.service.backup;
 
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import java.time.Duration;

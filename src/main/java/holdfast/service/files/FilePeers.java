@@ -2,9 +2,9 @@ package holdfast.service.files;
 
 import holdfast.chat.model.StoredFile;
 import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
 import java.time.Duration;

@@ -63,6 +63,8 @@ public final class AccountWrites {
     this.registrations = registrations;
   }
 
+  /// Runs a request that changes an account, and answers it.
+  ///
   /// @param login who is logged in; `Login.NONE` only for requests that need no login
   public void write(Responder responder, ClientRequest.AccountWrite write, Login login)
       throws RequestRefused, InterruptedException {

@@ -16,7 +16,7 @@ import holdfast.session.Responder;
 import holdfast.session.ResultCounts;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ConversationReads.Unread;
-import holdfast.storage.chat.MissedEventsScan.MissedEvents;
+import holdfast.storage.chat.MissedEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -15,7 +15,7 @@ import holdfast.service.push.PushQueue.Notification;
 import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
-import holdfast.storage.Reads.RejectedReadException;
+import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.PushReads.Receiver;
 import holdfast.util.LogThrottle;
 import holdfast.wire.JsonWriter;

@@ -12,7 +12,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.session.ClientConnection;
-import holdfast.util.LogThrottle.LineLimit;
+import holdfast.util.LineLimit;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

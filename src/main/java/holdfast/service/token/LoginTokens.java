@@ -46,6 +46,8 @@ public final class LoginTokens {
     return random.nextLong(SESSION_MIN, SESSION_END);
   }
 
+  /// Returns a signed token with these claims.
+  ///
   /// @param key the one in replicated state
   public String issue(byte[] key, Claims claims) {
     byte[] fields =

@@ -1,6 +1,6 @@
 package holdfast.storage.chat;
 
-import holdfast.chat.dedup.RequestTable.DedupFreeze;
+import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Timelines;
 import holdfast.storage.sqlite.Sqlite;

@@ -6,7 +6,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.storage.chat.ConversationReads.MessageWithReactions;
 import holdfast.storage.index.IndexRows;
-import holdfast.storage.index.SearchIndexer.SearchTerms;
+import holdfast.storage.index.SearchTerms;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
-import holdfast.chat.dedup.RequestTable.DedupFreeze;
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.chat.model.Message.MessageChange;
 import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Room;

@@ -1,6 +1,6 @@
 package holdfast.storage.index;
 
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.sqlite.PreparedQuery;

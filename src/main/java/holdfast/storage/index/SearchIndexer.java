@@ -1,7 +1,5 @@
 package holdfast.storage.index;
 
-import holdfast.chat.SearchQuery;
-import holdfast.chat.SearchWords;
 import holdfast.chat.model.ConversationId;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -12,7 +10,6 @@ import holdfast.util.ProcessEnd;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -223,87 +220,5 @@ public final class SearchIndexer implements AutoCloseable {
   private static Row row(ResultSet row) throws SQLException {
     return new Row(
         row.getLong(1), new ConversationId(row.getLong(2), row.getLong(3)), row.getString(4));
-  }
-
-  /// The terms in the full-text index, and the query expressions for it. A message is indexed with
-  /// its words, with the first characters of longer words (so that prefix searches need not read
-  /// the lists of all matching words), and with its room or its two accounts (so that a search only
-  /// reads messages that its account may see). Words have only letters and digits, so user input
-  /// cannot contain query syntax.
-  public static final class SearchTerms {
-    /// The length of the indexed prefixes. Matches of a longer prefix are checked in the text; a
-    /// shorter one is not looked up in the index.
-    static final int BEGINNING_CHARACTERS = 3;
-
-    /// The maximum number of rooms named in a query. For an account in more rooms, messages of all
-    /// rooms are searched.
-    public static final int ROOMS_MAX = 64;
-
-    private static final String BEGINNING = "-";
-    private static final String ACCOUNT = "_a";
-    private static final String ROOM = "_r";
-
-    private SearchTerms() {}
-
-    /// The indexed text of a message. Repeated words are repeated here, too, which FTS5 ignores.
-    static String documentOf(ConversationId conversation, String text) {
-      StringBuilder document = new StringBuilder(text.length() * 2);
-      for (String found : SearchWords.of(text)) {
-        String word = SearchWords.indexed(found);
-        document.append(word).append(' ');
-        String beginning = SearchWords.beginning(word, BEGINNING_CHARACTERS);
-        if (length(beginning) == BEGINNING_CHARACTERS) {
-          document.append(BEGINNING).append(beginning).append(' ');
-        }
-      }
-      if (conversation.isRoom()) {
-        document.append(ROOM).append(conversation.roomId());
-      } else {
-        document.append(ACCOUNT).append(conversation.low());
-        document.append(' ').append(ACCOUNT).append(conversation.high());
-      }
-      return document.toString();
-    }
-
-    /// An expression that matches every message that fits the query and that the account may see,
-    /// and possibly others. Empty if the index cannot narrow the search.
-    public static Optional<String> expressionOf(
-        SearchQuery query, long account, List<Long> rooms, Optional<ConversationId> conversation) {
-      List<String> all = new ArrayList<>();
-      for (SearchQuery.Term term : query.terms()) {
-        int last = term.words().size() - 1;
-        for (int i = 0; i <= last; i++) {
-          String word = SearchWords.indexed(term.words().get(i));
-          if (i < last || !term.prefix()) {
-            all.add(quoted(word));
-          } else if (length(word) >= BEGINNING_CHARACTERS) {
-            all.add(quoted(BEGINNING + SearchWords.beginning(word, BEGINNING_CHARACTERS)));
-          }
-        }
-      }
-      if (conversation.isPresent()) {
-        ConversationId only = conversation.get();
-        if (only.isRoom()) {
-          all.add(quoted(ROOM + only.roomId()));
-        } else {
-          all.add(quoted(ACCOUNT + only.low()));
-          all.add(quoted(ACCOUNT + only.high()));
-        }
-      } else if (rooms.size() <= ROOMS_MAX) {
-        List<String> places = new ArrayList<>();
-        places.add(quoted(ACCOUNT + account));
-        rooms.forEach(room -> places.add(quoted(ROOM + room)));
-        all.add("(" + String.join(" OR ", places) + ")");
-      }
-      return all.isEmpty() ? Optional.empty() : Optional.of(String.join(" AND ", all));
-    }
-
-    private static String quoted(String term) {
-      return "\"" + term + "\"";
-    }
-
-    private static int length(String word) {
-      return word.codePointCount(0, word.length());
-    }
   }
 }

@@ -3,8 +3,9 @@ package holdfast.storage.log;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.LogReader;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.log.LogFile.Step;
@@ -44,7 +45,7 @@ import java.util.stream.Stream;
 ///
 /// Owned by the replica thread; `read`, `verify` and the synchronized methods are for any thread.
 /// Methods throw DiskFullException and DiskFailedException as those of `Store` do.
-public final class LogFiles implements StoredLog.LogReader, AutoCloseable {
+public final class LogFiles implements LogReader, AutoCloseable {
   /// A folder that is not a log yet, or no longer.
   private static final String UNFINISHED = "log-unfinished";
 

@@ -3,7 +3,6 @@ package holdfast.storage.snapshot;
 import holdfast.chat.Command;
 import holdfast.chat.model.EntryId;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;

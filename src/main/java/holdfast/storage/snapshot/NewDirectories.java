@@ -1,7 +1,6 @@
 package holdfast.storage.snapshot;
 
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.FileOwner;

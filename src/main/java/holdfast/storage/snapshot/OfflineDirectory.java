@@ -2,10 +2,9 @@ package holdfast.storage.snapshot;
 
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.MembershipReader;
+import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -19,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The content of a stopped server's data directory, read without changing it.
@@ -106,97 +104,6 @@ public record OfflineDirectory(
         SnapshotFiles.copy(file, target.resolve(directory.relativize(file)));
       }
       SnapshotFiles.copyDatabase(directory.resolve(DataDirectory.MAIN), data.main());
-    }
-  }
-
-  /// What a data directory has, read without changing it.
-  ///
-  /// @param clusterId its cluster
-  /// @param memberKey its identity
-  /// @param keySalt see `Store.keySalt`
-  /// @param logEntries the index of the last log entry
-  public record DirectorySummary(
-      String clusterId, String keySalt, String memberKey, long logEntries, long accounts) {
-    private static final int CACHE_KIB = 1024;
-
-    /// Whether `directory` has the data of a cluster, or a database that cannot be read.
-    public static boolean hasData(Path directory) {
-      try {
-        return look(directory).isPresent();
-      } catch (StoreException e) {
-        return true;
-      }
-    }
-
-    /// Messages that were written after a backup.
-    ///
-    /// @param newest the time of the last one, ms since the epoch
-    public record Later(long messages, long newest) {}
-
-    /// Counts the messages in `directory`, which has data, that are later than `time`.
-    public static Later later(Path directory, long time) throws StoreException {
-      Path file = directory.resolve(DataDirectory.MAIN);
-      try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
-        return sqlite
-            .prepare("SELECT count(*), coalesce(max(time), 0) FROM message WHERE time > ?")
-            .with(time)
-            .first(row -> new Later(row.getLong(1), row.getLong(2)))
-            .orElseThrow();
-      } catch (DiskFullException | DiskFailedException e) {
-        throw unreadable(file, e);
-      }
-    }
-
-    /// Reads `directory`. Returns empty if it has no database, or one that has never been part of a
-    /// cluster.
-    ///
-    /// @throws StoreException if the database cannot be read, or is lost although there is a log
-    public static Optional<DirectorySummary> look(Path directory) throws StoreException {
-      Path file = directory.resolve(DataDirectory.MAIN);
-      Optional<DirectorySummary> found = Optional.empty();
-      try {
-        if (file.toFile().length() > 0) {
-          try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
-            if (!Schema.isEmpty(sqlite)) {
-              Schema.MAIN.verifyKnown(sqlite, file);
-              found = of(sqlite, directory);
-            }
-          }
-        }
-        if (found.isEmpty() && LogFiles.existsIn(directory) && logIn(directory).commitIndex() > 0) {
-          throw StoreException.refused(directory + " has a log, but has lost its database");
-        }
-        return found;
-      } catch (DiskFullException | DiskFailedException | IOException e) {
-        throw unreadable(file, e);
-      }
-    }
-
-    private static Optional<DirectorySummary> of(Sqlite sqlite, Path directory) throws IOException {
-      SnapshotState state = SnapshotState.of(sqlite);
-      if (state.clusterId().isEmpty()) {
-        return Optional.empty();
-      }
-      LogFiles log = logIn(directory);
-      return Optional.of(
-          new DirectorySummary(
-              state.clusterId(),
-              state.keySalt(),
-              log.memberKey(),
-              log.last().index(),
-              sqlite.number("SELECT count(*) FROM account")));
-    }
-
-    private static LogFiles logIn(Path directory) throws IOException {
-      return LogFiles.look(directory, _ -> Optional.empty());
-    }
-
-    /// Even a reader needs some room, for SQLite's index of the write-ahead log.
-    private static StoreException unreadable(Path file, Exception cause) {
-      return cause instanceof DiskFullException
-          ? new StoreException(
-              StoreException.Kind.DISK, "the disk of %s is full: make room".formatted(file), cause)
-          : StoreException.refused("%s cannot be read: %s".formatted(file, cause.getMessage()));
     }
   }
 }

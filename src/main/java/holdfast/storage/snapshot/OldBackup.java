@@ -1,6 +1,5 @@
 package holdfast.storage.snapshot;
 
-import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;

@@ -4,7 +4,6 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Schema;

@@ -2,7 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
@@ -13,7 +13,6 @@ import holdfast.replication.log.LogPosition;
 import holdfast.storage.chat.FileRows;
 import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.StateFile.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;

@@ -1,3 +1,3 @@
 /// What connections may take from each other: memory ([ConnectionBudget]) and turns ([FairQueue]),
-/// counted by address ([ConnectionBudget.Origin]). For every port and protocol.
+/// counted by address ([Origin]). For every port and protocol.
 package holdfast.transport.budget;

@@ -1,7 +1,5 @@
 package holdfast.transport.tls;
 
-import holdfast.transport.tls.ClusterAuthority.ChainCheck;
-import holdfast.transport.tls.TlsStream.TlsSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

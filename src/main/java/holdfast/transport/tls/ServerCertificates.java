@@ -1,6 +1,5 @@
 package holdfast.transport.tls;
 
-import holdfast.transport.tls.TlsStream.TlsSettings;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;

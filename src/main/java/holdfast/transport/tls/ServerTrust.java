@@ -1,20 +1,10 @@
 package holdfast.transport.tls;
 
-import holdfast.transport.tls.ClusterAuthority.ChainCheck;
 import holdfast.transport.tls.SocketStream.PlainStream;
-import holdfast.transport.tls.TlsStream.TlsSettings;
-import holdfast.util.TextFile;
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -357,87 +347,6 @@ public final class ServerTrust {
         refusal = Optional.of(e);
         throw new CertificateException(e.getMessage());
       }
-    }
-  }
-
-  /// The file in which a user's clients remember the key of each cluster, like ssh's `known_hosts`:
-  /// an address and a fingerprint or two a line; the last line for an address counts. For any
-  /// number of threads.
-  public static final class KnownClusters {
-    private static final String FILE = "known_clusters";
-
-    private final Path file;
-
-    public KnownClusters(Path file) {
-      this.file = file;
-    }
-
-    /// The file of the user who runs this: `$XDG_CONFIG_HOME/holdfast/known_clusters`, by default
-    /// below `~/.config`.
-    public static KnownClusters ofUser(Map<String, String> environment) {
-      String settings = environment.getOrDefault("XDG_CONFIG_HOME", "");
-      Path folder =
-          settings.isEmpty()
-              ? Path.of(System.getProperty("user.home"), ".config")
-              : Path.of(settings);
-      return new KnownClusters(folder.resolve("holdfast").resolve(FILE));
-    }
-
-    public Path file() {
-      return file;
-    }
-
-    /// The keys that a server of the cluster at one of `addresses` showed last: two while the
-    /// cluster replaces its secret.
-    synchronized List<String> keys(List<String> addresses) throws IOException {
-      List<String> last = List.of();
-      for (String line : lines()) {
-        List<String> words = List.of(line.strip().split("\\s+", -1));
-        if (words.size() >= 2 && addresses.contains(words.getFirst())) {
-          last = words.subList(1, words.size());
-        }
-      }
-      return last;
-    }
-
-    /// Adds a line, unless the last one for the address says the same.
-    synchronized void remember(String address, List<String> keys) throws IOException {
-      if (keys(List.of(address)).equals(keys)) {
-        return;
-      }
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      boolean isCut = Files.exists(file) && !TextFile.read(file).matches("(?s)(.*\\R)?");
-      // Appended, so that clients that start together keep each other's lines.
-      Files.writeString(
-          file,
-          (isCut ? "\n" : "") + address + " " + String.join(" ", keys) + "\n",
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
-    }
-
-    private List<String> lines() throws IOException {
-      try {
-        return TextFile.read(file).lines().toList();
-      } catch (NoSuchFileException e) {
-        return List.of();
-      }
-    }
-  }
-
-  /// A client's connection: what passes through `in` and `out` is encrypted on its way, if it
-  /// leaves the machine.
-  ///
-  /// @param socket what lies below. Closing it ends both streams at once, whoever is blocked in
-  ///   them; an `SSLSocket` would wait for its writer
-  public record SecuredSocket(Socket socket, InputStream in, OutputStream out)
-      implements Closeable {
-    public static SecuredSocket plain(Socket socket) throws IOException {
-      return new SecuredSocket(socket, socket.getInputStream(), socket.getOutputStream());
-    }
-
-    @Override
-    public void close() throws IOException {
-      socket.close();
     }
   }
 }

@@ -4,8 +4,8 @@ import static holdfast.util.As.Form.FLAT;
 import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatBench;
 import holdfast.chat.Command;
-import holdfast.chat.dedup.RequestTable.DedupFreeze;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import java.util.Optional;

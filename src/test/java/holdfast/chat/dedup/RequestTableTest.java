@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.chat.dedup.RequestTable.DedupFreeze;
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
-import holdfast.chat.dedup.RequestTable.RequestRing;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;

@@ -2,7 +2,6 @@ package holdfast.node.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.node.log.LogCompaction.TimeToReturn;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
 import holdfast.node.PeerLinkHandler;
-import holdfast.node.members.MembershipManager.Refusals;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;

@@ -5,9 +5,9 @@ import static holdfast.server.TestCore.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.replication.Event;
+import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
 import holdfast.replication.ReplicaSettings;
-import holdfast.replication.ReplicaSettings.PrimaryPreference;
 import holdfast.server.TestCore;
 import java.util.List;
 import java.util.Optional;

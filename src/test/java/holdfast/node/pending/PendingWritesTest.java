@@ -12,7 +12,6 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
-import holdfast.node.pending.PendingWrites.ForwardFlow;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;

@@ -2,7 +2,6 @@ package holdfast.node.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.node.repair.SnapshotManager.SnapshotBackoff;
 import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package holdfast.node.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.node.status.ClusterViews.ClusterTime;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ServerStatus;
-import holdfast.node.status.ClusterViews.ReplicaHeartbeat;
 import holdfast.replication.Role;
+import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Map;

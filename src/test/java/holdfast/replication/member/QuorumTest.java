@@ -3,9 +3,9 @@ package holdfast.replication.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.replication.TestLog;
+import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.Membership.JointMembership;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Cases;
 import java.util.SplittableRandom;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import java.time.Instant;

@@ -71,7 +71,7 @@ final class QueriesTest {
               mock(NameCache.class),
               mock(NameResolver.class),
               mock(Presence.class),
-              new Queries.PageBudget(1 << 18));
+              new PageBudget(1 << 18));
       Optional<String> before = Optional.empty();
       int collected = 0;
       OkPayload.Found page;
@@ -147,7 +147,7 @@ final class QueriesTest {
             nameCache,
             new NameResolver(nameCache, reads),
             mock(Presence.class),
-            new Queries.PageBudget(1_000));
+            new PageBudget(1_000));
     ClientRequest.History history =
         new ClientRequest.History(RequestHeader.PLAIN, "#r", Optional.empty(), Optional.empty(), 5);
     RequestRefused refused = assertThrows(RequestRefused.class, () -> real.answer(history, BOB));

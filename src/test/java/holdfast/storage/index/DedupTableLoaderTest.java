@@ -2,7 +2,7 @@ package holdfast.storage.index;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RequestKey;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
 import holdfast.storage.StoreBench;
-import holdfast.storage.snapshot.OfflineDirectory.DirectorySummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

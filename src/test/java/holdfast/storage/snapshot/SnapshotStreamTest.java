@@ -17,7 +17,6 @@ import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.index.ConversationIndex;
-import holdfast.storage.snapshot.SnapshotStore.SnapshotCursor;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Cases;
 import java.io.IOException;

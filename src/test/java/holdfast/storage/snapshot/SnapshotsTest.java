@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import holdfast.chat.Command;
-import holdfast.chat.dedup.RequestTable.RememberedRequest;
+import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.ConversationId;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;

@@ -12,7 +12,6 @@ import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.SnapshotSource.SnapshotTail;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.StoreException;

@@ -14,7 +14,7 @@ import holdfast.chat.model.RoomRole;
 import holdfast.storage.StoreBench;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.index.SearchIndexer;
-import holdfast.storage.index.SearchIndexer.SearchTerms;
+import holdfast.storage.index.SearchTerms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

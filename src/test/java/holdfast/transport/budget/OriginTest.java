@@ -2,7 +2,6 @@ package holdfast.transport.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.transport.budget.ConnectionBudget.Origin;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 

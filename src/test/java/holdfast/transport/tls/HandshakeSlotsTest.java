@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.transport.tls.TlsPort.HandshakeSlots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -13,8 +13,6 @@ import holdfast.transport.IoThreads;
 import holdfast.transport.LineChannel;
 import holdfast.transport.LineHandler;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.tls.ServerTrust.KnownClusters;
-import holdfast.transport.tls.ServerTrust.SecuredSocket;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.FrameException;
-import holdfast.wire.peer.PeerIdentity.DirectoryContent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.api.ServerStatus.ServerStats;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;

@@ -1,0 +1,188 @@
+package holdfast.chat.dedup;
+
+import holdfast.chat.model.Digest;
+
+/// A hash index from a request's key to the place of the newest request with that key in the ring.
+/// It uses open addressing, in segments chosen by the key's upper bits. Each segment doubles on its
+/// own when half full, so that no command waits long for growth and no large array becomes garbage.
+/// Each entry also has a few more bits of the key (the tag), which avoids most reads of the ring
+/// for other keys.
+final class KeyIndex {
+  /// No request has this key.
+  static final int NONE = -1;
+
+  private static final int SEGMENT_BITS = 8;
+  private static final int SEGMENT_PLACES_FIRST = 4;
+
+  private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.PLACE_MAX;
+
+  /// Moves the key's bits from the 33rd on to the position of the tag. Neither the segment nor the
+  /// home position depends on them.
+  private static final int TAG_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TAG_MASK);
+
+  private final RequestRing ring;
+
+  /// An entry is the place, above it the tag of its key, and the top bit, which is set to
+  /// distinguish it from 0, a free entry.
+  private final int[][] segments = new int[1 << SEGMENT_BITS][SEGMENT_PLACES_FIRST];
+
+  private final int[] used = new int[1 << SEGMENT_BITS];
+
+  KeyIndex(RequestRing ring) {
+    this.ring = ring;
+  }
+
+  /// The place of the newest request with `key`, or `NONE`.
+  int placeOf(Digest key) {
+    int[] segment = segments[segmentOf(key.low())];
+    int entry = segment[positionOf(segment, key)];
+    return entry == 0 ? NONE : placeIn(entry);
+  }
+
+  /// Records that the newest request with `key` is at `place`. The ring must have it already.
+  void put(Digest key, int place) {
+    int number = segmentOf(key.low());
+    if (2 * (used[number] + 1) > segments[number].length) {
+      grow(number);
+    }
+    int[] segment = segments[number];
+    int position = positionOf(segment, key);
+    if (segment[position] == 0) {
+      used[number]++;
+    }
+    segment[position] = entry(place, key.low());
+  }
+
+  /// Indexes all requests of the ring; the index must be empty. Requests are sorted by segment
+  /// first: each segment is allocated with its final size and fits into the processor's cache.
+  /// Inserting millions of requests in log order would mostly wait for memory.
+  void fill() {
+    int[] ends = new int[segments.length];
+    ring.forEachPlace(place -> ends[segmentOf(ring.keyLow(place))]++);
+    int[] next = new int[segments.length];
+    int longest = 0;
+    for (int number = 0; number < segments.length; number++) {
+      int length = Math.max(SEGMENT_PLACES_FIRST, 2 * ends[number]);
+      segments[number] = new int[Integer.highestOneBit(2 * length - 1)];
+      longest = Math.max(longest, segments[number].length);
+      next[number] = number == 0 ? 0 : ends[number - 1];
+      ends[number] += next[number];
+    }
+    int[] places = new int[ring.size()];
+    long[] keysLow = new long[ring.size()];
+    ring.forEachPlace(place -> {
+      long keyLow = ring.keyLow(place);
+      int at = next[segmentOf(keyLow)]++;
+      places[at] = place;
+      keysLow[at] = keyLow;
+    });
+    // The lower half of the key at each position, so that the ring is read only if that half is
+    // equal.
+    long[] lowAt = new long[longest];
+    int at = 0;
+    for (int number = 0; number < segments.length; number++) {
+      for (; at < ends[number]; at++) {
+        putFirst(number, places[at], keysLow[at], lowAt);
+      }
+    }
+  }
+
+  private void putFirst(int number, int place, long keyLow, long[] lowAt) {
+    int[] segment = segments[number];
+    int mask = segment.length - 1;
+    int position = homeOf(keyLow, mask);
+    while (segment[position] != 0
+        && !(lowAt[position] == keyLow
+            && ring.hasKey(placeIn(segment[position]), ring.keyHigh(place), keyLow))) {
+      position = position + 1 & mask;
+    }
+    if (segment[position] == 0) {
+      used[number]++;
+    }
+    segment[position] = entry(place, keyLow);
+    lowAt[position] = keyLow;
+  }
+
+  /// Removes the request at `place`, which the ring still has. A newer request with the same key
+  /// stays.
+  void remove(int place) {
+    int number = segmentOf(ring.keyLow(place));
+    int[] segment = segments[number];
+    int mask = segment.length - 1;
+    int position = homeOf(ring.keyLow(place), mask);
+    while (segment[position] != 0) {
+      if (placeIn(segment[position]) == place) {
+        vacate(segment, position);
+        used[number]--;
+        return;
+      }
+      position = position + 1 & mask;
+    }
+  }
+
+  /// The position of the key in its segment, or the free position where it belongs.
+  private int positionOf(int[] segment, Digest key) {
+    int mask = segment.length - 1;
+    int tag = tagOf(key.low());
+    int position = homeOf(key.low(), mask);
+    while (segment[position] != 0
+        && !((segment[position] & TAG_MASK) == tag
+            && ring.hasKey(placeIn(segment[position]), key.high(), key.low()))) {
+      position = position + 1 & mask;
+    }
+    return position;
+  }
+
+  /// Frees a position and closes the gap, so that every key can still be reached from its home
+  /// position.
+  private void vacate(int[] segment, int position) {
+    int mask = segment.length - 1;
+    int gap = position;
+    int candidate = gap + 1 & mask;
+    while (segment[candidate] != 0) {
+      int home = homeOf(ring.keyLow(placeIn(segment[candidate])), mask);
+      if ((candidate - home & mask) >= (candidate - gap & mask)) {
+        segment[gap] = segment[candidate];
+        gap = candidate;
+      }
+      candidate = candidate + 1 & mask;
+    }
+    segment[gap] = 0;
+  }
+
+  private void grow(int number) {
+    int[] old = segments[number];
+    int[] larger = new int[2 * old.length];
+    int mask = larger.length - 1;
+    for (int entry : old) {
+      if (entry != 0) {
+        int position = homeOf(ring.keyLow(placeIn(entry)), mask);
+        while (larger[position] != 0) {
+          position = position + 1 & mask;
+        }
+        larger[position] = entry;
+      }
+    }
+    segments[number] = larger;
+  }
+
+  private static int segmentOf(long keyLow) {
+    return (int) (keyLow >>> (Long.SIZE - SEGMENT_BITS));
+  }
+
+  private static int homeOf(long keyLow, int mask) {
+    return (int) keyLow & mask;
+  }
+
+  private static int entry(int place, long keyLow) {
+    return Integer.MIN_VALUE | tagOf(keyLow) | place;
+  }
+
+  private static int tagOf(long keyLow) {
+    return (int) (keyLow >>> TAG_SHIFT) & TAG_MASK;
+  }
+
+  private static int placeIn(int entry) {
+    return entry & RequestRing.PLACE_MAX;
+  }
+}

@@ -1,0 +1,227 @@
+package holdfast.chat.dedup;
+
+import holdfast.chat.model.Digest;
+import holdfast.util.Check;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+
+/// The remembered requests in log order, 32 bytes each. They are stored in chunks that are
+/// allocated as the ring grows and reused as it turns, so that no large array is copied or becomes
+/// garbage. A request keeps its place, which names its chunk and the offset there.
+final class RequestRing {
+  /// Places run from 0 to this and then start again at 0. That is four times the number of requests
+  /// that can be kept.
+  static final int PLACE_MAX = (1 << 26) - 1;
+
+  private static final int CHUNK_BITS = 12;
+  private static final int CHUNK_REQUESTS = 1 << CHUNK_BITS;
+
+  /// The longs of one request: id and time, key (2), payload.
+  private static final int LONGS = 4;
+
+  /// The chunks in use, indexed by the low bits of their numbers; doubled when full.
+  private Chunk[] chunks = new Chunk[4];
+
+  /// The numbers of the chunks with the oldest request and with the newest one.
+  private long firstChunk;
+
+  private long lastChunk;
+
+  /// The offset of the oldest request in its chunk.
+  private int firstOffset;
+
+  private int size;
+
+  /// At most one emptied chunk, for reuse.
+  private final ArrayDeque<Chunk> spare = new ArrayDeque<>(1);
+
+  /// Requests whose ids and times differ from the first one's by less than 2^32. Ids jump when a
+  /// last survivor founds a timeline, and times after months of silence; such a request starts a
+  /// new chunk.
+  private static final class Chunk {
+    private final long[] numbers = new long[LONGS * CHUNK_REQUESTS];
+    private long firstId;
+    private long firstTime;
+    private int count;
+
+    boolean takes(long id, long time) {
+      return count < CHUNK_REQUESTS && fits(id - firstId) && fits(time - firstTime);
+    }
+
+    private static boolean fits(long distance) {
+      return distance >>> Integer.SIZE == 0;
+    }
+  }
+
+  RequestRing() {
+    chunks[0] = new Chunk();
+  }
+
+  int size() {
+    return size;
+  }
+
+  /// The number of requests with an id greater than `id`.
+  int countAfter(long id) {
+    int found = 0;
+    for (long number = lastChunk; number >= firstChunk; number--) {
+      Chunk chunk = chunks[(int) number & (chunks.length - 1)];
+      int from = number == firstChunk ? firstOffset : 0;
+      for (int at = chunk.count - 1; at >= from; at--) {
+        if (chunk.firstId > id) {
+          found += at + 1 - from;
+          break;
+        }
+        if (chunk.firstId + (chunk.numbers[LONGS * at] >>> Integer.SIZE) <= id) {
+          return found;
+        }
+        found++;
+      }
+    }
+    return found;
+  }
+
+  /// The place of the oldest request with an id greater than `id`, or `KeyIndex.NONE`.
+  int firstAfter(long id) {
+    int found = KeyIndex.NONE;
+    for (long number = lastChunk; number >= firstChunk; number--) {
+      Chunk chunk = chunks[(int) number & (chunks.length - 1)];
+      int from = number == firstChunk ? firstOffset : 0;
+      for (int at = chunk.count - 1; at >= from; at--) {
+        if (chunk.firstId > id) {
+          found = place(number, from);
+          break;
+        }
+        if (chunk.firstId + (chunk.numbers[LONGS * at] >>> Integer.SIZE) <= id) {
+          return found;
+        }
+        found = place(number, at);
+      }
+    }
+    return found;
+  }
+
+  private static int place(long chunk, int offset) {
+    return (int) (chunk << CHUNK_BITS) + offset & PLACE_MAX;
+  }
+
+  /// The place of the oldest request; the ring must not be empty.
+  int first() {
+    Check.that(size > 0, "no request is remembered");
+    return place(firstChunk, firstOffset);
+  }
+
+  /// The place of the newest request; the ring must not be empty.
+  int newest() {
+    Check.that(size > 0, "no request is remembered");
+    return place(lastChunk, last().count - 1);
+  }
+
+  /// Passes the place of each request to `taker`, oldest first.
+  void forEachPlace(IntConsumer taker) {
+    for (long number = firstChunk; number <= lastChunk; number++) {
+      int count = chunks[(int) number & (chunks.length - 1)].count;
+      for (int at = number == firstChunk ? firstOffset : 0; at < count; at++) {
+        taker.accept(place(number, at));
+      }
+    }
+  }
+
+  /// Adds the newest request and returns its place.
+  int add(RememberedRequest request) {
+    if (!last().takes(request.id(), request.time()) && last().count > 0) {
+      addChunk();
+    }
+    Chunk chunk = last();
+    if (chunk.count == 0) {
+      chunk.firstId = request.id();
+      chunk.firstTime = request.time();
+    }
+    int at = LONGS * chunk.count;
+    chunk.numbers[at] = pair(request.id() - chunk.firstId, request.time() - chunk.firstTime);
+    chunk.numbers[at + 1] = request.key().high();
+    chunk.numbers[at + 2] = request.key().low();
+    chunk.numbers[at + 3] = request.payload().low();
+    chunk.count++;
+    size++;
+    return newest();
+  }
+
+  private void addChunk() {
+    if (lastChunk - firstChunk + 1 == chunks.length) {
+      Chunk[] more = new Chunk[2 * chunks.length];
+      Check.that(more.length <= (PLACE_MAX >>> CHUNK_BITS) + 1, "%d requests are too many", size);
+      for (long number = firstChunk; number <= lastChunk; number++) {
+        more[(int) number & (more.length - 1)] = chunks[(int) number & (chunks.length - 1)];
+      }
+      chunks = more;
+    }
+    lastChunk++;
+    chunks[(int) lastChunk & (chunks.length - 1)] =
+        Optional.ofNullable(spare.poll()).orElseGet(Chunk::new);
+  }
+
+  void removeFirst() {
+    Check.that(size > 0, "no request is remembered");
+    Chunk chunk = chunks[(int) firstChunk & (chunks.length - 1)];
+    size--;
+    firstOffset++;
+    if (firstOffset < chunk.count) {
+      return;
+    }
+    firstOffset = 0;
+    chunk.count = 0;
+    if (firstChunk < lastChunk) {
+      chunks[(int) firstChunk & (chunks.length - 1)] = null;
+      firstChunk++;
+      if (spare.isEmpty()) {
+        spare.add(chunk);
+      }
+    }
+  }
+
+  long id(int place) {
+    Chunk chunk = chunkOf(place);
+    return chunk.firstId + (chunk.numbers[at(place)] >>> Integer.SIZE);
+  }
+
+  long time(int place) {
+    Chunk chunk = chunkOf(place);
+    return chunk.firstTime + Integer.toUnsignedLong((int) chunk.numbers[at(place)]);
+  }
+
+  long keyHigh(int place) {
+    return chunkOf(place).numbers[at(place) + 1];
+  }
+
+  long keyLow(int place) {
+    return chunkOf(place).numbers[at(place) + 2];
+  }
+
+  boolean hasKey(int place, long keyHigh, long keyLow) {
+    long[] numbers = chunkOf(place).numbers;
+    return numbers[at(place) + 2] == keyLow && numbers[at(place) + 1] == keyHigh;
+  }
+
+  boolean hasPayload(int place, Digest payload) {
+    return chunkOf(place).numbers[at(place) + 3] == payload.low();
+  }
+
+  private Chunk chunkOf(int place) {
+    return chunks[place >>> CHUNK_BITS & (chunks.length - 1)];
+  }
+
+  private Chunk last() {
+    return chunks[(int) lastChunk & (chunks.length - 1)];
+  }
+
+  private static int at(int place) {
+    return LONGS * (place & (CHUNK_REQUESTS - 1));
+  }
+
+  /// Packs two 32-bit numbers into one long.
+  private static long pair(long high, long low) {
+    return high << Integer.SIZE | (low & 0xffff_ffffL);
+  }
+}

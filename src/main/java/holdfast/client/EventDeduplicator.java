@@ -1,0 +1,78 @@
+package holdfast.client;
+
+import holdfast.api.ServerEvent;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Lets each event through once, and keeps the cursor to resume after. Servers promise that the
+/// events after a LOGIN with a cursor start right behind it; this class drops any repeated ones.
+/// Owned by the client's loop.
+final class EventDeduplicator {
+  /// Maximum number of conversations whose last message is known. Beyond it, the least recently
+  /// used one is dropped.
+  static final int CONVERSATIONS_MAX = 4_096;
+
+  private record Last(long seq, long time) {
+    static final Last NONE = new Last(0, 0);
+  }
+
+  private final Map<String, Last> lastMessages =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Last> eldest) {
+          return size() > CONVERSATIONS_MAX;
+        }
+      };
+  private Optional<String> cursor = Optional.empty();
+
+  /// Cursor of the last event let through.
+  Optional<String> cursor() {
+    return cursor;
+  }
+
+  /// Starts a new stream of events at the cursor `start`.
+  void restart(String start) {
+    lastMessages.clear();
+    cursor = Optional.of(start);
+  }
+
+  void clear() {
+    lastMessages.clear();
+    cursor = Optional.empty();
+  }
+
+  /// Returns true if the event is new, and records it.
+  boolean admit(ServerEvent event) {
+    return switch (event) {
+      case ServerEvent.Message message -> {
+        Last last = lastMessages.getOrDefault(message.conversation(), Last.NONE);
+        // The name of a closed room, or of a guest who has left, may begin a new conversation.
+        boolean isNew = message.seq() > last.seq() || message.time() > last.time();
+        boolean fresh = isNew && advance(message.cursor());
+        if (fresh) {
+          lastMessages.put(message.conversation(), new Last(message.seq(), message.time()));
+        }
+        yield fresh;
+      }
+      case ServerEvent.MessageEdited edited -> advance(edited.cursor());
+      case ServerEvent.MessageDeleted deleted -> advance(deleted.cursor());
+      case ServerEvent.Reaction reaction -> advance(reaction.cursor());
+      case ServerEvent.Typing _ -> true;
+      case ServerEvent.Read read -> advance(read.cursor());
+      case ServerEvent.Room room -> advance(room.cursor());
+      case ServerEvent.Announcement announced -> advance(announced.cursor());
+      case ServerEvent.Presence _, ServerEvent.Profile _, ServerEvent.Cluster _ -> true;
+    };
+  }
+
+  private boolean advance(String next) {
+    if (cursor.isPresent() && cursor.get().equals(next)) {
+      return false;
+    }
+    cursor = Optional.of(next);
+    return true;
+  }
+}

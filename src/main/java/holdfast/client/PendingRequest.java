@@ -1,0 +1,177 @@
+package holdfast.client;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.RequestTypes;
+import holdfast.wire.ClientCodec;
+import holdfast.wire.FrameException;
+import holdfast.wire.ServerFrame;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// A request that has not been answered. Created by the caller's thread, then owned by the client's
+/// loop.
+final class PendingRequest<T extends OkPayload> {
+  /// How a request affects the ones after it.
+  enum Kind {
+    READ,
+    /// Has a request_id. Writes take effect in the order they were made.
+    WRITE,
+    /// Later requests wait for its reply.
+    LOGIN,
+    LOGOUT;
+
+    static Kind of(ClientRequest request) {
+      if (request instanceof ClientRequest.Login) {
+        return LOGIN;
+      }
+      if (request instanceof ClientRequest.Logout) {
+        return LOGOUT;
+      }
+      return request instanceof ClientRequest.Write ? WRITE : READ;
+    }
+  }
+
+  enum State {
+    /// To be sent, for the first time or again.
+    WAITING,
+    SENT,
+    /// Answered with an error after which it may be repeated.
+    FAILED
+  }
+
+  /// Number of bits of a frame's `id` that count the attempts. The other bits are the request's
+  /// number.
+  private static final int ATTEMPT_BITS = 12;
+
+  private static final long ATTEMPT_MASK = (1L << ATTEMPT_BITS) - 1;
+
+  final long number;
+  final Kind kind;
+  final Class<T> type;
+  final CompletableFuture<T> future = new CompletableFuture<>();
+
+  /// When the request expires, ns.
+  final long deadline;
+
+  State state = State.WAITING;
+
+  /// The request was sent again after the loss of a server. The outage ends when all of these are
+  /// answered.
+  boolean repeated;
+
+  private final Optional<String> requestId;
+  private final ClientRequest request;
+  private long attempts;
+
+  /// An `index` that the client knew before the first attempt, if any.
+  private Optional<String> since;
+
+  /// @param number unique within the client, from 1
+  /// @param newId the request_id if the request needs one and has none
+  /// @param applied an `index` that a server has applied, if one is known
+  PendingRequest(
+      long number,
+      ClientRequest request,
+      String newId,
+      Optional<String> applied,
+      Class<T> type,
+      long deadline) {
+    this.number = number;
+    this.kind = Kind.of(request);
+    this.request = request;
+    this.type = type;
+    this.deadline = deadline;
+    // The request_id makes a repeated LOGOUT of all tokens take effect once.
+    boolean needsId = kind == Kind.WRITE || kind == Kind.LOGOUT;
+    this.requestId = request.header().requestId().or(() -> Optional.of(newId)).filter(_ -> needsId);
+    this.since = request.header().since().or(() -> applied);
+  }
+
+  /// Extracts the request's number from a frame's `id`. Returns 0 for the client's own requests,
+  /// whose ids are below 4,096.
+  static long numberOf(long id) {
+    return id >> ATTEMPT_BITS;
+  }
+
+  /// The `id` of the latest attempt. Each attempt has its own, so that a late answer to an earlier
+  /// one is recognised.
+  long id() {
+    return (number << ATTEMPT_BITS) | (attempts & ATTEMPT_MASK);
+  }
+
+  boolean wasSent() {
+    return attempts > 0;
+  }
+
+  /// Returns true if the request was sent more than once. Then an error that answers the last
+  /// attempt says nothing about the earlier ones.
+  boolean wasRepeated() {
+    return attempts > 1;
+  }
+
+  ClientRequest request() {
+    return request;
+  }
+
+  /// Encodes the next attempt.
+  ///
+  /// @param applied an `index` that a server has applied, if one is known
+  byte[] nextLine(Optional<String> minIndex, Optional<String> applied) {
+    attempts++;
+    if (attempts == 1) {
+      since = since.or(() -> applied);
+    }
+    RequestHeader given = request.header();
+    RequestHeader header =
+        new RequestHeader(
+            requestId,
+            requestId.flatMap(_ -> since),
+            given.minIndex().or(() -> minIndex),
+            given.ack(),
+            given.read());
+    return ClientCodec.request(
+        Optional.of(Long.toString(id())), RequestTypes.with(request, header));
+  }
+
+  /// Result of a request; `complete` completes its future.
+  ///
+  /// @param isUnknown the request may or may not have taken effect
+  record Outcome(Optional<OkPayload> payload, boolean isUnknown, Runnable completion) {
+    /// Completes the future on a thread of its own, because the caller's code may block.
+    void complete() {
+      Thread.ofVirtual().name("client-reply").start(completion);
+    }
+  }
+
+  Outcome accept(byte[] payload) {
+    try {
+      return done(ClientCodec.payload(type, payload));
+    } catch (FrameException e) {
+      return expire("invalid reply of the server: " + e.getMessage());
+    }
+  }
+
+  /// Completes a request without a payload.
+  Outcome acceptNothing() {
+    return done(type.cast(new OkPayload.Empty()));
+  }
+
+  private Outcome done(T value) {
+    return new Outcome(Optional.of(value), false, () -> future.complete(value));
+  }
+
+  Outcome refuse(ServerFrame.Error error, boolean unknown) {
+    return failed(new ChatException.Refused(error, unknown));
+  }
+
+  Outcome expire(String why) {
+    return failed(new ChatException.Timeout(why, wasSent()));
+  }
+
+  private Outcome failed(ChatException why) {
+    return new Outcome(
+        Optional.empty(), why.outcomeUnknown(), () -> future.completeExceptionally(why));
+  }
+}

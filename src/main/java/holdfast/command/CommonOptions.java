@@ -1,0 +1,56 @@
+package holdfast.command;
+
+import holdfast.config.ConfigException;
+import holdfast.config.ServerConfig;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/// Options of all commands that read the configuration.
+final class CommonOptions {
+  @Option(
+      names = "--config",
+      scope = ScopeType.INHERIT,
+      paramLabel = "FILE",
+      defaultValue = "servers.properties",
+      description = "The configuration file (default: ${DEFAULT-VALUE}).")
+  private Path config = Path.of("servers.properties");
+
+  @Option(
+      names = "--set",
+      scope = ScopeType.INHERIT,
+      paramLabel = "KEY=VALUE",
+      description = "Override a key of the file and of the environment. May be repeated.")
+  private List<String> sets = new ArrayList<>();
+
+  /// The configuration file.
+  public Path file() {
+    return config;
+  }
+
+  public List<String> sets() {
+    return List.copyOf(sets);
+  }
+
+  /// Other users of the machine see the arguments of every process.
+  private void refuseSecret() throws ConfigException {
+    if (sets.stream().anyMatch(set -> set.strip().startsWith("cluster.secret="))) {
+      throw new ConfigException(
+          "--set cluster.secret shows the secret to every user of this machine, in the list of"
+              + " processes: write it into the file cluster.secret beside the configuration");
+    }
+  }
+
+  public ServerConfig load() throws ConfigException {
+    refuseSecret();
+    return ServerConfig.load(config, System.getenv(), sets);
+  }
+
+  /// Reads the configuration for a chat client, whose user may not be allowed to read the secret.
+  public ServerConfig loadForClient() throws ConfigException {
+    refuseSecret();
+    return ServerConfig.loadForClient(config, System.getenv(), sets);
+  }
+}

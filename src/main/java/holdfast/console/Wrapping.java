@@ -1,0 +1,55 @@
+package holdfast.console;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Wraps text to a number of terminal columns, between words where possible.
+public final class Wrapping {
+  /// Minimum width; text is not wrapped below it.
+  public static final int COLUMNS_MIN = 10;
+
+  private Wrapping() {}
+
+  /// Splits a text into lines of at most `columns`. Below `COLUMNS_MIN`, only at its own newlines.
+  public static List<String> lines(String text, int columns) {
+    List<String> lines = new ArrayList<>();
+    for (String paragraph : text.split("\n", -1)) {
+      if (columns < COLUMNS_MIN) {
+        lines.add(paragraph);
+      } else {
+        wrap(paragraph, columns, lines);
+      }
+    }
+    return lines;
+  }
+
+  private static void wrap(String paragraph, int columns, List<String> lines) {
+    int start = 0;
+    int lastSpace = -1;
+    int used = 0;
+    int i = 0;
+    while (i < paragraph.length()) {
+      boolean isSpace = paragraph.charAt(i) == ' ';
+      int end = Graphemes.end(paragraph, i);
+      int width = Graphemes.width(paragraph, i, end);
+      if (used + width > columns && i > start) {
+        int cut = isSpace ? i : lastSpace > start ? lastSpace : i;
+        lines.add(paragraph.substring(start, cut));
+        start = cut;
+        if (start < paragraph.length() && paragraph.charAt(start) == ' ') {
+          start++;
+        }
+        i = start;
+        used = 0;
+        lastSpace = -1;
+        continue;
+      }
+      if (isSpace) {
+        lastSpace = i;
+      }
+      used += width;
+      i = end;
+    }
+    lines.add(paragraph.substring(start));
+  }
+}

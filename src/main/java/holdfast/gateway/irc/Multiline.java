@@ -1,0 +1,64 @@
+package holdfast.gateway.irc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// BATCH from a client (draft/multiline): several PRIVMSG that are one message.
+final class Multiline {
+  private static final String CONCAT = "draft/multiline-concat";
+
+  /// A message that is not complete.
+  ///
+  /// @param parts its lines, each with the separator from the one before
+  private record Batch(String name, ClientLine begin, List<String> parts) {}
+
+  private Optional<Batch> open = Optional.empty();
+
+  void batch(ClientLine line, Reply reply) {
+    String name = line.param(0).orElse("");
+    if (name.startsWith("+")) {
+      if (line.param(1).orElse("").equals("draft/multiline") && line.param(2).isPresent()) {
+        // The answer comes with the end of the batch.
+        reply.setLabel(Optional.empty());
+        open = Optional.of(new Batch(name.substring(1), line, new ArrayList<>()));
+      } else {
+        reply.fail("BATCH", "MULTILINE_INVALID", "This server knows draft/multiline only");
+      }
+    } else if (open.isEmpty() || !name.equals("-" + open.get().name())) {
+      reply.fail("BATCH", "MULTILINE_INVALID", "No such batch is open");
+    } else {
+      ClientLine begin = open.get().begin();
+      String text = String.join("", open.get().parts());
+      open = Optional.empty();
+      reply.setLabel(begin.tag("label"));
+      new Messages(reply).send(begin, List.of(begin.params().get(2)), text);
+    }
+  }
+
+  /// Adds a line to the open batch. Returns false if it is not of one.
+  boolean add(ClientLine line, Reply reply) {
+    if (open.isEmpty() || !open.get().name().equals(line.tag("batch").orElse(""))) {
+      return false;
+    }
+    reply.setLabel(Optional.empty());
+    boolean continues = line.tag(CONCAT).isPresent();
+    List<String> parts = open.get().parts();
+    parts.add((parts.isEmpty() || continues ? "" : "\n") + line.param(1).orElse(""));
+    if (continues && line.param(1).isEmpty()) {
+      reply.fail("BATCH", "MULTILINE_INVALID", "A line that continues another one has no text");
+    } else if (parts.size() > Capability.MULTILINE_LINES_MAX) {
+      reply.fail(
+          "BATCH", "MULTILINE_MAX_LINES", "" + Capability.MULTILINE_LINES_MAX, "Too many lines");
+    } else if (String.join("", parts).getBytes(UTF_8).length > Capability.MULTILINE_BYTES_MAX) {
+      reply.fail(
+          "BATCH", "MULTILINE_MAX_BYTES", "" + Capability.MULTILINE_BYTES_MAX, "Too much text");
+    } else {
+      return true;
+    }
+    open = Optional.empty();
+    return true;
+  }
+}

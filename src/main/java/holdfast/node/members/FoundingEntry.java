@@ -1,0 +1,60 @@
+package holdfast.node.members;
+
+import holdfast.node.host.Host;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.Store;
+import holdfast.wire.CommandCodec;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/// Creates the first entry of a cluster: the configured members with the keys they have shown.
+public final class FoundingEntry {
+  private static final int TOKEN_KEY_BYTES = 32;
+
+  private final ServerId self;
+  private final Store store;
+  private final Host host;
+  private final Map<ServerId, String> keysShown;
+  private final ToIntFunction<Membership> commonVersion;
+
+  /// @param keysShown the member keys of the other servers, as shown on links
+  /// @param commonVersion the newest version of commands that all members can read
+  public FoundingEntry(
+      ServerId self,
+      Store store,
+      Host host,
+      Map<ServerId, String> keysShown,
+      ToIntFunction<Membership> commonVersion) {
+    this.self = self;
+    this.store = store;
+    this.host = host;
+    this.keysShown = keysShown;
+    this.commonVersion = commonVersion;
+  }
+
+  /// The command. A cluster founded from an existing state has an id and a token key already; any
+  /// other gets new ones.
+  public byte[] command(Membership configured, long time) {
+    Membership founders =
+        new Membership(
+            0, configured.members().stream().map(this::withKey).toList(), configured.retired());
+    int version = commonVersion.applyAsInt(founders);
+    if (store.clusterId().isPresent()) {
+      return CommandCodec.members(time, founders, false, version);
+    }
+    String clusterId = host.newClusterId();
+    byte[] tokenKey = new byte[TOKEN_KEY_BYTES];
+    host.secrets().nextBytes(tokenKey);
+    return CommandCodec.founding(time, clusterId, tokenKey, founders.members(), version);
+  }
+
+  private Member withKey(Member member) {
+    if (member.id().equals(self)) {
+      return member.withKey(store.memberKey());
+    }
+    return Optional.ofNullable(keysShown.get(member.id())).map(member::withKey).orElse(member);
+  }
+}

@@ -1,0 +1,63 @@
+package holdfast.service.read;
+
+import holdfast.api.OkPayload;
+import holdfast.wire.ClientCodec;
+import java.util.List;
+import java.util.Map;
+
+/// Estimates the size of a page's items on the wire, so that the page ends before its frame is too
+/// large (DESIGN, rule 21).
+///
+/// @param pageBytes limit for all items of a page
+public record PageBudget(long pageBytes) {
+  /// Everything around the items: type, id, `more`.
+  private static final int FRAME_BYTES = 1_024;
+
+  /// Field names, numbers and names of one item.
+  private static final int ITEM_BYTES = 512;
+
+  /// A name with quotes and comma, and the JSON around its emoji.
+  private static final int REACTION_BYTES = 40;
+
+  /// The longest JSON escape sequence.
+  private static final int ESCAPE_BYTES = 6;
+
+  public static PageBudget ofFrame() {
+    return new PageBudget(ClientCodec.LINE_BYTES_MAX - FRAME_BYTES);
+  }
+
+  public long bytesOf(OkPayload.HistoryMessage message) {
+    long bytes = ITEM_BYTES + textBytes(message.text());
+    for (OkPayload.FileInfo file : message.files()) {
+      bytes += ITEM_BYTES + textBytes(file.name());
+    }
+    for (Map.Entry<String, List<String>> reaction : message.reactions().entrySet()) {
+      bytes += textBytes(reaction.getKey()) + (long) REACTION_BYTES * reaction.getValue().size();
+    }
+    return bytes;
+  }
+
+  long bytesOf(OkPayload.Conversation conversation) {
+    return ITEM_BYTES + conversation.last().map(last -> textBytes(last.text())).orElse(0L);
+  }
+
+  long bytesOf(OkPayload.RoomInfo room) {
+    return ITEM_BYTES + textBytes(room.topic());
+  }
+
+  /// An upper bound for the length of `text` as a JSON string in UTF-8.
+  private static long textBytes(String text) {
+    long bytes = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c == '"' || c == '\\' || c == 0x7f) {
+        bytes += ESCAPE_BYTES;
+      } else if (c < 0x80) {
+        bytes += 1;
+      } else {
+        bytes += 3;
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,112 @@
+package holdfast.session;
+
+import holdfast.chat.ChatEvent;
+import holdfast.chat.model.ConversationId;
+import holdfast.session.EventIndex.Party;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Finds recent events by the accounts and rooms they concern. The events of each account or room
+/// form a linked list, newest first. An event is in at most two lists.
+final class EventIndex {
+  private static final int CHAINS_PER_EVENT = 2;
+  private static final long NONE = -1;
+
+  /// An account, or the members of a room.
+  record Party(boolean isRoom, long id) {
+    /// Every account, as if all were in a room.
+    static final Party EVERYBODY = room(0);
+
+    static Party account(long id) {
+      return new Party(false, id);
+    }
+
+    static Party room(long id) {
+      return new Party(true, id);
+    }
+  }
+
+  private final int eventsMax;
+
+  /// Ring buffers. Event number n uses the two entries from 2 * (n modulo `eventsMax`): its
+  /// parties, and for each the number of that party's previous event.
+  private final Party[] parties;
+
+  private final long[] before;
+  private final Map<Party, Long> newest = new HashMap<>();
+
+  EventIndex(int eventsMax) {
+    this.eventsMax = eventsMax;
+    parties = new Party[CHAINS_PER_EVENT * eventsMax];
+    before = new long[CHAINS_PER_EVENT * eventsMax];
+  }
+
+  void clear() {
+    newest.clear();
+    Arrays.fill(parties, null);
+  }
+
+  /// Adds the next event with the parties it concerns. The event `eventsMax` before it is dropped.
+  void add(long number, List<Party> concerned) {
+    int place = place(number);
+    for (int i = place; i < place + CHAINS_PER_EVENT; i++) {
+      if (parties[i] != null) {
+        newest.remove(parties[i], number - eventsMax);
+        parties[i] = null;
+      }
+    }
+    for (Party party : concerned) {
+      parties[place] = party;
+      Long previous = newest.put(party, number);
+      before[place] = previous == null ? NONE : previous;
+      place++;
+    }
+  }
+
+  /// The number of the newest event that concerns `party`; negative if there is none.
+  long newest(Party party) {
+    return newest.getOrDefault(party, NONE);
+  }
+
+  /// The number of the event before `number` in `party`'s list. Negative, or below the first event
+  /// kept, if there is none.
+  long before(long number, Party party) {
+    int place = place(number);
+    return before[party.equals(parties[place]) ? place : place + 1];
+  }
+
+  private int place(long number) {
+    return CHAINS_PER_EVENT * (int) (number % eventsMax);
+  }
+
+  /// The parties an event concerns: at most two.
+  static List<Party> parties(ChatEvent event) {
+    return switch (event) {
+      case ChatEvent.MessageSent m -> parties(m.conversation());
+      case ChatEvent.MessageEdited e -> parties(e.conversation());
+      case ChatEvent.MessagesDeleted d ->
+          d.hidden() ? List.of(Party.account(d.account())) : parties(d.conversation());
+      case ChatEvent.Reacted r -> parties(r.conversation());
+      case ChatEvent.ReadMoved r ->
+          r.conversation().isRoom()
+              ? List.of(Party.account(r.account()))
+              : parties(r.conversation());
+      case ChatEvent.RoomChanged c -> List.of(Party.room(c.room()), Party.account(c.account()));
+      case ChatEvent.Announced a -> List.of(Party.EVERYBODY);
+      case ChatEvent.TokensVoided t -> List.of(Party.account(t.account()));
+    };
+  }
+
+  /// The parties that an event in `conversation` concerns.
+  static List<Party> parties(ConversationId conversation) {
+    if (conversation.isRoom()) {
+      return List.of(Party.room(conversation.roomId()));
+    }
+    Party low = Party.account(conversation.low());
+    return conversation.low() == conversation.high()
+        ? List.of(low)
+        : List.of(low, Party.account(conversation.high()));
+  }
+}

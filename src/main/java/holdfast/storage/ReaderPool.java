@@ -1,0 +1,92 @@
+package holdfast.storage;
+
+import holdfast.storage.sqlite.Threads;
+import holdfast.util.ProcessEnd;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+/// A few platform threads that read, with a bounded queue. Virtual threads do not read themselves,
+/// because native calls would pin their carrier threads.
+final class ReaderPool implements AutoCloseable {
+  static final int THREADS = 2;
+
+  private final BlockingQueue<Job<?>> queue;
+  private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean closing;
+
+  private record Job<T>(Function<Reads.Connections, T> work, CompletableFuture<T> result) {
+    void run(Reads.Connections reader) {
+      try {
+        result.complete(work.apply(reader));
+      } catch (RuntimeException | Error e) {
+        result.completeExceptionally(e);
+      }
+    }
+  }
+
+  ReaderPool(List<Reads.Connections> readers, int waitingMax) {
+    queue = new ArrayBlockingQueue<>(waitingMax);
+    for (int i = 0; i < readers.size(); i++) {
+      Reads.Connections reader = readers.get(i);
+      threads.add(ProcessEnd.vitalThread("reader-" + (i + 1)).daemon().start(() -> serve(reader)));
+    }
+  }
+
+  private void serve(Reads.Connections reader) {
+    try {
+      while (!closing) {
+        queue.take().run(reader);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Runs `work` on a reading thread and waits for it. Throws what it throws, or
+  /// RejectedReadException.
+  <T> T read(Function<Reads.Connections, T> work) {
+    Job<T> job = new Job<>(work, new CompletableFuture<>());
+    if (closing || !queue.offer(job)) {
+      throw new RejectedReadException(
+          closing ? "the store is closing" : "too many reads are waiting; try again", false);
+    }
+    if (closing) {
+      // The job may have been queued after `close` rejected the waiting ones.
+      rejectWaiting();
+    }
+    try {
+      return job.result().get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new RejectedReadException("interrupted while waiting for a read", false);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      // Only runtime exceptions and errors are stored.
+      throw (RuntimeException) e.getCause();
+    }
+  }
+
+  private void rejectWaiting() {
+    List<Job<?>> waiting = new ArrayList<>();
+    queue.drainTo(waiting);
+    for (Job<?> job : waiting) {
+      job.result().completeExceptionally(new RejectedReadException("the store is closing", false));
+    }
+  }
+
+  /// Waits for the running reads and rejects the waiting ones. The connections stay open.
+  @Override
+  public void close() {
+    closing = true;
+    threads.forEach(Thread::interrupt);
+    threads.forEach(Threads::join);
+    rejectWaiting();
+  }
+}

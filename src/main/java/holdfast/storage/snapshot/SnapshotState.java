@@ -1,0 +1,31 @@
+package holdfast.storage.snapshot;
+
+import holdfast.replication.log.LogPosition;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Sqlite;
+
+/// What a database has applied.
+///
+/// @param clusterId empty if the cluster is not founded
+/// @param position the position of the last applied command
+/// @param appliedId that command's id
+public record SnapshotState(
+    String clusterId, String keySalt, LogPosition position, long appliedId) {
+  public static SnapshotState of(Sqlite sqlite) {
+    return of(sqlite, "applied_term");
+  }
+
+  /// @param term an SQL expression for the term of the last applied command
+  static SnapshotState of(Sqlite sqlite, String term) {
+    return sqlite
+        .query(
+            "SELECT cluster_id, key_salt, %s, applied_index, applied_id FROM state".formatted(term))
+        .first(row ->
+            new SnapshotState(
+                row.getString(1),
+                row.getString(2),
+                new LogPosition(row.getLong(3), row.getLong(4)),
+                row.getLong(5)))
+        .orElseThrow(() -> new DiskFailedException(sqlite.file(), "the state row is missing"));
+  }
+}

@@ -1,0 +1,114 @@
+package holdfast.storage.snapshot;
+
+import holdfast.storage.sqlite.DiskCondition;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.SpareRoom;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The packed rows of the last part of a copy, which must be of one moment. They are read in one
+/// short transaction and kept until they are sent: in memory, or, what does not fit there, in a
+/// file that has no name and so ends with this process. Thread-safe.
+final class SnapshotTail implements AutoCloseable {
+  /// The maximum size of the chunks in memory.
+  static final long MEMORY_BYTES_MAX = 8L << 20;
+
+  private final Path directory;
+  private final SpareRoom room;
+  private final List<byte[]> inMemory = new ArrayList<>();
+  private long memoryBytes;
+  private Optional<FileChannel> file = Optional.empty();
+
+  /// Where the chunks in the file end.
+  private final List<Long> ends = new ArrayList<>();
+
+  SnapshotTail(Path directory, SpareRoom room) {
+    this.directory = directory;
+    this.room = room;
+  }
+
+  /// Adds packed rows.
+  ///
+  /// @throws DiskFullException if the log may need the room for them
+  synchronized void add(byte[] chunk) {
+    if (file.isEmpty() && memoryBytes + chunk.length <= MEMORY_BYTES_MAX) {
+      inMemory.add(chunk);
+      memoryBytes += chunk.length;
+      return;
+    }
+    room.require("the last part of a copy of the database", chunk.length);
+    long end = ends.isEmpty() ? 0 : ends.getLast();
+    ByteBuffer bytes = ByteBuffer.wrap(chunk);
+    try {
+      if (file.isEmpty()) {
+        file = Optional.of(open());
+      }
+      while (bytes.hasRemaining()) {
+        file.get().write(bytes, end + bytes.position());
+      }
+    } catch (IOException e) {
+      throw DiskCondition.failure(directory, e);
+    }
+    ends.add(end + chunk.length);
+  }
+
+  private FileChannel open() throws IOException {
+    // The name is removed as soon as the file is open.
+    return FileChannel.open(
+        Files.createTempFile(directory, SnapshotFiles.TAIL, ""),
+        StandardOpenOption.READ,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.DELETE_ON_CLOSE);
+  }
+
+  /// The number of chunks; 0 after `close`.
+  synchronized int size() {
+    return inMemory.size() + ends.size();
+  }
+
+  synchronized byte[] chunk(int number) {
+    if (number < inMemory.size()) {
+      return inMemory.get(number);
+    }
+    int at = number - inMemory.size();
+    long start = at == 0 ? 0 : ends.get(at - 1);
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(ends.get(at) - start));
+    try {
+      while (bytes.hasRemaining()) {
+        if (file.orElseThrow().read(bytes, start + bytes.position()) < 0) {
+          throw new IOException("the file is too short");
+        }
+      }
+    } catch (IOException e) {
+      throw DiskCondition.failure(directory, e);
+    }
+    return bytes.array();
+  }
+
+  /// Whether it takes room on the disk.
+  synchronized boolean isOnDisk() {
+    return file.isPresent();
+  }
+
+  @Override
+  public synchronized void close() {
+    inMemory.clear();
+    ends.clear();
+    try {
+      if (file.isPresent()) {
+        file.get().close();
+      }
+    } catch (IOException e) {
+      throw DiskCondition.failure(directory, e);
+    } finally {
+      file = Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package holdfast.transport;
+
+import holdfast.transport.tls.SocketStream;
+import holdfast.transport.tls.SocketStream.PlainStream;
+import holdfast.wire.peer.PeerIdentity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Makes connections to one peer: connects, encrypts what leaves the machine, and performs the
+/// handshake. Owned by the dialler's thread.
+final class PeerConnector {
+  /// A connection whose other end has proven who it is.
+  record Proven(SocketStream stream, PeerIdentity other) {}
+
+  private final PeerLinks.Settings settings;
+  private volatile PeerLinks.PeerAddress address;
+  private final Supplier<PeerIdentity> identity;
+  private final PeerLinks.Handler handler;
+
+  private volatile boolean stopped;
+  private volatile Optional<Socket> socket = Optional.empty();
+
+  private Duration roundTrip = Duration.ZERO;
+
+  PeerConnector(
+      PeerLinks.Settings settings,
+      PeerLinks.PeerAddress address,
+      Supplier<PeerIdentity> identity,
+      PeerLinks.Handler handler) {
+    this.settings = settings;
+    this.address = address;
+    this.identity = identity;
+    this.handler = handler;
+  }
+
+  /// The address of the next attempt.
+  PeerLinks.PeerAddress address() {
+    return address;
+  }
+
+  void to(PeerLinks.PeerAddress next) {
+    address = next;
+  }
+
+  /// How long the last connection took to be accepted.
+  Duration roundTrip() {
+    return roundTrip;
+  }
+
+  /// Ends an attempt. For any thread.
+  void stop() {
+    stopped = true;
+    socket.ifPresent(Connection::closeQuietly);
+  }
+
+  /// Makes a connection.
+  ///
+  /// @param within the time for the TCP connection
+  /// @param isWanted asked when the peer has proven itself; if not, the result is empty, and the
+  ///   peer keeps the link that it has
+  /// @throws HandshakeException if one side does not want the other
+  Optional<Proven> connect(Duration within, BooleanSupplier isWanted)
+      throws IOException, HandshakeException {
+    Optional<Proven> proven = Optional.empty();
+    SocketChannel channel = SocketChannel.open();
+    try {
+      socket = Optional.of(channel.socket());
+      if (!stopped) {
+        connect(channel.socket(), within);
+        proven = prove(channel, isWanted);
+      }
+      return proven;
+    } finally {
+      if (proven.isEmpty()) {
+        Connection.closeQuietly(channel.socket());
+      }
+    }
+  }
+
+  private void connect(Socket dialled, Duration within) throws IOException {
+    dialled.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
+    long begun = System.nanoTime();
+    dialled.connect(target, (int) within.toMillis());
+    roundTrip = Duration.ofNanos(System.nanoTime() - begun);
+  }
+
+  private Optional<Proven> prove(SocketChannel channel, BooleanSupplier isWanted)
+      throws IOException, HandshakeException {
+    PeerSocket proving =
+        PeerSocket.dialled(channel, settings.encryption(), settings.handshakeTimeout());
+    Handshake handshake = new Handshake(proving, settings, identity);
+    Optional<PeerIdentity> other = handshake.dial(address.id(), isWanted);
+    if (other.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<PeerLinks.Refusal> refusal = handler.admit(address.id(), other.get());
+    if (refusal.isPresent()) {
+      throw new HandshakeException("it is refused here: " + refusal.get().sentence());
+    }
+    SocketStream stream =
+        proving.tls().<SocketStream>map(tls -> tls).orElse(new PlainStream(channel));
+    return Optional.of(new Proven(stream, other.get()));
+  }
+}

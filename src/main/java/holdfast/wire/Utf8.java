@@ -1,0 +1,80 @@
+package holdfast.wire;
+
+/// Tells strict UTF-8 text (RFC 3629) from other bytes. JSON parsers let some of it pass: overlong
+/// forms, encoded surrogates, even UTF-16.
+public final class Utf8 {
+  private Utf8() {}
+
+  /// Checks that a line is UTF-8 text without control characters.
+  ///
+  /// @throws FrameException if a byte is one that `firstBad` finds
+  public static void check(byte[] line) throws FrameException {
+    if (firstBad(line) >= 0) {
+      throw FrameException.badFrame("the line is not UTF-8 text without control characters");
+    }
+  }
+
+  /// Whether `text` is UTF-8, control characters included.
+  public static boolean isValid(byte[] text) {
+    int i = 0;
+    while (i < text.length) {
+      int length = text[i] >= 0 ? 1 : sequenceLength(text, i, text.length);
+      if (length == 0) {
+        return false;
+      }
+      i += length;
+    }
+    return true;
+  }
+
+  /// The offset of the first byte that no line of JSON may hold there, or -1: what is not UTF-8,
+  /// and control characters other than the tab and the carriage return.
+  static int firstBad(byte[] line) {
+    return firstBad(line, 0, line.length);
+  }
+
+  /// The same for the bytes from `start` to before `end`.
+  static int firstBad(byte[] line, int start, int end) {
+    int i = start;
+    while (i < end) {
+      byte b = line[i];
+      if (b >= 0) {
+        if (b < 0x20 && b != '\t' && b != '\r') {
+          return i;
+        }
+        i++;
+        continue;
+      }
+      int length = sequenceLength(line, i, end);
+      if (length == 0) {
+        return i;
+      }
+      i += length;
+    }
+    return -1;
+  }
+
+  /// The bytes of the multi-byte character at `i`; 0 if there is none.
+  private static int sequenceLength(byte[] line, int i, int end) {
+    int first = line[i] & 0xff;
+    if (first < 0xc2 || first > 0xf4) {
+      return 0;
+    }
+    int length = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+    if (i + length > end) {
+      return 0;
+    }
+    for (int k = 1; k < length; k++) {
+      if ((line[i + k] & 0xc0) != 0x80) {
+        return 0;
+      }
+    }
+    int second = line[i + 1] & 0xff;
+    boolean outOfRange =
+        (first == 0xe0 && second < 0xa0) // overlong
+            || (first == 0xed && second > 0x9f) // a surrogate
+            || (first == 0xf0 && second < 0x90) // overlong
+            || (first == 0xf4 && second > 0x8f); // beyond U+10FFFF
+    return outOfRange ? 0 : length;
+  }
+}

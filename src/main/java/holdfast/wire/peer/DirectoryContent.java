@@ -1,0 +1,36 @@
+package holdfast.wire.peer;
+
+import static holdfast.util.As.Form.UNLESS_ZERO;
+
+import holdfast.util.As;
+import java.util.Locale;
+import java.util.Optional;
+
+/// How much a server's data directory has, so that two servers of different clusters can say which
+/// side has the messages.
+///
+/// @param logEntries the index of the last log entry
+/// @param putAside older data beside an empty directory, or an unfinished restore; as named there
+/// @param databaseLost see `StoredLog.hasState`
+public record DirectoryContent(
+    @As(UNLESS_ZERO) long logEntries,
+    @As(UNLESS_ZERO) long accounts,
+    Optional<String> putAside,
+    @As(UNLESS_ZERO) boolean databaseLost) {
+  public static final DirectoryContent NOTHING = new DirectoryContent(0, 0, Optional.empty());
+
+  public DirectoryContent(long logEntries, long accounts, Optional<String> putAside) {
+    this(logEntries, accounts, putAside, false);
+  }
+
+  /// The amounts, for example `51,204 log entries and 12 accounts`.
+  public String amounts() {
+    return String.format(
+        Locale.ROOT,
+        "%,d log %s and %,d %s",
+        logEntries,
+        logEntries == 1 ? "entry" : "entries",
+        accounts,
+        accounts == 1 ? "account" : "accounts");
+  }
+}
