@@ -243,7 +243,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     log.info(
         "server {} requests to join with address {}:{}", newcomer, join.host(), join.peerPort());
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    tasks.accept(() -> driver.members().request(new MemberChange.Add(member), result));
+    tasks.accept(() -> driver.changeMembers(new MemberChange.Add(member), result));
     return result.thenApply(made -> joinReply(own.get(), member, made));
   }
 

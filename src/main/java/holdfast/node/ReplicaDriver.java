@@ -1,25 +1,22 @@
 package holdfast.node;
 
-import holdfast.api.ErrorCode;
-import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerEvent;
-import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
-import holdfast.chat.model.ChatLimits;
-import holdfast.config.ServerConfig;
 import holdfast.node.host.Host;
+import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
+import holdfast.node.members.ChangeResult;
 import holdfast.node.members.ClusterClock;
 import holdfast.node.members.ClusterFounding;
 import holdfast.node.members.CommandVersions;
 import holdfast.node.members.FoundingEntry;
 import holdfast.node.members.MembershipManager;
-import holdfast.node.members.PreferredPrimary;
-import holdfast.node.members.SlowDiskMonitor;
+import holdfast.node.members.PrimaryTransfers;
+import holdfast.node.members.RequestFreeze;
 import holdfast.node.pending.PendingWrites;
-import holdfast.node.pending.Proposals;
-import holdfast.node.pending.Proposals.ProposalOrigin;
+import holdfast.node.pending.PrimaryRoute;
 import holdfast.node.pending.ReadIndexWaiters;
+import holdfast.node.pending.RequestRouter;
 import holdfast.node.repair.Scrubber;
 import holdfast.node.repair.SnapshotManager;
 import holdfast.node.status.ClusterStatusTable;
@@ -29,56 +26,44 @@ import holdfast.node.status.Condition;
 import holdfast.node.status.ElectionLog;
 import holdfast.node.status.HealthMonitor;
 import holdfast.node.status.PeerConditions;
-import holdfast.node.status.SlowWriteLog;
 import holdfast.node.survivor.RescuedWriteReplayer;
 import holdfast.node.survivor.SurvivorTakeover;
-import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
-import holdfast.replication.PrimaryPreference;
 import holdfast.replication.Replica;
-import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
 import holdfast.replication.log.Member;
-import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
-import holdfast.replication.log.Timeline;
+import holdfast.replication.member.MemberChange;
 import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
-import holdfast.session.PendingWrite;
-import holdfast.session.WriteSession;
 import holdfast.storage.Store;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
-/// Creates and connects everything that the replica thread owns. Turns frames and client writes
-/// into events for the replication core, turns the core's effects into frames, replies and pushed
-/// events, and does the periodic work. Disk, network and clocks are passed in, so the simulation
-/// runs this code in virtual time. Owned by the replica thread.
-public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWaiters.Channel {
-  /// Session ids start at a random number, so that two processes of the same server do not use the
-  /// same ones. This bound keeps them within JSON's exact integers.
-  private static final long FIRST_SESSION_ID_MAX = 1L << 52;
-
+/// Connects the replication core with the subjects around it: requests, members, repair, the last
+/// survivor and status. Turns frames into events for the core, passes the core's effects on, and
+/// does the periodic work. Disk, network and clocks are passed in, so the simulation runs this code
+/// in virtual time. `ReplicaLoop` calls it; tasks of other threads use its public methods. Owned by
+/// the replica thread.
+public final class ReplicaDriver {
   /// Ticks between two runs of the periodic work.
   private static final int PERIOD_TICKS = 5;
 
   /// Ticks between two runs of the periodic work while nobody waits for anything.
   private static final int IDLE_PERIOD_TICKS = 20;
 
-  private final Settings settings;
+  private final NodeSettings settings;
   private final ServerId self;
   private final Store store;
   private final Peers peers;
@@ -95,16 +80,12 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private final MembershipManager members;
   private final ClusterFounding founding;
   private final SurvivorTakeover takeover;
-  private final PendingWrites pendingWrites;
+  private final PrimaryRoute route;
+  private final RequestRouter requests;
   private final RescuedWriteReplayer rescueReplayer;
-  private final ReadIndexWaiters readIndexes;
-  private final Proposals proposals;
-
   private final ElectionLog electionLog;
-  private final SlowWriteLog slowWrites;
   private final HealthMonitor health;
-  private final SlowDiskMonitor slowDisk;
-  private final PreferredPrimary preferred;
+  private final PrimaryTransfers transfers;
 
   /// Empty in the simulation, whose disks have no tables to read.
   private Optional<Scrubber> scrubber = Optional.empty();
@@ -113,9 +94,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   private final Set<ServerId> databaseLost = new HashSet<>();
 
   private final List<Event> events = new ArrayList<>();
-  private long term;
   private Role role = Role.BACKUP;
-  private Optional<ServerId> primary = Optional.empty();
   private boolean diskFull;
 
   /// Rescued writes that are marked as done were committed up to here. The next one may refer to
@@ -125,81 +104,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// Ticks until the periodic work is due.
   private int periodTicks = PERIOD_TICKS;
 
-  /// The settings of a replica.
-  ///
-  /// @param configured the members until the log has a membership
-  /// @param tickNanos duration of one tick of the core
-  /// @param logKeepBytes from `log.keep`
-  /// @param survivorTakeover from `survivor.takeover`
-  /// @param requestTimeout after which an unanswered write fails
-  /// @param clockSkewMax the difference between clocks at which STATUS warns
-  /// @param preference from `primary.preference`
-  /// @param commandVersion the newest version of commands that this server can read
-  /// @param putAside older data beside this server's directory (`DirectoryContent`)
-  public record Settings(
-      ServerId self,
-      Membership configured,
-      ReplicaSettings core,
-      long tickNanos,
-      ChatLimits limits,
-      long logKeepBytes,
-      Optional<Duration> survivorTakeover,
-      Duration requestTimeout,
-      Duration clockSkewMax,
-      PrimaryPreference preference,
-      String version,
-      int commandVersion,
-      Optional<String> putAside) {
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
-    private static final long TICK_NANOS = 10_000_000;
-
-    public static Settings of(
-        ServerConfig config,
-        ServerId self,
-        Membership configured,
-        ChatLimits limits,
-        String version,
-        Optional<String> putAside) {
-      return new Settings(
-          self,
-          configured,
-          core(config),
-          TICK_NANOS,
-          limits,
-          config.logKeepBytes(),
-          config.survivorTakeover(),
-          config.requestTimeout(),
-          CLOCK_SKEW_MAX,
-          config.primaryPreference(),
-          version,
-          CommandCodec.VERSION,
-          putAside);
-    }
-
-    private static ReplicaSettings core(ServerConfig config) {
-      ReplicaSettings defaults = ReplicaSettings.defaults();
-      return new ReplicaSettings(
-          ticks(config.electionTimeoutMin()),
-          ticks(config.electionTimeoutMax()),
-          ticks(ServerConfig.HEARTBEAT),
-          defaults.diedTicksMax(),
-          defaults.caughtUpTicks(),
-          defaults.windowEntriesMax(),
-          defaults.windowBytesMax(),
-          defaults.batchEntriesMax(),
-          defaults.batchBytesMax(),
-          defaults.uncommittedBytesMax(),
-          defaults.cacheBytesMax(),
-          config.survivorTakeover().map(Settings::ticks).orElse(0));
-    }
-
-    private static int ticks(Duration duration) {
-      return (int) Math.max(1, duration.toNanos() / TICK_NANOS);
-    }
-  }
-
-  public ReplicaDriver(
-      Settings settings, Store store, Peers peers, LocalClients clients, Host host) {
+  ReplicaDriver(NodeSettings settings, Store store, Peers peers, LocalClients clients, Host host) {
     this.settings = settings;
     this.self = settings.self();
     this.store = store;
@@ -208,7 +113,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     this.host = host;
     nanoTime = host.nanoTime();
     replica = newCore();
-    term = replica.term();
     rescuedIndex = store.savedCommitIndex();
     applier = new Applier(store, settings.limits());
     clock = new ClusterClock(self, host.wallClock(), nanoTime);
@@ -232,32 +136,16 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     takeover =
         new SurvivorTakeover(
             self, replica, settings.survivorTakeover(), members::isRefused, clock::stamp, nanoTime);
-    pendingWrites =
-        new PendingWrites(
-            applier::machine,
-            members.versions()::refusal,
-            this,
-            settings.requestTimeout().toNanos(),
-            nanoTime,
-            host.random().nextLong(1, FIRST_SESSION_ID_MAX));
+    route = new PrimaryRoute(replica, clock, statusTable, members.versions(), () -> diskFull);
+    requests =
+        new RequestRouter(
+            replica, applier, peers, host, route, settings.requestTimeout(), events::add);
     rescueReplayer =
-        new RescuedWriteReplayer(store.rescue(), pendingWrites, applier::machine, nanoTime);
-    readIndexes = new ReadIndexWaiters(this, nanoTime, applier.appliedIndex());
-    proposals =
-        new Proposals(
-            replica,
-            peers,
-            clock,
-            pendingWrites,
-            readIndexes,
-            () -> diskFull,
-            () -> refusal().map(RequestRefused::code));
-
+        new RescuedWriteReplayer(store.rescue(), requests.writes(), applier::machine, nanoTime);
     electionLog = new ElectionLog(self, nanoTime, views.elections());
-    slowWrites = new SlowWriteLog(nanoTime);
     health = new HealthMonitor(self, settings.tickNanos());
-    slowDisk = new SlowDiskMonitor(self);
-    preferred = new PreferredPrimary(self, settings.preference());
+    transfers =
+        new PrimaryTransfers(replica, settings.preference(), this::syncMs, snapshots::suspects);
   }
 
   private Replica newCore() {
@@ -275,23 +163,20 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   }
 
   private MembershipManager newMembershipManager() {
-    return new MembershipManager(
-        self,
-        replica,
-        peers,
-        statusTable::reportedMembers,
-        clock,
-        // Without a database neither is known, and keeping requests is the safe side.
-        () -> !store.hasState() || store.chat().dedupFreeze().outside(),
-        () -> !store.hasState() || mayRescue(),
-        () -> survives() && !snapshots.logIsFull() && !applier.machine().isMemoryFull(),
+    RequestFreeze freeze =
+        new RequestFreeze(
+            // Without a database neither is known, and keeping requests is the safe side.
+            () -> !store.hasState() || store.chat().dedupFreeze().outside(),
+            () -> !store.hasState() || mayRescue(),
+            () -> survives() && !snapshots.logIsFull() && !applier.machine().isMemoryFull());
+    CommandVersions versions =
         new CommandVersions(
             self,
             settings.commandVersion(),
             () -> store.chat().commandVersion(),
-            replica::membership),
-        nanoTime,
-        host::onRefused);
+            replica::membership);
+    return new MembershipManager(
+        replica, peers, clock, freeze, versions, nanoTime, host::onRefused);
   }
 
   private ClusterFounding newFounding() {
@@ -310,23 +195,91 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return store.rescue().waiting() > 0 || statusTable.mayRescue(replica);
   }
 
-  private PeerFrame.Report report() {
+  /// What this server reports about itself to the primary.
+  PeerFrame.Report report() {
     return views.report(replica, applier, clock.wallMs(), store.syncMs(), rescueReplayer.counts());
   }
 
-  // ---- the parts
+  // ---- for tasks of other threads
 
+  /// The replication core, only to be asked: its events come from this class.
   public Replica core() {
     return replica;
-  }
-
-  public Applier applier() {
-    return applier;
   }
 
   /// Any thread: the published state of the cluster.
   public ClusterViews views() {
     return views;
+  }
+
+  /// The unanswered writes of this server's clients.
+  public PendingWrites pendingWrites() {
+    return requests.writes();
+  }
+
+  /// The reads that wait for a read index, or for the log to be applied.
+  public ReadIndexWaiters readIndexes() {
+    return requests.readIndexes();
+  }
+
+  /// The writes of lost timelines that this server logs again.
+  public RescuedWriteReplayer rescue() {
+    return rescueReplayer;
+  }
+
+  /// The index of the last entry that is applied here.
+  public long appliedIndex() {
+    return applier.appliedIndex();
+  }
+
+  /// The running digest up to `index`, if it is still known.
+  public Optional<byte[]> digestAt(long index) {
+    return applier.digestAt(index);
+  }
+
+  /// Begins the next comparison of all rows soon.
+  public void hurryScrubber() {
+    scrubber.ifPresent(Scrubber::hurry);
+  }
+
+  /// Transfers the primary role, if this server has it.
+  ///
+  /// @param target empty: the best successor
+  public void transferPrimary(Optional<ServerId> target) {
+    events.add(new Event.TakeOverRequested(target));
+  }
+
+  /// Submits a change of the members to the current primary, until it is done or times out.
+  public void changeMembers(MemberChange change, CompletableFuture<ChangeResult> result) {
+    members.request(change, result);
+  }
+
+  /// Founds a cluster at an operator's order, although some servers do not answer.
+  public void foundCluster(CompletableFuture<ChangeResult> result) {
+    founding.order(result);
+  }
+
+  /// Continues alone at an operator's order (survivor rule 12).
+  public void continueAlone(CompletableFuture<ChangeResult> result) {
+    takeover.survive(result);
+  }
+
+  // ---- for this package
+
+  /// Adds the scrubber. Called once, before the replica thread starts. Without a database it stays
+  /// idle.
+  public Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
+    Scrubber made = snapshots.newScrubber(schedule, database);
+    scrubber = Optional.of(made).filter(_ -> store.hasState());
+    return made;
+  }
+
+  Applier applier() {
+    return applier;
+  }
+
+  RequestRouter requests() {
+    return requests;
   }
 
   public ClusterClock clock() {
@@ -337,73 +290,28 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return snapshots;
   }
 
-  /// Adds the scrubber. Called once, before the replica thread starts. Without a database it stays
-  /// idle.
-  public Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
-    Scrubber made = snapshots.newScrubber(schedule, database);
-    scrubber = Optional.of(made).filter(_ -> store.hasState());
-    return made;
-  }
-
-  public Optional<Scrubber> scrubber() {
-    return scrubber;
-  }
-
-  public ClusterFounding founding() {
+  ClusterFounding founding() {
     return founding;
   }
 
-  public PendingWrites pendingWrites() {
-    return pendingWrites;
-  }
-
-  public ReadIndexWaiters readIndexes() {
-    return readIndexes;
-  }
-
-  public long appliedIndex() {
-    return applier.appliedIndex();
-  }
-
-  public MembershipManager members() {
+  MembershipManager members() {
     return members;
-  }
-
-  public SurvivorTakeover takeover() {
-    return takeover;
-  }
-
-  public RescuedWriteReplayer rescue() {
-    return rescueReplayer;
   }
 
   // ---- called by the replica loop
 
-  /// Creates the loop that runs this driver.
-  ///
-  /// @param input processes the input from peers and clients, until a deadline of `Host.nanoTime`
-  public ReplicaLoop newLoop(LongConsumer input) {
-    CoreMessageSender messages = new CoreMessageSender(peers, clock, this::report, views);
-    return new ReplicaLoop(
-        input, store, replica, applier, this, messages, clients, nanoTime, settings.tickNanos());
-  }
-
-  SlowWriteLog slowWrites() {
-    return slowWrites;
-  }
-
-  public void add(Event event) {
+  void add(Event event) {
     events.add(event);
   }
 
   boolean hasEvents() {
-    return !events.isEmpty() || !proposals.isEmpty();
+    return !events.isEmpty() || requests.hasProposals();
   }
 
   List<Event> takeEvents() {
     List<Event> taken = new ArrayList<>(events);
     events.clear();
-    proposals.take().ifPresent(taken::add);
+    requests.takeProposals().ifPresent(taken::add);
     return taken;
   }
 
@@ -420,7 +328,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
 
   void afterStep(Effects effects) {
     electionLog.afterStep(replica);
-    boolean newTerm = term != replica.term();
+    boolean newTerm = route.term() != replica.term();
     if (replica.role() == Role.PRIMARY && (newTerm || role != Role.PRIMARY)) {
       clock.onNewestEntry(applier.newestTime(replica));
       clock.follow(replica.membership().voters(), replica.solo(), applier.isHeld(replica));
@@ -428,21 +336,32 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     if (effects.foundingWanted()) {
       events.add(new Event.Founded(founding.entry(clock.stamp())));
     }
-    if (newTerm || role != replica.role() || !primary.equals(replica.primary())) {
+    if (newTerm || role != replica.role() || !route.primary().equals(replica.primary())) {
       onRoleChanged();
     }
     if (role == Role.PRIMARY) {
-      proposals.completeAckAlls(applier.appliedIndex());
+      requests.completeAckAlls();
     }
+  }
+
+  void onApplied(AppliedEntry entry) {
+    switch (entry.command()) {
+      case Command.Write write ->
+          requests
+              .writes()
+              .onApplied(write.request(), entry.applied().outcome(), entry.applied().repeat());
+      case Command.Found found -> views.onFounded(found.clusterId(), found.tokenKey());
+      case Command.Noop noop -> {}
+      case Command.Members members -> {}
+      case Command.Seen _, Command.Sessions _, Command.Purge _ -> {}
+    }
+    clients.onApplied(entry);
   }
 
   void afterPass() {
     scrubber.ifPresent(Scrubber::afterPass);
     boolean isIdle =
-        primary.isPresent()
-            && pendingWrites.isEmpty()
-            && readIndexes.isEmpty()
-            && !members.hasPendingChanges();
+        route.primary().isPresent() && requests.isIdle() && !members.hasPendingChanges();
     // A run scheduled while the server was idle comes earlier once it is not.
     if (!isIdle) {
       periodTicks = Math.min(periodTicks, PERIOD_TICKS);
@@ -451,22 +370,17 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
       periodTicks = isIdle ? IDLE_PERIOD_TICKS : PERIOD_TICKS;
       onTime(nanoTime.getAsLong());
     }
-    pendingWrites.sendHeld();
+    requests.writes().sendHeld();
     clients.flushPresence();
     boolean mayReplay = applier.appliedIndex() >= rescuedIndex && replica.superseded().isEmpty();
-    if (rescueReplayer.isIdle() && open() && mayReplay) {
+    if (rescueReplayer.isIdle() && route.isOpen() && mayReplay) {
       rescueReplayer.submitNext(nanoTime.getAsLong());
     }
   }
 
   private void onRoleChanged() {
-    boolean newTerm = term != replica.term();
-    term = replica.term();
     role = replica.role();
-    primary = replica.primary();
-    proposals.onRoleChanged(term, !newTerm && role == Role.PRIMARY);
-    pendingWrites.resendAll();
-    readIndexes.repeatRequests();
+    requests.onRoleChanged();
     publish();
     pushCluster();
   }
@@ -474,12 +388,12 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
   /// The disk is full. The store's transaction was rolled back, and the applier with it.
   void onDiskFull() {
     // Entries that were rolled back can no longer be read.
-    readIndexes.onApplied(applier.appliedIndex());
+    requests.readIndexes().onApplied(applier.appliedIndex());
     diskFull = true;
     publish();
-    transferRoleIfDiskFull();
+    transfers.onDiskFull().ifPresent(events::add);
     statusTable.linked().forEach(this::tellDisk);
-    pendingWrites.failAll(diskFullRefusal());
+    requests.onDiskFull();
   }
 
   /// The disk has space again.
@@ -516,15 +430,14 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     } else {
       clock.onNewestEntry(applier.newestTime(replica));
     }
-    pendingWrites.onTime(now);
-    slowWrites.onTime(replica, pendingWrites.oldestNanos(), now);
-    readIndexes.onTime(now);
-    clients.onTime(now, this::proposeOwn);
+    requests.onTime(now);
+    clients.onTime(now, requests::propose);
     founding.onTime(now);
+    members.dial(statusTable.reportedMembers());
     events.addAll(members.onTime(now, founding.isJoining()));
     takeover.onTime(now).ifPresent(events::add);
     snapshots.onTime(now).ifPresent(events::add);
-    movePrimary(now);
+    events.addAll(transfers.onTime(diskFull, now));
     stopIfNoCopyCanCome();
     publish();
     members.dropRemovedMembers();
@@ -548,17 +461,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
                 id.equals(self) || databaseLost.contains(id) || replica.lacking().contains(id))) {
       host.onDatabaseLost();
     }
-  }
-
-  /// Transfers the primary role if another server is better suited for it.
-  private void movePrimary(long now) {
-    transferRoleIfDiskFull();
-    slowDisk.check(replica, this::syncMs, now).ifPresent(events::add);
-    Predicate<ServerId> isFit =
-        voter ->
-            !SlowDiskMonitor.isSlow(syncMs(voter), syncMs(self))
-                && !snapshots.suspects().contains(voter);
-    preferred.check(replica, isFit, now).ifPresent(events::add);
   }
 
   private long syncMs(ServerId server) {
@@ -605,120 +507,6 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     return warning.startsWith("server ") ? warning : "server %s: %s".formatted(self, warning);
   }
 
-  /// Transfers the primary role while the disk is full. Repeated, because the successor may fail,
-  /// too.
-  private void transferRoleIfDiskFull() {
-    if (diskFull && replica.role() == Role.PRIMARY && !replica.handingOver()) {
-      events.add(new Event.TakeOverRequested(Optional.empty()));
-    }
-  }
-
-  // ---- PendingWrites.Channel, ReadIndexWaiters.Channel
-
-  @Override
-  public boolean open() {
-    if (replica.role() == Role.PRIMARY) {
-      return !replica.handingOver() && !clock.waitsToJump();
-    }
-    return primary.isPresent() && statusTable.isLinked(primary.get());
-  }
-
-  @Override
-  public boolean local() {
-    return replica.role() == Role.PRIMARY;
-  }
-
-  @Override
-  public Optional<RequestRefused> refusal() {
-    if (statusTable.lacksRoom(replica)) {
-      return Optional.of(
-          new RequestRefused(
-              ErrorCode.DISK_FULL,
-              "not done: the disks of so many servers are full that no majority can store it; repeat later"));
-    }
-    return diskFull ? Optional.of(diskFullRefusal()) : Optional.empty();
-  }
-
-  /// A backup with a full disk could forward the write, but never apply it. Without a primary, no
-  /// other server is better.
-  private RequestRefused diskFullRefusal() {
-    return local() || primary.isEmpty()
-        ? new RequestRefused(
-            ErrorCode.DISK_FULL, "not done: the disk of this server is full; repeat later")
-        : new RequestRefused(
-            ErrorCode.SHUTTING_DOWN,
-            "not done: the disk of this server is full; use another server");
-  }
-
-  @Override
-  public boolean send(WriteSession session, PendingWrite write) {
-    if (local()) {
-      slowWrites.onProposed(write.arrivedNanos);
-      proposals.propose(write.body, new ProposalOrigin.Local(session, write));
-      return true;
-    }
-    return primary.isPresent()
-        && peers.send(
-            primary.get(),
-            new PeerFrame.Forward(term, session.id, write.number, write.body, write.ack));
-  }
-
-  /// Submits a command of this server itself, which may be lost. Does nothing if a member cannot
-  /// read it.
-  void proposeIfReadable(byte[] body) {
-    if (members.versions().refusal(body).isEmpty()) {
-      proposeOwn(body);
-    }
-  }
-
-  /// Submits a command of this server itself to the primary. Returns false if there is none.
-  private boolean proposeOwn(byte[] body) {
-    if (!open()) {
-      return false;
-    }
-    if (local()) {
-      proposals.propose(body, new ProposalOrigin.Own());
-      return true;
-    }
-    long session = pendingWrites.newSessionId();
-    return peers.send(
-        primary.orElseThrow(), new PeerFrame.Forward(term, session, 1, body, AckLevel.MAJORITY));
-  }
-
-  @Override
-  public boolean ask(long readId) {
-    if (replica.role() == Role.PRIMARY) {
-      events.add(proposals.requestReadIndex(Optional.empty(), readId));
-      return true;
-    }
-    return open() && peers.send(primary.orElseThrow(), new PeerFrame.ReadIndex(term, readId));
-  }
-
-  void onAnswer(Answer answer) {
-    proposals.onAnswer(answer);
-  }
-
-  void onApplied(AppliedEntry entry) {
-    switch (entry.command()) {
-      case Command.Write write ->
-          pendingWrites.onApplied(
-              write.request(), entry.applied().outcome(), entry.applied().repeat());
-      case Command.Found found -> views.onFounded(found.clusterId(), found.tokenKey());
-      case Command.Noop noop -> {}
-      case Command.Members members -> {}
-      case Command.Seen _, Command.Sessions _, Command.Purge _ -> {}
-    }
-    clients.onApplied(entry);
-  }
-
-  boolean hasPendingWrites() {
-    return !pendingWrites.isEmpty();
-  }
-
-  void onAppliedUpTo(long index) {
-    readIndexes.onApplied(index);
-  }
-
   // ---- frames and links
 
   /// Handles a frame from `from`, whose link showed `memberKey`.
@@ -737,7 +525,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
       case PeerFrame.Heartbeat heartbeat -> {
         electionLog.onHeartbeat(from);
         events.add(new Event.Received(from, heartbeat.message()));
-        if (isOwnTimeline(heartbeat.message().term())) {
+        if (route.isOwnTimeline(heartbeat.message().term())) {
           heartbeat.report().ifPresent(this::onPrimaryReport);
         }
       }
@@ -747,27 +535,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
         electionLog.onVote(from, vote);
         events.add(new Event.Received(from, vote));
       }
-      case PeerFrame.Forward forward -> proposals.onForward(from, forward);
-      case PeerFrame.Forwarded forwarded -> {
-        if (forwarded.term() == term) {
-          pendingWrites.onAcked(forwarded.session(), forwarded.number(), forwarded.acked());
-        }
-      }
-      case PeerFrame.ForwardRefused refused -> onForwardRefused(refused);
-      case PeerFrame.ReadIndex read -> {
-        if (replica.role() == Role.PRIMARY && isOwnTimeline(read.term())) {
-          events.add(proposals.requestReadIndex(Optional.of(from), read.readId()));
-        } else {
-          peers.send(from, new PeerFrame.ReadIndexReply(term, read.readId(), -1));
-        }
-      }
-      case PeerFrame.ReadIndexReply reply -> {
-        if (reply.index() < 0 || !isOwnTimeline(reply.term())) {
-          readIndexes.onRefused(reply.readId());
-        } else {
-          readIndexes.onConfirmed(reply.readId(), reply.index());
-        }
-      }
+      case PeerFrame.RequestFrame request -> requests.onFrame(from, request);
       case PeerFrame.SnapshotOffer offer -> {
         Optional<Event> outranking =
             snapshots.isFromLongAgo(from, offer) ? takeover.outrank(from) : Optional.empty();
@@ -795,34 +563,16 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     views.onTime(report.time());
   }
 
-  /// Whether a term belongs to this server's timeline. Indexes and terms of other timelines must be
-  /// ignored: there, the same index holds another command (survivor rule 5).
-  private boolean isOwnTimeline(long otherTerm) {
-    return Timeline.of(otherTerm).equals(Timeline.of(term));
-  }
-
   private void onHeartbeatAck(ServerId from, PeerFrame.HeartbeatAck ack) {
     events.add(new Event.Received(from, ack.message()));
     clock.onHeard(from, ack.report().time());
     electionLog.onHeartbeatAck(from);
-    if (!isOwnTimeline(ack.message().term())) {
+    if (!route.isOwnTimeline(ack.message().term())) {
       return;
     }
     statusTable.onAck(from, ack.message(), ack.report(), nanoTime.getAsLong());
     if (replica.role() == Role.PRIMARY) {
       snapshots.compare(from, ack.report());
-    }
-  }
-
-  private void onForwardRefused(PeerFrame.ForwardRefused refused) {
-    if (refused.term() != term) {
-      return;
-    }
-    if (refused.code().equals(PeerFrame.ForwardRefused.GAP)) {
-      pendingWrites.onGap(refused.session(), refused.number(), refused.expected());
-    } else {
-      pendingWrites.onRefused(
-          refused.session(), refused.number(), Proposals.refusalCode(refused.code()));
     }
   }
 
@@ -845,10 +595,7 @@ public final class ReplicaDriver implements PendingWrites.Channel, ReadIndexWait
     clients.onLinkUp(peer);
     // Also that there is room: the message that said so may be lost with the last link.
     tellDisk(peer);
-    if (primary.equals(Optional.of(peer))) {
-      pendingWrites.resendAll();
-      readIndexes.repeatRequests();
-    }
+    requests.onLinkUp(peer);
   }
 
   void onLinkDown(ServerId peer) {

@@ -3,6 +3,8 @@ package holdfast.node;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
+import holdfast.node.host.Host;
+import holdfast.node.host.NodeSettings;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.ReplicaHeartbeat;
 import holdfast.session.ClientConnection;
@@ -12,10 +14,12 @@ import holdfast.session.SessionRegistry;
 import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;
 import holdfast.storage.Reads;
+import holdfast.storage.SqliteStore;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerInbox;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.Peers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 
 /// The replica thread, and the only way for other threads to reach what it owns: the
 /// `ReplicaDriver` and the `SessionRegistry`. A task is given both. Tasks run in the order in which
@@ -44,22 +47,21 @@ public final class ReplicaExecutor {
   /// A read waits for the store's open transaction to be committed.
   private volatile boolean commitRequested;
 
-  /// @param discard discards a damaged file; returns whether a restart can recover without it
-  /// @param restart called when the thread has ended after that
   public ReplicaExecutor(
-      ReplicaDriver driver,
+      NodeSettings settings,
+      SqliteStore store,
+      Peers peers,
       SessionRegistry sessions,
       FlushQueue flushQueue,
-      Reads reads,
-      Predicate<DiskFailedException> discard,
-      Runnable restart) {
-    this.driver = driver;
+      Host host) {
     this.sessions = sessions;
     // A lambda is a method of this class, which the launcher tells the JVM not to inline.
-    this.loop = driver.newLoop(deadlineNanos -> tasks.runUntil(deadlineNanos));
+    this.loop =
+        new ReplicaLoop(
+            settings, store, peers, sessions, host, deadlineNanos -> tasks.runUntil(deadlineNanos));
+    this.driver = loop.driver();
     this.thread =
-        ProcessEnd.vitalThread("replica")
-            .unstarted(() -> runUntilDamage(flushQueue, reads, discard, restart));
+        ProcessEnd.vitalThread("replica").unstarted(() -> runUntilDamage(flushQueue, store, host));
   }
 
   // ---- tasks
@@ -132,7 +134,7 @@ public final class ReplicaExecutor {
   /// read it.
   public void propose(Command command) {
     byte[] body = CommandCodec.body(command);
-    tasks.tryOffer(() -> driver.proposeIfReadable(body), body.length);
+    tasks.tryOffer(() -> driver.requests().proposeIfReadable(body), body.length);
   }
 
   /// Requests a change of the cluster. Completes within `MembershipManager.CHANGE_NANOS_MAX`, or
@@ -175,20 +177,17 @@ public final class ReplicaExecutor {
     return !thread.isAlive() || thread.join(within);
   }
 
-  private void runUntilDamage(
-      FlushQueue flushQueue,
-      Reads reads,
-      Predicate<DiskFailedException> discard,
-      Runnable restart) {
+  /// Restarts the server if a damaged file can be discarded, and the next start can do without it.
+  private void runUntilDamage(FlushQueue flushQueue, SqliteStore store, Host host) {
     try {
-      runLoop(flushQueue, reads);
+      runLoop(flushQueue, store.reads());
     } catch (DiskFailedException e) {
-      if (!discard.test(e)) {
+      if (!store.discardDamaged(e)) {
         throw e;
       }
       tasks.close();
       loop.abandon();
-      restart.run();
+      host.restart();
     }
   }
 

@@ -1,6 +1,9 @@
 package holdfast.node;
 
+import holdfast.node.host.Host;
+import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
+import holdfast.node.pending.RequestRouter;
 import holdfast.replication.Answer;
 import holdfast.replication.Effects;
 import holdfast.replication.Effects.Envelope;
@@ -56,6 +59,7 @@ public final class ReplicaLoop {
   private final Replica replica;
   private final Applier applier;
   private final ReplicaDriver driver;
+  private final RequestRouter requests;
   private final CoreMessageSender messages;
   private final LocalClients clients;
   private final LongSupplier nanoTime;
@@ -78,26 +82,32 @@ public final class ReplicaLoop {
   /// The last entry whose outcome and events were sent.
   private long announcedIndex;
 
-  ReplicaLoop(
-      LongConsumer input,
+  /// Creates the loop and everything that it owns.
+  ///
+  /// @param input processes the input from peers and clients, until a deadline of `Host.nanoTime`
+  public ReplicaLoop(
+      NodeSettings settings,
       Store store,
-      Replica replica,
-      Applier applier,
-      ReplicaDriver driver,
-      CoreMessageSender messages,
+      Peers peers,
       LocalClients clients,
-      LongSupplier nanoTime,
-      long tickNanos) {
+      Host host,
+      LongConsumer input) {
     this.input = input;
     this.store = store;
-    this.replica = replica;
-    this.applier = applier;
-    this.driver = driver;
-    this.messages = messages;
     this.clients = clients;
-    this.nanoTime = nanoTime;
-    this.tickNanos = tickNanos;
+    this.driver = new ReplicaDriver(settings, store, peers, clients, host);
+    this.replica = driver.core();
+    this.applier = driver.applier();
+    this.requests = driver.requests();
+    this.messages = new CoreMessageSender(peers, driver.clock(), driver::report, driver.views());
+    this.nanoTime = host.nanoTime();
+    this.tickNanos = settings.tickNanos();
     this.startNanos = nanoTime.getAsLong();
+  }
+
+  /// What the input of this loop works on.
+  public ReplicaDriver driver() {
+    return driver;
   }
 
   /// Time until the next pass is due if there is no input, ns.
@@ -201,7 +211,7 @@ public final class ReplicaLoop {
       return;
     }
     Effects effects = replica.step(events);
-    driver.slowWrites().onStep(replica, effects);
+    requests.slowWrites().onStep(replica, effects);
     // While the disk is full, the current term may not be saved. A message must not contain a term
     // that this server could forget, so all messages wait for the disk.
     boolean termSaved = unsaved.hardState().isEmpty();
@@ -216,12 +226,12 @@ public final class ReplicaLoop {
       send(effects.sendAfterSync());
     }
     for (Answer answer : effects.answers()) {
-      driver.onAnswer(answer);
+      requests.onAnswer(answer);
     }
-    driver.slowWrites().onPersisted(effects, applier.appliedIndex());
+    requests.slowWrites().onPersisted(effects, applier.appliedIndex());
     if (!applied.isEmpty()) {
       driver.add(new Event.Applied(applier.appliedIndex()));
-      driver.onAppliedUpTo(applier.appliedIndex());
+      requests.readIndexes().onApplied(applier.appliedIndex());
     }
     driver.afterStep(effects);
   }
@@ -249,7 +259,7 @@ public final class ReplicaLoop {
     boolean saves = savesCommit || !unsaved.isEmpty();
     // If no client of this server waits for an outcome, apply in the next step: the other servers
     // first need to know that this disk has the entries.
-    boolean applies = !savesCommit && (!saves || applyPending || driver.hasPendingWrites());
+    boolean applies = !savesCommit && (!saves || applyPending || !requests.writes().isEmpty());
     try {
       if (applies && applier.hasWork(replica)) {
         apply(applied);
@@ -284,7 +294,7 @@ public final class ReplicaLoop {
 
   /// Any thread: how long entries of this primary took until a quorum had them.
   public LatencyHistogram commitTimes() {
-    return driver.slowWrites().commitTimes();
+    return requests.slowWrites().commitTimes();
   }
 
   private void save() {

@@ -29,6 +29,7 @@ import java.util.random.RandomGenerator;
 /// sync, and so must applying entries up to its commit index. After a sync the server hands in
 /// `Event.Synced`.
 public final class Replica {
+  private final ServerId self;
   private final MembershipReader memberships;
   private final ReplicatedLog log;
   private final Elections elections;
@@ -50,6 +51,7 @@ public final class Replica {
       MembershipReader memberships,
       byte[] noop,
       RandomGenerator random) {
+    this.self = self;
     this.memberships = memberships;
     this.log = new ReplicatedLog(stored, reader, memberships, settings.cacheBytesMax());
     int rank = log.memberships().latest().voters().indexOf(self);
@@ -303,6 +305,11 @@ public final class Replica {
       case RoleState.Candidate asking -> Role.CANDIDATE;
       case Primary primary -> Role.PRIMARY;
     };
+  }
+
+  /// The server that this replica is.
+  public ServerId self() {
+    return self;
   }
 
   public long term() {

@@ -5,7 +5,6 @@ import holdfast.api.service.RequestRefused;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
-import holdfast.replication.Event;
 import holdfast.replication.Role;
 import holdfast.service.request.RequestGate;
 import holdfast.session.ClientConnection;
@@ -76,7 +75,7 @@ final class GracefulStop {
     if (view.role() != Role.PRIMARY || view.membership().voters().size() == 1) {
       return;
     }
-    replicaExecutor.post((driver, _) -> driver.add(new Event.TakeOverRequested(Optional.empty())));
+    replicaExecutor.post((driver, _) -> driver.transferPrimary(Optional.empty()));
     await(
         () -> !views.current().isPrimary() && views.current().primary().isPresent(), HAND_OVER_MAX);
   }

@@ -23,6 +23,7 @@ import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.host.Host;
+import holdfast.node.host.NodeSettings;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
 import holdfast.node.members.ChangeResult;
@@ -212,24 +213,18 @@ public final class Server implements AutoCloseable {
             presenceNotifier(reads, nameCache, presence),
             flushQueue,
             diskBudget);
-    this.replica =
-        new ReplicaDriver(
-            ReplicaDriver.Settings.of(config, self, configured, limits, VERSION, putAside),
+    this.replicaExecutor =
+        new ReplicaExecutor(
+            NodeSettings.of(config, self, configured, limits, VERSION, putAside),
             store,
             peers,
             sessionRegistry,
+            flushQueue,
             new ProcessHost(wallClock));
+    this.replica = replicaExecutor.loop().driver();
     this.views = replica.views();
     ServerKeys keys = keys(secret);
     this.encryption = ServerEncryption.start(config, own, keys, this::browserHosts, wallClock);
-    this.replicaExecutor =
-        new ReplicaExecutor(
-            replica,
-            sessionRegistry,
-            flushQueue,
-            reads,
-            store::discardDamaged,
-            () -> exit.complete(RESTART));
     this.consistency = new ReadConsistency(replicaExecutor, reads);
     this.messagePurge = messagePurge(limits);
     this.scrubber = replica.addScrubber(surroundings.scrub(), scrubbedDatabase());
@@ -671,7 +666,7 @@ public final class Server implements AutoCloseable {
   /// Submits a membership change to the current primary. Completes within about ten seconds, or
   /// never if this server stops.
   public CompletableFuture<ChangeResult> change(MemberChange change) {
-    return replicaExecutor.change((driver, result) -> driver.members().request(change, result));
+    return replicaExecutor.change((driver, result) -> driver.changeMembers(change, result));
   }
 
   // ---- shutdown

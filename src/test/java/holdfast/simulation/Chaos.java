@@ -1,6 +1,5 @@
 package holdfast.simulation;
 
-import holdfast.replication.Event;
 import holdfast.replication.log.ServerId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,9 +187,7 @@ final class Chaos {
   private void takeOver(Server primary) {
     Optional<ServerId> target =
         random.nextBoolean() ? Optional.empty() : Optional.of(anyServer().id());
-    primary
-        .process()
-        .ifPresent(p -> p.arrive(() -> p.office().add(new Event.TakeOverRequested(target))));
+    primary.process().ifPresent(p -> p.arrive(() -> p.office().transferPrimary(target)));
   }
 
   /// Office is most easily lost, and what it began left half done, right at its beginning.

@@ -101,7 +101,9 @@ final class FoundingSimulation {
     if (clusters().isEmpty()) {
       CompletableFuture<ChangeResult> result = new CompletableFuture<>();
       Server asked = empty.get(random.nextInt(empty.size()));
-      asked.process().ifPresent(process -> process.arrive(() -> process.founding().order(result)));
+      asked
+          .process()
+          .ifPresent(process -> process.arrive(() -> process.office().foundCluster(result)));
       world.agenda().after(random.nextLong(5 * Agenda.SECOND), this::order);
     }
   }

@@ -2,8 +2,6 @@ package holdfast.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import holdfast.replication.Event;
 import holdfast.replication.ReplicaSettings;
 import java.util.Optional;
 import java.util.Set;
@@ -149,9 +147,8 @@ final class NarrowLinesTest {
     while (world.laws().installs() == 0 && world.agenda().now() < end) {
       world
           .primary()
-          .ifPresent(process ->
-              process.arrive(
-                  () -> process.office().add(new Event.TakeOverRequested(Optional.empty()))));
+          .ifPresent(
+              process -> process.arrive(() -> process.office().transferPrimary(Optional.empty())));
       world.agenda().runUntil(world.agenda().now() + 600 * Agenda.MS);
     }
     assertEquals(1, world.laws().installs());

@@ -107,7 +107,7 @@ final class Operator {
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     CompletableFuture<Void> _ =
         result.thenAccept(made -> world.agenda().after(0, () -> onResult(wanted, made)));
-    process.arrive(() -> process.office().members().request(wanted.change(), result));
+    process.arrive(() -> process.office().changeMembers(wanted.change(), result));
   }
 
   private void onResult(Wanted wanted, ChangeResult result) {

@@ -6,7 +6,7 @@ import holdfast.node.PeerLinkHandler;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaLoop;
 import holdfast.node.host.Host;
-import holdfast.node.members.ClusterFounding;
+import holdfast.node.host.NodeSettings;
 import holdfast.node.status.ClusterView;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
@@ -79,9 +79,9 @@ final class ServerProcess implements Peers, LocalClients, Host {
     this.server = server;
     this.random = random;
     Plan plan = world.plan();
-    this.replica =
-        new ReplicaDriver(
-            new ReplicaDriver.Settings(
+    this.loop =
+        new ReplicaLoop(
+            new NodeSettings(
                 server.id(),
                 server.configured(),
                 plan.settings(),
@@ -100,8 +100,9 @@ final class ServerProcess implements Peers, LocalClients, Host {
             server.disk(),
             this,
             this,
-            this);
-    this.loop = replica.newLoop(this::takeInput);
+            this,
+            this::takeInput);
+    this.replica = loop.driver();
     this.links =
         new PeerLinkHandler(
             server.id(), () -> World.identity(server), this::arrive, replica, (_, _) -> {});
@@ -145,10 +146,6 @@ final class ServerProcess implements Peers, LocalClients, Host {
   /// What STATUS says here.
   ClusterView view() {
     return replica.views().current();
-  }
-
-  ClusterFounding founding() {
-    return replica.founding();
   }
 
   Disk disk() {

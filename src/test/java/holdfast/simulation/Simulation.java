@@ -1,6 +1,5 @@
 package holdfast.simulation;
 
-import holdfast.replication.Event;
 import holdfast.replication.Role;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -387,7 +386,7 @@ final class Simulation {
   }
 
   private void handOver(ServerProcess primary) {
-    primary.arrive(() -> primary.office().add(new Event.TakeOverRequested(Optional.empty())));
+    primary.arrive(() -> primary.office().transferPrimary(Optional.empty()));
     world.agenda().runUntil(world.agenda().now() + QUIET_US);
     Violation.unless(
         world.servers().size() == 1 || !world.primary().equals(Optional.of(primary)),

@@ -116,7 +116,7 @@ final class SurvivorSimulation {
     Server server = world.servers().get(random.nextInt(world.servers().size()));
     server
         .process()
-        .ifPresent(p -> p.arrive(() -> p.office().takeover().survive(new CompletableFuture<>())));
+        .ifPresent(p -> p.arrive(() -> p.office().continueAlone(new CompletableFuture<>())));
     world.agenda().after(random.nextLong(FORCED_US_MAX), this::force);
   }
 

@@ -25,10 +25,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,11 +53,8 @@ public final class MembershipManager {
   private final ServerId self;
   private final Replica replica;
   private final Peers peers;
-  private final Supplier<List<Member>> reportedMembers;
   private final ClusterClock clock;
-  private final BooleanSupplier frozen;
-  private final BooleanSupplier rescues;
-  private final BooleanSupplier mayFreeze;
+  private final RequestFreeze freeze;
   private final LongSupplier nanoTime;
   private final Consumer<Refusal> onRefused;
   private final Map<Long, PendingChange> pendingChanges = new LinkedHashMap<>();
@@ -100,36 +95,23 @@ public final class MembershipManager {
     }
   }
 
-  /// @param reportedMembers the members as last reported by the primary
-  /// @param frozen whether remembered requests are kept because a member has no vote
-  ///   (`DedupFreeze.outside`)
-  /// @param rescues whether a member may have writes of a lost timeline left to log again
-  /// @param mayFreeze whether log and requests may be kept for members without a vote:
-  ///   `survivor.takeover` is on, and what is kept has not reached its limit
   /// @param versions the versions of commands that the members can read
   /// @param onRefused called with the reason when this server must stop because the cluster refuses
   ///   it
   public MembershipManager(
-      ServerId self,
       Replica replica,
       Peers peers,
-      Supplier<List<Member>> reportedMembers,
       ClusterClock clock,
-      BooleanSupplier frozen,
-      BooleanSupplier rescues,
-      BooleanSupplier mayFreeze,
+      RequestFreeze freeze,
       CommandVersions versions,
       LongSupplier nanoTime,
       Consumer<Refusal> onRefused) {
     this.nanoTime = nanoTime;
-    this.self = self;
+    this.self = replica.self();
     this.replica = replica;
     this.peers = peers;
-    this.reportedMembers = reportedMembers;
     this.clock = clock;
-    this.frozen = frozen;
-    this.rescues = rescues;
-    this.mayFreeze = mayFreeze;
+    this.freeze = freeze;
     this.versions = versions;
     this.onRefused = onRefused;
   }
@@ -200,7 +182,6 @@ public final class MembershipManager {
   /// @param joining this server has no cluster yet, and one accepts it
   public List<Event> onTime(long now, boolean joining) {
     List<Event> events = new ArrayList<>();
-    dial();
     logCommitted();
     followAddresses();
     Iterator<Map.Entry<Long, PendingChange>> each = pendingChanges.entrySet().iterator();
@@ -312,16 +293,10 @@ public final class MembershipManager {
         CommandCodec.members(clock.stamp(), next, mustFreeze(next), version));
   }
 
-  /// Whether remembered requests must be kept: a member without a vote may submit them again, or
-  /// one that has got its vote back has not submitted all yet; or the cluster time is about to jump
-  /// forward. Ends at the limit and begins again only with the next change (survivor rule 8).
+  /// Whether remembered requests must be kept: for a member, or because the cluster time is about
+  /// to jump forward.
   private boolean mustFreeze(Membership next) {
-    boolean oneIsOutside = next.voters().size() < next.members().size();
-    boolean isWanted =
-        frozen.getAsBoolean()
-            ? oneIsOutside || rescues.getAsBoolean()
-            : oneIsOutside && !next.equals(replica.membership());
-    return clock.waitsToJump() || (isWanted && mayFreeze.getAsBoolean());
+    return clock.waitsToJump() || freeze.isNeeded(replica.membership(), next);
   }
 
   /// Logs what has changed in the committed membership.
@@ -360,8 +335,7 @@ public final class MembershipManager {
             Optional.of(replica.appliedMembership())
                 .filter(same -> same.equals(replica.membership()) && !replica.handingOver())
                 .filter(same ->
-                    mustFreeze(same) != frozen.getAsBoolean()
-                        || versions.common(same) > versions.inUse())
+                    mustFreeze(same) != freeze.isOn() || versions.common(same) > versions.inUse())
                 .filter(same -> replica.denialOf(same).isEmpty()))
         .map(this::proposalOf);
   }
@@ -380,8 +354,11 @@ public final class MembershipManager {
 
   // ---- links
 
-  private void dial() {
-    List<Member> members = dialTargets();
+  /// Keeps links to the members.
+  ///
+  /// @param reported the members as last reported by the primary
+  public void dial(List<Member> reported) {
+    List<Member> members = dialTargets(reported);
     if (!dialled.equals(Optional.of(members))) {
       dialled = Optional.of(members);
       peers.dial(members);
@@ -391,13 +368,11 @@ public final class MembershipManager {
   /// The servers to dial: all members of the memberships in force. A backup with an outdated
   /// membership also dials the members reported by the primary, so that it can answer a newer
   /// primary (thesis §4.1).
-  private List<Member> dialTargets() {
+  private List<Member> dialTargets(List<Member> reported) {
     List<Member> members = new ArrayList<>(replica.views().members());
     if (replica.role() != Role.PRIMARY) {
       Set<ServerId> known = members.stream().map(Member::id).collect(Collectors.toSet());
-      reportedMembers.get().stream()
-          .filter(member -> !known.contains(member.id()))
-          .forEach(members::add);
+      reported.stream().filter(member -> !known.contains(member.id())).forEach(members::add);
     }
     members.sort(Comparator.comparing(Member::id));
     return members;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// Transfers the primary role to a server that `primary.preference` ranks above this one, once it
 /// has kept up for a while. Owned by the replica thread.
-public final class PreferredPrimary {
+final class PreferredPrimary {
   /// Time for which a server must have kept up.
   static final long KEPT_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -34,7 +34,7 @@ public final class PreferredPrimary {
 
   private Optional<Long> attemptNanos = Optional.empty();
 
-  public PreferredPrimary(ServerId self, PrimaryPreference preference) {
+  PreferredPrimary(ServerId self, PrimaryPreference preference) {
     this.self = self;
     this.preference = preference;
   }
@@ -43,7 +43,7 @@ public final class PreferredPrimary {
   /// long enough.
   ///
   /// @param isFit whether a server's disk is fast enough for a primary
-  public Optional<Event> check(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
+  Optional<Event> check(Replica replica, Predicate<ServerId> isFit, long nowNanos) {
     if (preference.equals(PrimaryPreference.NONE)) {
       return Optional.empty();
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /// Transfers the primary role if this server's disk is much slower than a backup's. Every write
 /// waits for the primary's disk, or for the slower of two backups. Owned by the replica thread.
-public final class SlowDiskMonitor {
+final class SlowDiskMonitor {
   /// How many times faster the successor's disk must be.
   static final long FASTER_FACTOR_MIN = 4;
 
@@ -26,12 +26,12 @@ public final class SlowDiskMonitor {
   private final ServerId self;
   private Optional<Long> attemptNanos = Optional.empty();
 
-  public SlowDiskMonitor(ServerId self) {
+  SlowDiskMonitor(ServerId self) {
     this.self = self;
   }
 
   /// Whether a disk that takes `ms` for a sync is slow beside one that takes `otherMs`.
-  public static boolean isSlow(long ms, long otherMs) {
+  static boolean isSlow(long ms, long otherMs) {
     return ms >= HealthMonitor.SLOW_SYNC_MS && ms >= FASTER_FACTOR_MIN * otherMs;
   }
 
@@ -39,7 +39,7 @@ public final class SlowDiskMonitor {
   /// if necessary.
   ///
   /// @param syncMs duration of a sync at each server
-  public Optional<Event> check(Replica replica, ToLongFunction<ServerId> syncMs, long nowNanos) {
+  Optional<Event> check(Replica replica, ToLongFunction<ServerId> syncMs, long nowNanos) {
     boolean recently =
         attemptNanos.isPresent() && nowNanos - attemptNanos.get() < ATTEMPT_EVERY_NANOS;
     long own = syncMs.applyAsLong(self);

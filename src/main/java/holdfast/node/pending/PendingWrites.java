@@ -203,7 +203,7 @@ public final class PendingWrites {
 
   /// After a new term, primary or link: sends everything not yet applied again, in each session's
   /// order.
-  public void resendAll() {
+  void resendAll() {
     forwards.restart();
     held.clear();
     for (WriteSession session : List.copyOf(active)) {
@@ -258,7 +258,7 @@ public final class PendingWrites {
   /// The primary refused write `number` because it misses the earlier one `expected` of this
   /// session. Sends again from there, once, even if several writes were refused for the same gap.
   /// If that write is no longer pending, the numbering restarts.
-  public void onGap(long sessionId, long number, long expected) {
+  void onGap(long sessionId, long number, long expected) {
     WriteSession session = sessionsById.get(sessionId);
     if (session == null) {
       return;
@@ -286,7 +286,7 @@ public final class PendingWrites {
   }
 
   /// A remote primary refused the write.
-  public void onRefused(long sessionId, long number, ErrorCode code) {
+  void onRefused(long sessionId, long number, ErrorCode code) {
     find(sessionId, number).ifPresent(w -> onRefused(w.session(), w.write(), code));
   }
 
@@ -306,7 +306,7 @@ public final class PendingWrites {
   }
 
   /// `acked` voters have the write on disk, as its `ack` requires.
-  public void onAcked(long sessionId, long number, int acked) {
+  void onAcked(long sessionId, long number, int acked) {
     find(sessionId, number).ifPresent(w -> acked(w.session(), w.write(), acked));
   }
 
@@ -457,7 +457,7 @@ public final class PendingWrites {
   }
 
   /// Fails all pending writes: with TIMEOUT if they may be in a log, else with `refusal`.
-  public void failAll(RequestRefused refusal) {
+  void failAll(RequestRefused refusal) {
     for (WriteSession session : List.copyOf(active)) {
       while (!session.pending.isEmpty()) {
         PendingWrite oldest = session.pending.peekFirst();
@@ -538,12 +538,12 @@ public final class PendingWrites {
   }
 
   /// A session id for a single command of this server itself.
-  public long newSessionId() {
+  long newSessionId() {
     return nextSessionId++;
   }
 
   /// When the oldest pending write arrived, of the writes that are next in their sessions.
-  public OptionalLong oldestNanos() {
+  OptionalLong oldestNanos() {
     return active.stream()
         .filter(session -> !session.pending.isEmpty())
         .mapToLong(session -> session.pending.getFirst().arrivedNanos)

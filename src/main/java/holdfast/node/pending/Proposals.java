@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /// Requests that this server, as primary, has passed to the core and must answer: writes of its own
 /// clients and of other servers, and read indexes. Owned by the replica thread.
-public final class Proposals {
+final class Proposals {
   private final Replica replica;
   private final Peers peers;
   private final ClusterClock clock;
@@ -47,7 +47,7 @@ public final class Proposals {
 
   /// @param diskFull whether this server's disk is full
   /// @param closed the reason if this primary accepts no writes now
-  public Proposals(
+  Proposals(
       Replica replica,
       Peers peers,
       ClusterClock clock,
@@ -68,13 +68,13 @@ public final class Proposals {
   // ---- requests
 
   /// Proposes a command in the next pass.
-  public void propose(byte[] body, ProposalOrigin origin) {
+  void propose(byte[] body, ProposalOrigin origin) {
     waiting.add(new Event.Proposal(++lastProposalId, CommandCodec.stamp(body, clock.stamp())));
     origins.put(lastProposalId, origin);
   }
 
   /// The proposals since the last call, as one event.
-  public Optional<Event> take() {
+  Optional<Event> take() {
     if (waiting.isEmpty()) {
       return Optional.empty();
     }
@@ -83,13 +83,13 @@ public final class Proposals {
     return Optional.of(taken);
   }
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return waiting.isEmpty();
   }
 
   /// Handles a forwarded write. A number below the expected one is in the log already and is
   /// ignored: its sender must not be told that it was refused.
-  public void onForward(ServerId from, PeerFrame.Forward forward) {
+  void onForward(ServerId from, PeerFrame.Forward forward) {
     long expected = forwards.expected(from, forward.session());
     Optional<String> refusal = refusal(forward, expected);
     if (refusal.isPresent()) {
@@ -123,7 +123,7 @@ public final class Proposals {
   }
 
   /// Requests a read index from the core, for this server or for `from`.
-  public Event requestReadIndex(Optional<ServerId> from, long readId) {
+  Event requestReadIndex(Optional<ServerId> from, long readId) {
     remoteReads.put(++lastReadId, new RemoteRead(from, readId));
     return new Event.ReadRequested(lastReadId);
   }
@@ -131,7 +131,7 @@ public final class Proposals {
   /// The term, the role or the primary has changed.
   ///
   /// @param sameTerm whether this server is still primary in the same term
-  public void onRoleChanged(long newTerm, boolean sameTerm) {
+  void onRoleChanged(long newTerm, boolean sameTerm) {
     term = newTerm;
     if (!sameTerm) {
       forwards.newTerm();
@@ -144,7 +144,7 @@ public final class Proposals {
 
   // ---- answers of the core
 
-  public void onAnswer(Answer answer) {
+  void onAnswer(Answer answer) {
     switch (answer) {
       case Answer.Appended(long proposalId, LogPosition position) -> {
         ProposalOrigin origin = origins.remove(proposalId);
@@ -200,7 +200,7 @@ public final class Proposals {
   }
 
   /// Acknowledges writes with ack=all that every voter that is up has.
-  public void completeAckAlls(long appliedIndex) {
+  void completeAckAlls(long appliedIndex) {
     ackAllWaiters.completeAcked(replica, appliedIndex, this::onAcked);
   }
 
@@ -228,7 +228,7 @@ public final class Proposals {
 
   /// Maps the code of a refusal. A code of a newer version counts as NO_PRIMARY, so that the write
   /// is sent again.
-  public static ErrorCode refusalCode(String name) {
+  static ErrorCode refusalCode(String name) {
     return switch (name) {
       case "BUSY" -> ErrorCode.BUSY;
       case "DISK_FULL" -> ErrorCode.DISK_FULL;
@@ -237,7 +237,7 @@ public final class Proposals {
   }
 
   /// The source of a proposal, which gets its result.
-  public sealed interface ProposalOrigin {
+  sealed interface ProposalOrigin {
     /// The servers that must have it on disk before it is acknowledged.
     AckLevel ack();
 

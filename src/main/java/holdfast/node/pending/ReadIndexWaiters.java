@@ -38,13 +38,13 @@ public final class ReadIndexWaiters {
   private record AwaitingApply(long index, CompletableFuture<Void> done, long deadlineNanos) {}
 
   /// Requests confirmations from the primary.
-  public interface Channel {
+  interface Channel {
     /// Requests a confirmation of `readId` from the primary, which may be this server. Returns
     /// false if there is none.
     boolean ask(long readId);
   }
 
-  public ReadIndexWaiters(Channel channel, LongSupplier nanoTime, long appliedIndex) {
+  ReadIndexWaiters(Channel channel, LongSupplier nanoTime, long appliedIndex) {
     this.nanoTime = nanoTime;
     this.channel = channel;
     this.appliedIndex = appliedIndex;
@@ -83,7 +83,7 @@ public final class ReadIndexWaiters {
     }
   }
 
-  public void onConfirmed(long readId, long index) {
+  void onConfirmed(long readId, long index) {
     List<Waiting> confirmed = requested.remove(readId);
     if (confirmed != null) {
       for (Waiting read : confirmed) {
@@ -94,7 +94,7 @@ public final class ReadIndexWaiters {
   }
 
   /// The request failed: its reads wait for the next confirmation until their deadline.
-  public void onRefused(long readId) {
+  void onRefused(long readId) {
     List<Waiting> refused = requested.remove(readId);
     if (refused != null) {
       next.addAll(refused);
@@ -102,7 +102,7 @@ public final class ReadIndexWaiters {
   }
 
   /// After a new primary, term or link: repeats open requests.
-  public void repeatRequests() {
+  void repeatRequests() {
     for (long readId : List.copyOf(requested.keySet())) {
       onRefused(readId);
     }
@@ -116,11 +116,11 @@ public final class ReadIndexWaiters {
     }
   }
 
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return next.isEmpty() && requested.isEmpty() && awaitingApply.isEmpty();
   }
 
-  public void onTime(long nowNanos) {
+  void onTime(long nowNanos) {
     expire(next, nowNanos);
     for (List<Waiting> reads : requested.values()) {
       expire(reads, nowNanos);

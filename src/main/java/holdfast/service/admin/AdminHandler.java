@@ -8,12 +8,11 @@ import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRefused;
 import holdfast.config.OperatorKey;
 import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.log.Applier;
-import holdfast.node.repair.Scrubber;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
-import holdfast.replication.Event;
 import holdfast.replication.log.ServerId;
 import holdfast.service.files.FileService;
 import holdfast.service.login.PasswordHasher;
@@ -90,8 +89,7 @@ public final class AdminHandler {
     this.members =
         new MemberRequests(
             change ->
-                replicaExecutor.change(
-                    (driver, result) -> driver.members().request(change, result)),
+                replicaExecutor.change((driver, result) -> driver.changeMembers(change, result)),
             isShared);
     this.backups = new BackupRequests(store, views, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
@@ -130,8 +128,7 @@ public final class AdminHandler {
       case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup.after());
       case ServerAdmin.Check check -> check(check);
       case ServerAdmin.FoundCluster _ ->
-          members.found(
-              () -> replicaExecutor.change((driver, result) -> driver.founding().order(result)));
+          members.found(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
       case ServerAdmin.Survive _ -> survivor.survive();
       case ServerAdmin.Unreplayable lost -> survivor.unreplayable(lost);
     };
@@ -178,8 +175,7 @@ public final class AdminHandler {
     }
     checkTarget(target);
     awaitInSync(target);
-    replicaExecutor.run(
-        (driver, _) -> driver.add(new Event.TakeOverRequested(Optional.of(target))));
+    replicaExecutor.run((driver, _) -> driver.transferPrimary(Optional.of(target)));
     if (!await(() -> isPrimary(target), ELECTED_MAX)) {
       throw new RequestRefused(
           ErrorCode.TIMEOUT,
@@ -262,11 +258,11 @@ public final class AdminHandler {
     long digestIndex = logIndex - logIndex % Applier.DIGEST_EVERY;
     Optional<String> digest =
         replicaExecutor
-            .call((driver, _) -> driver.applier().digestAt(digestIndex))
+            .call((driver, _) -> driver.digestAt(digestIndex))
             .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
     // A difference that the operator is about to see should be repaired soon.
-    replicaExecutor.post((driver, _) -> driver.scrubber().ifPresent(Scrubber::hurry));
+    replicaExecutor.post((driver, _) -> driver.hurryScrubber());
     return new OkPayload.Checked(
         logIndex,
         digestIndex,

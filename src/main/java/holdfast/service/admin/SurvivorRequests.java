@@ -42,7 +42,7 @@ final class SurvivorRequests {
   OkPayload survive() throws RequestRefused, InterruptedException {
     log.warn("operator requested that server {} continue alone", self);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    replicaExecutor.run((driver, _) -> driver.takeover().survive(result));
+    replicaExecutor.run((driver, _) -> driver.continueAlone(result));
     MemberRequests.awaitDone(result);
     return new OkPayload.PrimaryMoved(self.toString(), views.current().term());
   }

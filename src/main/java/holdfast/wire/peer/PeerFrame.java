@@ -2,7 +2,6 @@ package holdfast.wire.peer;
 
 import static holdfast.util.As.Form.FLAT;
 import static holdfast.util.As.Form.UNLESS_ZERO;
-
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -87,26 +86,29 @@ public sealed interface PeerFrame {
     public static final Rescue NONE = new Rescue(0, 0);
   }
 
+  /// A frame that takes a write or a read index to the primary, or its answer back.
+  sealed interface RequestFrame extends PeerFrame {}
+
   /// A client's write: `session` is the connection's number on the sender, `number` runs from 1 for
   /// each session and term. `command` is the bytes of the command without time.
   record Forward(long term, long session, long number, byte[] command, AckLevel ack)
-      implements PeerFrame {}
+      implements RequestFrame {}
 
   /// Where it stands: with ack=all at commit, and how many voters have it; with ack=primary as soon
   /// as it is on the primary's disk.
   record Forwarded(long term, long session, long number, long index, long entryTerm, int acked)
-      implements PeerFrame {}
+      implements RequestFrame {}
 
   /// The primary did not log it. GAP: an earlier number is missing, forward again from `expected`.
   record ForwardRefused(long term, long session, long number, String code, long expected)
-      implements PeerFrame {
+      implements RequestFrame {
     public static final String GAP = "GAP";
   }
 
-  record ReadIndex(long term, long readId) implements PeerFrame {}
+  record ReadIndex(long term, long readId) implements RequestFrame {}
 
   /// `index` is -1 when refused.
-  record ReadIndexReply(long term, long readId, long index) implements PeerFrame {}
+  record ReadIndexReply(long term, long readId, long index) implements RequestFrame {}
 
   /// The primary offers a snapshot.
   ///

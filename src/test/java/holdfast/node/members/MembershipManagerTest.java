@@ -6,7 +6,6 @@ import static holdfast.server.TestCore.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import holdfast.chat.Command;
 import holdfast.node.PeerLinkHandler;
 import holdfast.replication.Event;
@@ -45,14 +44,11 @@ final class MembershipManagerTest {
 
   private MembershipManager members(TestCore of) {
     return new MembershipManager(
-        ONE,
-        of.replica,
-        new NoPeers(),
-        List::of,
+        of.replica, new NoPeers(),
         new ClusterClock(ONE, InstantSource.system(), () -> now),
-        () -> isFrozen,
+        new RequestFreeze(() -> isFrozen,
         () -> rescuedWritesWait,
-        () -> mayFreeze,
+        () -> mayFreeze),
         new CommandVersions(
             ONE, CommandCodec.VERSION, () -> CommandCodec.VERSION, of.replica::membership),
         () -> now,

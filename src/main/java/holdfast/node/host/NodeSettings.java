@@ -1,0 +1,85 @@
+package holdfast.node.host;
+
+import holdfast.chat.model.ChatLimits;
+import holdfast.config.ServerConfig;
+import holdfast.replication.PrimaryPreference;
+import holdfast.replication.ReplicaSettings;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.CommandCodec;
+import java.time.Duration;
+import java.util.Optional;
+
+/// The settings of a node.
+///
+/// @param configured the members until the log has a membership
+/// @param tickNanos duration of one tick of the core
+/// @param logKeepBytes from `log.keep`
+/// @param survivorTakeover from `survivor.takeover`
+/// @param requestTimeout after which an unanswered write fails
+/// @param clockSkewMax the difference between clocks at which STATUS warns
+/// @param preference from `primary.preference`
+/// @param commandVersion the newest version of commands that this server can read
+/// @param putAside older data beside this server's directory (`DirectoryContent`)
+public record NodeSettings(
+    ServerId self,
+    Membership configured,
+    ReplicaSettings core,
+    long tickNanos,
+    ChatLimits limits,
+    long logKeepBytes,
+    Optional<Duration> survivorTakeover,
+    Duration requestTimeout,
+    Duration clockSkewMax,
+    PrimaryPreference preference,
+    String version,
+    int commandVersion,
+    Optional<String> putAside) {
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
+  private static final long TICK_NANOS = 10_000_000;
+
+  /// The settings of the server `self` according to its configuration.
+  public static NodeSettings of(
+      ServerConfig config,
+      ServerId self,
+      Membership configured,
+      ChatLimits limits,
+      String version,
+      Optional<String> putAside) {
+    return new NodeSettings(
+        self,
+        configured,
+        core(config),
+        TICK_NANOS,
+        limits,
+        config.logKeepBytes(),
+        config.survivorTakeover(),
+        config.requestTimeout(),
+        CLOCK_SKEW_MAX,
+        config.primaryPreference(),
+        version,
+        CommandCodec.VERSION,
+        putAside);
+  }
+
+  private static ReplicaSettings core(ServerConfig config) {
+    ReplicaSettings defaults = ReplicaSettings.defaults();
+    return new ReplicaSettings(
+        ticks(config.electionTimeoutMin()),
+        ticks(config.electionTimeoutMax()),
+        ticks(ServerConfig.HEARTBEAT),
+        defaults.diedTicksMax(),
+        defaults.caughtUpTicks(),
+        defaults.windowEntriesMax(),
+        defaults.windowBytesMax(),
+        defaults.batchEntriesMax(),
+        defaults.batchBytesMax(),
+        defaults.uncommittedBytesMax(),
+        defaults.cacheBytesMax(),
+        config.survivorTakeover().map(NodeSettings::ticks).orElse(0));
+  }
+
+  private static int ticks(Duration duration) {
+    return (int) Math.max(1, duration.toNanos() / TICK_NANOS);
+  }
+}

@@ -1,0 +1,60 @@
+package holdfast.node.members;
+
+import holdfast.replication.Event;
+import holdfast.replication.PrimaryPreference;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.ServerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/// Transfers the primary role if another server is better suited for it: this one's disk is full or
+/// slow, or `primary.preference` ranks the other higher. Owned by the replica thread.
+public final class PrimaryTransfers {
+  private final Replica replica;
+  private final ToLongFunction<ServerId> syncMs;
+  private final Supplier<List<ServerId>> suspects;
+  private final SlowDiskMonitor slowDisk;
+  private final PreferredPrimary preferred;
+
+  /// @param syncMs the duration of a sync at each server
+  /// @param suspects the servers whose rows may be wrong
+  public PrimaryTransfers(
+      Replica replica,
+      PrimaryPreference preference,
+      ToLongFunction<ServerId> syncMs,
+      Supplier<List<ServerId>> suspects) {
+    this.replica = replica;
+    this.syncMs = syncMs;
+    this.suspects = suspects;
+    this.slowDisk = new SlowDiskMonitor(replica.self());
+    this.preferred = new PreferredPrimary(replica.self(), preference);
+  }
+
+  /// Returns the requests for a transfer that are due.
+  public List<Event> onTime(boolean diskFull, long nowNanos) {
+    List<Event> requests = new ArrayList<>();
+    // Repeated, because the successor may fail, too.
+    if (diskFull) {
+      onDiskFull().ifPresent(requests::add);
+    }
+    slowDisk.check(replica, syncMs, nowNanos).ifPresent(requests::add);
+    preferred.check(replica, this::isFit, nowNanos).ifPresent(requests::add);
+    return requests;
+  }
+
+  /// Returns a request to transfer the role to any successor, unless a transfer is under way.
+  public Optional<Event> onDiskFull() {
+    return replica.role() == Role.PRIMARY && !replica.handingOver()
+        ? Optional.of(new Event.TakeOverRequested(Optional.empty()))
+        : Optional.empty();
+  }
+
+  private boolean isFit(ServerId voter) {
+    return !SlowDiskMonitor.isSlow(syncMs.applyAsLong(voter), syncMs.applyAsLong(replica.self()))
+        && !suspects.get().contains(voter);
+  }
+}

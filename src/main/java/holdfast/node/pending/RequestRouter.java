@@ -1,0 +1,253 @@
+package holdfast.node.pending;
+
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.service.RequestRefused;
+import holdfast.node.host.Host;
+import holdfast.node.log.Applier;
+import holdfast.node.pending.Proposals.ProposalOrigin;
+import holdfast.node.status.SlowWriteLog;
+import holdfast.replication.Answer;
+import holdfast.replication.Event;
+import holdfast.replication.Replica;
+import holdfast.replication.log.ServerId;
+import holdfast.session.PendingWrite;
+import holdfast.session.WriteSession;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Takes writes and read indexes to the primary, and its answers back. On the primary they become
+/// events for the core; on a backup, frames. Owned by the replica thread.
+public final class RequestRouter {
+  /// Session ids start at a random number, so that two processes of the same server do not use the
+  /// same ones. This bound keeps them within JSON's exact integers.
+  private static final long FIRST_SESSION_ID_MAX = 1L << 52;
+
+  private final Replica replica;
+  private final Applier applier;
+  private final Peers peers;
+  private final PrimaryRoute route;
+  private final Consumer<Event> core;
+  private final PendingWrites writes;
+  private final ReadIndexWaiters readIndexes;
+  private final Proposals proposals;
+  private final SlowWriteLog slowWrites;
+
+  /// @param timeout after which an unanswered write fails
+  /// @param core queues an event for the next step of the core
+  public RequestRouter(
+      Replica replica,
+      Applier applier,
+      Peers peers,
+      Host host,
+      PrimaryRoute route,
+      Duration timeout,
+      Consumer<Event> core) {
+    this.replica = replica;
+    this.applier = applier;
+    this.peers = peers;
+    this.route = route;
+    this.core = core;
+    LongSupplier nanoTime = host.nanoTime();
+    writes =
+        new PendingWrites(
+            applier::machine,
+            route::refusalOf,
+            new WriteChannel(),
+            timeout.toNanos(),
+            nanoTime,
+            host.random().nextLong(1, FIRST_SESSION_ID_MAX));
+    readIndexes = new ReadIndexWaiters(this::askReadIndex, nanoTime, applier.appliedIndex());
+    proposals =
+        new Proposals(
+            replica,
+            peers,
+            route.clock(),
+            writes,
+            readIndexes,
+            route::isDiskFull,
+            () -> route.refusal().map(RequestRefused::code));
+    slowWrites = new SlowWriteLog(nanoTime);
+  }
+
+  /// The unanswered writes of this server's clients.
+  public PendingWrites writes() {
+    return writes;
+  }
+
+  /// The reads that wait for a read index, or for the log to be applied.
+  public ReadIndexWaiters readIndexes() {
+    return readIndexes;
+  }
+
+  /// Times the writes of this primary.
+  public SlowWriteLog slowWrites() {
+    return slowWrites;
+  }
+
+  /// Whether no write and no read waits.
+  public boolean isIdle() {
+    return writes.isEmpty() && readIndexes.isEmpty();
+  }
+
+  // ---- towards the primary
+
+  /// Submits a command of this server itself, which may be lost. Does nothing if a member cannot
+  /// read it.
+  public void proposeIfReadable(byte[] body) {
+    if (route.refusalOf(body).isEmpty()) {
+      propose(body);
+    }
+  }
+
+  /// Submits a command of this server itself to the primary. Returns false if there is none.
+  public boolean propose(byte[] body) {
+    if (!route.isOpen()) {
+      return false;
+    }
+    if (route.isLocal()) {
+      proposals.propose(body, new ProposalOrigin.Own());
+      return true;
+    }
+    return sendToPrimary(
+        new PeerFrame.Forward(route.term(), writes.newSessionId(), 1, body, AckLevel.MAJORITY));
+  }
+
+  private boolean askReadIndex(long readId) {
+    if (route.isLocal()) {
+      core.accept(proposals.requestReadIndex(Optional.empty(), readId));
+      return true;
+    }
+    return route.isOpen() && sendToPrimary(new PeerFrame.ReadIndex(route.term(), readId));
+  }
+
+  private boolean sendToPrimary(PeerFrame frame) {
+    return route.primary().isPresent() && peers.send(route.primary().get(), frame);
+  }
+
+  // ---- the core
+
+  /// Whether writes wait for the next step of the core.
+  public boolean hasProposals() {
+    return !proposals.isEmpty();
+  }
+
+  /// Takes all waiting writes as one event.
+  public Optional<Event> takeProposals() {
+    return proposals.take();
+  }
+
+  /// Passes on the core's answer to a proposal or a read index.
+  public void onAnswer(Answer answer) {
+    proposals.onAnswer(answer);
+  }
+
+  /// Answers the writes with `ack: all` that all voters in sync have. Only on the primary.
+  public void completeAckAlls() {
+    proposals.completeAckAlls(applier.appliedIndex());
+  }
+
+  /// The term, the role or the primary has changed: sends everything that waits again.
+  public void onRoleChanged() {
+    boolean staysPrimary = route.term() == replica.term() && route.isLocal();
+    route.update();
+    proposals.onRoleChanged(route.term(), staysPrimary);
+    repeatAll();
+  }
+
+  /// Sends everything that waits again if `peer` is the primary: the last link may have lost it.
+  public void onLinkUp(ServerId peer) {
+    if (route.primary().equals(Optional.of(peer))) {
+      repeatAll();
+    }
+  }
+
+  private void repeatAll() {
+    writes.resendAll();
+    readIndexes.repeatRequests();
+  }
+
+  /// Fails all unanswered writes, because this server's disk is full.
+  public void onDiskFull() {
+    writes.failAll(route.diskFullRefusal());
+  }
+
+  /// Fails or repeats what has waited too long.
+  public void onTime(long nowNanos) {
+    writes.onTime(nowNanos);
+    slowWrites.onTime(replica, writes.oldestNanos(), nowNanos);
+    readIndexes.onTime(nowNanos);
+  }
+
+  // ---- frames
+
+  /// Handles a backup's request, or the primary's answer.
+  public void onFrame(ServerId from, PeerFrame.RequestFrame frame) {
+    switch (frame) {
+      case PeerFrame.Forward forward -> proposals.onForward(from, forward);
+      case PeerFrame.Forwarded forwarded -> {
+        if (forwarded.term() == route.term()) {
+          writes.onAcked(forwarded.session(), forwarded.number(), forwarded.acked());
+        }
+      }
+      case PeerFrame.ForwardRefused refused -> onForwardRefused(refused);
+      case PeerFrame.ReadIndex read -> {
+        if (route.isLocal() && route.isOwnTimeline(read.term())) {
+          core.accept(proposals.requestReadIndex(Optional.of(from), read.readId()));
+        } else {
+          peers.send(from, new PeerFrame.ReadIndexReply(route.term(), read.readId(), -1));
+        }
+      }
+      case PeerFrame.ReadIndexReply reply -> {
+        if (reply.index() < 0 || !route.isOwnTimeline(reply.term())) {
+          readIndexes.onRefused(reply.readId());
+        } else {
+          readIndexes.onConfirmed(reply.readId(), reply.index());
+        }
+      }
+    }
+  }
+
+  private void onForwardRefused(PeerFrame.ForwardRefused refused) {
+    if (refused.term() != route.term()) {
+      return;
+    }
+    if (refused.code().equals(PeerFrame.ForwardRefused.GAP)) {
+      writes.onGap(refused.session(), refused.number(), refused.expected());
+    } else {
+      writes.onRefused(refused.session(), refused.number(), Proposals.refusalCode(refused.code()));
+    }
+  }
+
+  /// Carries the writes of this server's clients.
+  private final class WriteChannel implements PendingWrites.Channel {
+    @Override
+    public boolean open() {
+      return route.isOpen();
+    }
+
+    @Override
+    public boolean local() {
+      return route.isLocal();
+    }
+
+    @Override
+    public Optional<RequestRefused> refusal() {
+      return route.refusal();
+    }
+
+    @Override
+    public boolean send(WriteSession session, PendingWrite write) {
+      if (route.isLocal()) {
+        slowWrites.onProposed(write.arrivedNanos);
+        proposals.propose(write.body, new ProposalOrigin.Local(session, write));
+        return true;
+      }
+      return sendToPrimary(
+          new PeerFrame.Forward(route.term(), session.id, write.number, write.body, write.ack));
+    }
+  }
+}
