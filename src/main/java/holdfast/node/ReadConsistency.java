@@ -23,7 +23,7 @@ public final class ReadConsistency {
   private final ReplicaExecutor replicaExecutor;
   private final Reads reads;
 
-  public ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads) {
+  ReadConsistency(ReplicaExecutor replicaExecutor, Reads reads) {
     this.replicaExecutor = replicaExecutor;
     this.reads = reads;
   }

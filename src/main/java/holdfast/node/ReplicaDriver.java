@@ -268,7 +268,7 @@ public final class ReplicaDriver {
 
   /// Adds the scrubber. Called once, before the replica thread starts. Without a database it stays
   /// idle.
-  public Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
+  Scrubber addScrubber(Scrubber.Settings schedule, Scrubber.Database database) {
     Scrubber made = snapshots.newScrubber(schedule, database);
     scrubber = Optional.of(made).filter(_ -> store.hasState());
     return made;
@@ -282,11 +282,11 @@ public final class ReplicaDriver {
     return requests;
   }
 
-  public ClusterClock clock() {
+  ClusterClock clock() {
     return clock;
   }
 
-  public SnapshotManager snapshots() {
+  SnapshotManager snapshots() {
     return snapshots;
   }
 

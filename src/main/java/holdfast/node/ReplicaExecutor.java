@@ -8,7 +8,7 @@ import holdfast.node.host.NodeSettings;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.ReplicaHeartbeat;
 import holdfast.session.ClientConnection;
-import holdfast.session.FlushQueue;
+import holdfast.session.Clients;
 import holdfast.session.PendingWrite;
 import holdfast.session.SessionRegistry;
 import holdfast.session.WriteReply;
@@ -47,21 +47,16 @@ public final class ReplicaExecutor {
   /// A read waits for the store's open transaction to be committed.
   private volatile boolean commitRequested;
 
-  public ReplicaExecutor(
-      NodeSettings settings,
-      SqliteStore store,
-      Peers peers,
-      SessionRegistry sessions,
-      FlushQueue flushQueue,
-      Host host) {
-    this.sessions = sessions;
+  ReplicaExecutor(
+      NodeSettings settings, SqliteStore store, Peers peers, Clients clients, Host host) {
+    this.sessions =
+        new SessionRegistry(settings.self(), store, peers, clients, task -> tasks.add(task, 0));
     // A lambda is a method of this class, which the launcher tells the JVM not to inline.
     this.loop =
         new ReplicaLoop(
             settings, store, peers, sessions, host, deadlineNanos -> tasks.runUntil(deadlineNanos));
     this.driver = loop.driver();
-    this.thread =
-        ProcessEnd.vitalThread("replica").unstarted(() -> runUntilDamage(flushQueue, store, host));
+    this.thread = ProcessEnd.vitalThread("replica").unstarted(() -> runUntilDamage(store, host));
   }
 
   // ---- tasks
@@ -85,7 +80,7 @@ public final class ReplicaExecutor {
   }
 
   /// Queues a task about a link to another server, ahead of all others.
-  public void postFromPeer(Runnable task) {
+  void postFromPeer(Runnable task) {
     tasks.addFromPeer(task);
   }
 
@@ -158,29 +153,28 @@ public final class ReplicaExecutor {
   // ---- the thread
 
   /// Where the links leave the frames of other servers.
-  public PeerInbox inbox() {
+  PeerInbox inbox() {
     return inbox;
   }
 
-  /// For its metrics.
-  public ReplicaLoop loop() {
+  ReplicaLoop loop() {
     return loop;
   }
 
-  public void start() {
+  void start() {
     thread.start();
   }
 
   /// Accepts no more tasks, and waits for the thread to end. Returns false if it still runs.
-  public boolean stop(Duration within) throws InterruptedException {
+  boolean stop(Duration within) throws InterruptedException {
     tasks.close();
     return !thread.isAlive() || thread.join(within);
   }
 
   /// Restarts the server if a damaged file can be discarded, and the next start can do without it.
-  private void runUntilDamage(FlushQueue flushQueue, SqliteStore store, Host host) {
+  private void runUntilDamage(SqliteStore store, Host host) {
     try {
-      runLoop(flushQueue, store.reads());
+      runLoop(store.reads());
     } catch (DiskFailedException e) {
       if (!store.discardDamaged(e)) {
         throw e;
@@ -192,8 +186,8 @@ public final class ReplicaExecutor {
   }
 
   /// Waits for frames, tasks or the next tick, then makes a pass.
-  private void runLoop(FlushQueue flushQueue, Reads reads) {
-    flushQueue.begin();
+  private void runLoop(Reads reads) {
+    sessions.bindToCurrentThread();
     reads.onWaiting(this::onReadWaiting);
     ReplicaHeartbeat heartbeat = driver.views().heartbeat();
     while (tasks.isOpen()) {

@@ -18,6 +18,7 @@ import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Check;
 import holdfast.util.Durations;
 import holdfast.util.LatencyHistogram;
+import holdfast.wire.peer.Peers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -172,7 +173,7 @@ public final class ReplicaLoop {
   }
 
   /// Commits the store's open transaction, if there is one.
-  public void commitStore() {
+  void commitStore() {
     Check.that(unsaved.isEmpty() || diskFull, "a commit before the entries of the step are saved");
     try {
       store.commit();
@@ -288,13 +289,8 @@ public final class ReplicaLoop {
   }
 
   /// Any thread: how long it took to apply the entries of each step.
-  public LatencyHistogram applyTimes() {
+  LatencyHistogram applyTimes() {
     return applyTimes;
-  }
-
-  /// Any thread: how long entries of this primary took until a quorum had them.
-  public LatencyHistogram commitTimes() {
-    return requests.slowWrites().commitTimes();
   }
 
   private void save() {

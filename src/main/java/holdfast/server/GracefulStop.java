@@ -2,13 +2,15 @@ package holdfast.server;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.node.Node;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.Role;
-import holdfast.service.request.RequestGate;
 import holdfast.session.ClientConnection;
 import holdfast.session.ClientConnections;
+import holdfast.session.Clients;
+import holdfast.session.RequestGate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -30,20 +32,14 @@ final class GracefulStop {
   private final ReplicaExecutor replicaExecutor;
   private final RequestGate gate;
   private final ClientConnections connections;
-  private final Runnable stopListening;
+  private final Gateways gateways;
 
-  /// @param stopListening accepts no more connections from then on
-  GracefulStop(
-      ClusterViews views,
-      ReplicaExecutor replicaExecutor,
-      RequestGate gate,
-      ClientConnections connections,
-      Runnable stopListening) {
-    this.views = views;
-    this.replicaExecutor = replicaExecutor;
-    this.gate = gate;
-    this.connections = connections;
-    this.stopListening = stopListening;
+  GracefulStop(Node node, Clients clients, Gateways gateways) {
+    this.views = node.views();
+    this.replicaExecutor = node.executor();
+    this.gate = clients.gate();
+    this.connections = clients.connections();
+    this.gateways = gateways;
   }
 
   /// Returns when all clients are disconnected, or a few seconds later.
@@ -52,11 +48,11 @@ final class GracefulStop {
   ///   accepts what it forwards
   void run(boolean removed) {
     if (removed) {
-      stopListening.run();
+      gateways.stopListening();
       gate.beginShutdown();
     } else {
       transferPrimaryRole();
-      stopListening.run();
+      gateways.stopListening();
       connections.forEach(connection ->
           connection.askToLeave(
               "this server is stopping; connect to another. Requests sent here until then are still answered"));

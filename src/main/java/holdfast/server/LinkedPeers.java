@@ -1,17 +1,22 @@
 package holdfast.server;
 
+import holdfast.config.ServerConfig;
+import holdfast.node.Node;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.service.files.FileService;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// Encodes frames and sends them on the links to the other servers.
-final class LinkedPeers implements Peers {
+/// The links to the other servers: creates them, and encodes the frames that are sent on them.
+final class LinkedPeers implements Peers, FileService.Links {
+  private final Member own;
   private final ServerId self;
   private final ServerAddresses addresses;
   private volatile PeerLinks links;
@@ -22,15 +27,43 @@ final class LinkedPeers implements Peers {
 
   private byte[] lastReplicateFrame = new byte[0];
 
-  LinkedPeers(ServerId self, ServerAddresses addresses) {
-    this.self = self;
-    this.addresses = addresses;
+  LinkedPeers(ServerConfig config, Member own) {
+    this.own = own;
+    this.self = own.id();
+    this.addresses = new ServerAddresses(config);
   }
 
-  /// Called once, before the replica thread starts. The links report to the replica, so they are
-  /// created after it.
-  void attach(PeerLinks created) {
-    links = created;
+  /// Creates the links. Called once, before `start`: they report to the node, which is created with
+  /// this object.
+  void connect(PeerLinks.Settings settings, OwnIdentity identity, Node node, FileService files) {
+    links =
+        new PeerLinks(
+            settings,
+            identity,
+            node.newLinkHandler(identity, files::onFrame),
+            node.inbox(),
+            addresses);
+  }
+
+  /// Opens the peer port.
+  void start() throws IOException {
+    links.start(own.host(), own.peerPort());
+  }
+
+  void close() {
+    links.close();
+  }
+
+  @Override
+  public boolean isLinked(ServerId peer) {
+    return links.frameVersion(peer.value()) > 0;
+  }
+
+  @Override
+  public void sendNow(ServerId peer, PeerFrame.FileFrame frame) {
+    if (isLinked(peer) && links.send(peer.value(), PeerCodec.encode(self, frame))) {
+      links.flush();
+    }
   }
 
   @Override

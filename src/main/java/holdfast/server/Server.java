@@ -1,28 +1,13 @@
 package holdfast.server;
 
 import holdfast.api.OkPayload;
-import holdfast.api.RequestTypes;
-import holdfast.api.ServerStats;
 import holdfast.api.service.ChatService;
-import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.ChatLimits;
-import holdfast.chat.model.EntryId;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
-import holdfast.config.HttpAddress;
 import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
-import holdfast.gateway.json.JsonConnection;
-import holdfast.gateway.json.JsonFormat;
-import holdfast.gateway.metrics.HttpPort;
-import holdfast.gateway.metrics.ServerMetrics;
-import holdfast.gateway.web.FileDownloads;
-import holdfast.gateway.web.HostCheck;
-import holdfast.node.PeerLinkHandler;
-import holdfast.node.ReadConsistency;
-import holdfast.node.ReplicaDriver;
-import holdfast.node.ReplicaExecutor;
-import holdfast.node.host.Host;
+import holdfast.node.Node;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
@@ -38,61 +23,34 @@ import holdfast.server.acme.AcmeOrders;
 import holdfast.server.acme.AcmeState;
 import holdfast.server.keys.ServerEncryption;
 import holdfast.server.keys.ServerKeys;
-import holdfast.service.RequestDispatcher;
-import holdfast.service.admin.AdminHandler;
+import holdfast.service.Services;
 import holdfast.service.backup.ScheduledBackups;
-import holdfast.service.files.FileService;
-import holdfast.service.login.KnownAddresses;
-import holdfast.service.login.LoginHandler;
 import holdfast.service.login.PasswordHasher;
-import holdfast.service.purge.MessagePurge;
 import holdfast.service.push.PushSender;
-import holdfast.service.push.WebPush;
-import holdfast.service.request.RequestGate;
-import holdfast.session.CatchUp;
-import holdfast.session.ClientConnections;
-import holdfast.session.EventPublisher;
-import holdfast.session.FlushQueue;
-import holdfast.session.NameCache;
-import holdfast.session.Presence;
-import holdfast.session.PresenceNotifier;
-import holdfast.session.SessionRegistry;
-import holdfast.session.limits.DiskBudget;
+import holdfast.session.Clients;
 import holdfast.storage.DatabaseFile;
 import holdfast.storage.FileDirectory;
-import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
-import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.transport.PeerLinks;
-import holdfast.transport.tls.KeySalt;
 import holdfast.util.FileOwner;
-import holdfast.util.ProcessEnd;
-import holdfast.wire.ClientCodec;
-import holdfast.wire.peer.PeerCodec;
-import holdfast.wire.peer.PeerFrame;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
-import java.security.SecureRandom;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running server: makes the parts, connects them, and takes them down again. docs/DESIGN.md
-/// lists the threads.
+/// One running server: creates its parts, connects them, and starts and ends them in order. Each
+/// part assembles its own. docs/DESIGN.md lists the threads.
 public final class Server implements AutoCloseable {
   /// Exit statuses that ask the caller to act; see `awaitExit`.
   public static final int RESTART = -1;
@@ -102,9 +60,6 @@ public final class Server implements AutoCloseable {
   /// From `Implementation-Version` of the jar.
   private static final String VERSION =
       Optional.ofNullable(Server.class.getPackage().getImplementationVersion()).orElse("dev");
-
-  /// Time for the replica thread to finish its current pass.
-  private static final Duration REPLICA_END_MAX = Duration.ofSeconds(30);
 
   /// Time to wait for each reader of the store when the process ends.
   private static final Duration READERS_END_MAX = Duration.ofSeconds(2);
@@ -117,47 +72,20 @@ public final class Server implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Server.class);
 
   private final ServerConfig config;
-  private final ServerId self;
   private final Member own;
   private final SqliteStore store;
-  private final PasswordHasher hasher;
-  private final CompletableFuture<Integer> exit = new CompletableFuture<>();
-  private final ClusterViews views;
-
-  private final FlushQueue flushQueue = new FlushQueue();
-  private final DiskBudget diskBudget = new DiskBudget(this::chatTime, this::diskFree);
-  private final ClientConnections connections = new ClientConnections(flushQueue);
-  private final ReplicaExecutor replicaExecutor;
-  private final ReadConsistency consistency;
-  private final RequestGate gate;
-  private final RequestDispatcher dispatcher;
-  private final Watchdog watchdog;
-  private final AdminHandler admin;
-  private final ReplicaDriver replica;
-  private final ServerAddresses addresses;
-  private final PeerLinks links;
-
-  private final AtomicBoolean closed = new AtomicBoolean();
-  private final KeySalt ownSalt = KeySalt.ofServer();
-  private final ServerEncryption encryption;
-  private final HostCheck hosts = new HostCheck(this::ownHosts);
+  private final Clients clients;
+  private final Gateways gateways;
+  private final LinkedPeers peers;
   private final ScheduledBackups backups;
-  private final MessagePurge messagePurge;
-  private final Scrubber scrubber;
-  private final FileService files;
+  private final ProcessHost host;
+  private final Node node;
+  private final ServerEncryption encryption;
   private final Optional<AcmeOrders> acmeOrders;
-  private final PushSender pushSender;
-  private Optional<Workers.Worker> push = Optional.empty();
-  private Optional<Workers.Worker> purge = Optional.empty();
+  private final Services services;
+  private final Watchdog watchdog;
+  private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Workers.Worker> acme = Optional.empty();
-  private volatile Optional<ClientPorts> clientPorts = Optional.empty();
-  private Optional<HttpPort> httpPort = Optional.empty();
-  private volatile Optional<WebPort> webPort = Optional.empty();
-
-  /// Why optional ports are not open, for STATUS.
-  private final List<String> closedPorts = new CopyOnWriteArrayList<>();
-
-  private volatile Optional<Long> ircPort = Optional.empty();
 
   /// What tests replace.
   ///
@@ -188,238 +116,47 @@ public final class Server implements AutoCloseable {
       ClusterSecret secret,
       Optional<String> putAside,
       Surroundings surroundings) {
-    InstantSource wallClock = surroundings.wallClock();
+    ServerId self = own.id();
+    Path directory = config.directory(self);
+    InstantSource clock = surroundings.wallClock();
     ChatLimits limits = surroundings.limits();
     this.config = config;
-    this.self = own.id();
     this.own = own;
-    this.addresses = new ServerAddresses(config);
     this.store = store;
-    this.gate = new RequestGate(store.hasState());
-    this.hasher = new PasswordHasher(surroundings.hashKib());
-    this.backups = new ScheduledBackups(self, config.backups(), config.clusterName(), wallClock);
-    Reads reads = store.reads();
-    NameCache nameCache = new NameCache(reads);
-    Presence presence = new Presence();
-    LinkedPeers peers = new LinkedPeers(self, addresses);
-    SessionRegistry sessionRegistry =
-        new SessionRegistry(
-            self,
-            store.chat(),
-            new EventPublisher(store.chat(), nameCache, store.appliedId(), reads::clusterId),
-            presence,
-            peers,
-            catchUp(reads, nameCache),
-            presenceNotifier(reads, nameCache, presence),
-            flushQueue,
-            diskBudget);
-    this.replicaExecutor =
-        new ReplicaExecutor(
-            NodeSettings.of(config, self, configured, limits, VERSION, putAside),
-            store,
-            peers,
-            sessionRegistry,
-            flushQueue,
-            new ProcessHost(wallClock));
-    this.replica = replicaExecutor.loop().driver();
-    this.views = replica.views();
-    ServerKeys keys = keys(secret);
-    this.encryption = ServerEncryption.start(config, own, keys, this::browserHosts, wallClock);
-    this.consistency = new ReadConsistency(replicaExecutor, reads);
-    this.messagePurge = messagePurge(limits);
-    this.scrubber = replica.addScrubber(surroundings.scrub(), scrubbedDatabase());
-    this.files = files(surroundings);
-    this.acmeOrders = acmeOrders(keys, reads);
-    this.admin = admin(keys, nameCache, presence);
-    WebPush webPush =
-        new WebPush(views::tokenKey, surroundings.push().isService(), config.web().url());
-    this.pushSender = pushSender(surroundings.push().unread(), webPush, nameCache, presence);
-    this.dispatcher = dispatcher(reads, nameCache, presence, keys, webPush);
-    OwnIdentity identity = new OwnIdentity(own, store, putAside, views);
-    this.links =
-        new PeerLinks(
-            keys.linkSettings(self, encryption.certificates()),
-            identity,
-            new PeerLinkHandler(
-                self, identity, replicaExecutor::postFromPeer, replica, files::onFrame),
-            replicaExecutor.inbox(),
-            addresses);
-    peers.attach(links);
-    this.watchdog = watchdog();
+    clients = new Clients(store, () -> views().time(), () -> views().current().diskFreeMin());
+    gateways = new Gateways(config, own, clients.connections());
+    peers = new LinkedPeers(config, own);
+    backups = new ScheduledBackups(self, config.backups(), config.clusterName(), clock);
+    ServerStatsProbe stats =
+        new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
+    host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
+
+    NodeSettings settings = NodeSettings.of(config, self, configured, limits, VERSION, putAside);
+    node = new Node(settings, surroundings.scrub(), directory, store, peers, clients, host);
+
+    ServerKeys keys =
+        new ServerKeys(secret, config.clusterName(), host.ownSalt(), views()::keySalt);
+    encryption =
+        ServerEncryption.start(
+            config, own, keys, new ServerHosts(config, views())::forBrowsers, clock);
+    acmeOrders =
+        encryption
+            .certificates()
+            .filter(_ -> AcmeState.isNeeded(config))
+            .map(shown -> new AcmeOrders(config, keys, shown, node));
+    Services.Settings serviceSettings =
+        new Services.Settings(config, clock, limits, surroundings.hashKib(), surroundings.push());
+    services = new Services(serviceSettings, keys, store, node, clients, peers, this::warnings);
+    peers.connect(
+        keys.linkSettings(self, encryption.certificates()),
+        new OwnIdentity(own, store, putAside, views()),
+        node,
+        services.files());
+    watchdog = new Watchdog(views(), clients, gateways, config.requestTimeout());
   }
 
-  private Watchdog watchdog() {
-    return new Watchdog(
-        views.heartbeat(),
-        views,
-        gate,
-        connections,
-        avoided -> webPort.ifPresent(port -> port.setOpen(!avoided)),
-        () -> clientPorts.map(ClientPorts::isResponsive).orElse(true),
-        config.requestTimeout());
-  }
-
-  private Optional<AcmeOrders> acmeOrders(ServerKeys keys, Reads reads) {
-    return encryption
-        .certificates()
-        .filter(_ -> AcmeState.isNeeded(config))
-        .map(shown -> new AcmeOrders(config, keys, shown, reads, views, replicaExecutor));
-  }
-
-  private MessagePurge messagePurge(ChatLimits limits) {
-    return new MessagePurge(store.reads(), views, limits.requestAgeMs(), replicaExecutor::propose);
-  }
-
-  private Scrubber.Database scrubbedDatabase() {
-    return new Scrubber.Database(
-        store.check()::digests,
-        replicaExecutor.loop()::commitStore,
-        replicaExecutor::postFromPeer,
-        new SnapshotInstall.UnverifiedMark(config.directory(self)));
-  }
-
-  private FileService files(Surroundings surroundings) {
-    return new FileService(
-        new FileService.Settings(
-            self,
-            config.directory(self),
-            config.filesLimitBytes(),
-            Duration.ofMillis(surroundings.limits().requestAgeMs()),
-            surroundings.wallClock()),
-        store.reads(),
-        consistency,
-        views,
-        new FileService.Links() {
-          @Override
-          public boolean isLinked(ServerId peer) {
-            return links.frameVersion(peer.value()) > 0;
-          }
-
-          @Override
-          public void send(ServerId peer, PeerFrame.FileFrame frame) {
-            if (isLinked(peer) && links.send(peer.value(), PeerCodec.encode(self, frame))) {
-              links.flush();
-            }
-          }
-        });
-  }
-
-  private PushSender pushSender(
-      Duration unread, WebPush webPush, NameCache nameCache, Presence presence) {
-    return new PushSender(
-        unread,
-        config.tokenLifetime(),
-        webPush,
-        store.reads(),
-        nameCache,
-        presence,
-        views,
-        replicaExecutor::propose);
-  }
-
-  private long diskFree() {
-    return views.current().servers().stream()
-        .flatMap(server -> server.vitals().stream())
-        .mapToLong(ServerStats::diskFree)
-        .min()
-        .orElse(0);
-  }
-
-  private long chatTime() {
-    return views.time();
-  }
-
-  /// Names and addresses under which browsers reach the servers, the same at all of them.
-  private List<String> browserHosts() {
-    return Stream.of(
-            views.current().membership().members().stream().map(Member::host),
-            Stream.concat(config.web().url().stream(), views.current().web().values().stream())
-                .flatMap(url -> HostCheck.name(url.substring(url.lastIndexOf('/') + 1)).stream()),
-            Stream.of("localhost", "127.0.0.1", "::1"))
-        .flatMap(hosts -> hosts)
-        .map(host -> host.replaceAll("[\\[\\]]", ""))
-        .toList();
-  }
-
-  /// The hosts and URLs under which the operator has made the servers known.
-  private Stream<String> ownHosts() {
-    return Stream.of(
-            browserHosts().stream(),
-            Stream.of(config.http(), config.web().address())
-                .flatMap(Optional::stream)
-                .map(HttpAddress::host))
-        .flatMap(hosts -> hosts);
-  }
-
-  private ServerKeys keys(ClusterSecret secret) {
-    return new ServerKeys(secret, config.clusterName(), ownSalt, views::keySalt);
-  }
-
-  private RequestDispatcher dispatcher(
-      Reads reads, NameCache nameCache, Presence presence, ServerKeys keys, WebPush webPush) {
-    return new RequestDispatcher(
-        new RequestDispatcher.Settings(
-            config.clusterName(), self.toString(), String.join(" ", RequestTypes.names())),
-        connections,
-        gate,
-        reads,
-        replicaExecutor,
-        consistency,
-        views,
-        nameCache,
-        presence,
-        this::warnings,
-        hasher,
-        diskBudget,
-        webPush,
-        logins(reads, keys),
-        admin,
-        files);
-  }
-
-  private LoginHandler logins(Reads reads, ServerKeys keys) {
-    return new LoginHandler(
-        reads,
-        replicaExecutor,
-        consistency,
-        views,
-        hasher,
-        new KnownAddresses(
-            config.directory(self).resolve("known-addresses"),
-            () -> keys.key(ClusterSecret.Use.ADDRESSES)),
-        () -> keys.keys(ClusterSecret.Use.TOKENS),
-        config.tokenLifetime());
-  }
-
-  private AdminHandler admin(ServerKeys keys, NameCache nameCache, Presence presence) {
-    return new AdminHandler(
-        self,
-        keys::forOperators,
-        config.secret().isPresent(),
-        store,
-        replicaExecutor,
-        consistency,
-        views,
-        hasher,
-        nameCache,
-        presence,
-        files);
-  }
-
-  private CatchUp catchUp(Reads reads, NameCache nameCache) {
-    return new CatchUp(
-        reads,
-        nameCache,
-        (connection, epoch, position) ->
-            replicaExecutor.post((_, sessions) -> sessions.caughtUp(connection, epoch, position)));
-  }
-
-  private PresenceNotifier presenceNotifier(Reads reads, NameCache nameCache, Presence presence) {
-    return new PresenceNotifier(
-        reads,
-        nameCache,
-        presence,
-        found -> replicaExecutor.post((_, sessions) -> sessions.pushPresence(found)));
+  private ClusterViews views() {
+    return node.views();
   }
 
   /// Starts the server `self`: a member, or one of the founders in the configuration file. Returns
@@ -512,105 +249,31 @@ public final class Server implements AutoCloseable {
 
   private void open() throws IOException {
     encryption.logState(own);
-    links.start(own.host(), own.peerPort());
-    long committed = store.hasState() ? store.savedCommitIndex() : 0;
-    replicaExecutor.start();
-    awaitRecovery(committed);
+    peers.start();
+    node.start();
     watchdog.start();
-    store.reads().onFailure(this::onReadFailure);
     if (store.hasState()) {
       backups.start(
-          views,
-          store.snapshots(),
-          FileDirectory.in(config.directory(self)),
-          replica.snapshots()::suspects);
-      files.start();
+          views(), store.snapshots(), FileDirectory.in(config.directory(own.id())), node::suspects);
+      services.start();
     }
-    ClientPorts ports = new ClientPorts(config, connections, encryption.certificates());
-    clientPorts = Optional.of(ports);
-    ports.open(own.host(), own.clientPort(), false, json());
+    gateways.openJson(services.chat(), encryption.certificates());
     log.info(
         "server {} of {} serves clients at {}:{} and peers at {}:{}",
-        self,
+        own.id(),
         config.clusterName(),
         own.host(),
         own.clientPort(),
         own.host(),
         own.peerPort());
     if (store.hasState()) {
-      startServices(ports);
+      gateways.openWeb(services, views());
+      gateways.openIrc(services.chat(), VERSION);
+      ServerAddresses.adopt(own, views().current().membership(), node::changeMembers);
+      acme = acmeOrders.map(orders -> WorkerThread.start("acme", orders));
     }
-    httpPort =
-        HttpEndpoints.open(
-            config,
-            own,
-            watchdog::isBusy,
-            hosts,
-            new ServerMetrics.Sources(
-                self,
-                VERSION,
-                config.directory(self),
-                this::status,
-                replica,
-                replicaExecutor.loop(),
-                store.syncTimes(),
-                connections.answers(),
-                dispatcher.logins(),
-                encryption.certificates()),
-            this::onClosedPort);
-  }
-
-  /// Gives up a damaged database if the cluster can spare this server. Otherwise the rest of it is
-  /// better than none.
-  private void onReadFailure(DiskFailedException failure) {
-    if (views.current().failuresTolerated() > 0 && DatabaseFile.condemnIfDamaged(failure)) {
-      exit.complete(RESTART);
-    }
-  }
-
-  /// Waits until the database has what was committed before this start, or the replica thread makes
-  /// no progress with that.
-  private void awaitRecovery(long committed) {
-    long applied = -1;
-    while (applied != store.reads().appliedId()
-        && EntryId.indexOf(store.reads().appliedId()) < committed) {
-      applied = store.reads().appliedId();
-      try {
-        consistency.awaitIndex(committed, ReadConsistency.CATCH_UP);
-        return;
-      } catch (RequestRefused e) {
-        log.info("applying the log: at entry {} of {}", EntryId.indexOf(applied), committed);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-    }
-  }
-
-  /// Opens the further ports and starts the jobs of a server that has its database.
-  private void startServices(ClientPorts ports) throws IOException {
-    FileDownloads downloads = new FileDownloads(dispatcher.fileLinks(), files);
-    webPort =
-        WebPort.open(config, own, views, hosts, ports, dispatcher, downloads, this::onClosedPort);
-    ircPort = IrcPort.open(config, own, VERSION, this::open, this::onClosedPort);
-    ServerAddresses.adopt(own, views.current().membership(), this::change);
-    purge = Optional.of(WorkerThread.start("purge", messagePurge));
-    push = Optional.of(WorkerThread.start("push", pushSender));
-    acme = acmeOrders.map(orders -> WorkerThread.start("acme", orders));
-  }
-
-  /// An optional port cannot be opened: the server goes on without it, with a warning.
-  private void onClosedPort(String why) {
-    log.warn(why);
-    closedPorts.add("server " + self + ": " + why);
-  }
-
-  private ClientPorts.Protocol json() {
-    return new ClientPorts.Protocol(
-        ClientCodec.LINE_BYTES_MAX,
-        channel ->
-            new JsonConnection(dispatcher, channel, JsonFormat.LINES, ClientCodec.LINE_BYTES_MAX),
-        refusal -> JsonFormat.LINES.answer(Optional.empty(), refusal));
+    gateways.openMetrics(
+        services, node, VERSION, this::status, watchdog::isBusy, encryption.certificates());
   }
 
   /// Opens a port for a further protocol on this server's address, and returns its number.
@@ -618,10 +281,7 @@ public final class Server implements AutoCloseable {
   /// @param port 0: any free one
   /// @param protocol makes the protocol for the chat of this server
   int open(int port, Function<ChatService, ClientPorts.Protocol> protocol) throws IOException {
-    return clientPorts
-        .orElseThrow()
-        .open(own.host(), port, false, protocol.apply(dispatcher))
-        .port();
+    return gateways.open(port, protocol.apply(services.chat()));
   }
 
   /// Warnings about this server, for STATUS.
@@ -629,65 +289,56 @@ public final class Server implements AutoCloseable {
     return Stream.of(
             encryption.warnings(),
             acmeOrders.flatMap(orders -> orders.warning()).stream().toList(),
-            pushSender.warning().stream().toList(),
-            backups.warnings(views.current()),
-            files.warnings(),
-            closedPorts)
+            backups.warnings(views().current()),
+            services.warnings(),
+            gateways.warnings())
         .flatMap(List::stream)
         .toList();
   }
 
   private OkPayload.Status status() {
-    return views.shown().status(warnings());
+    return views().shown().status(warnings());
   }
 
   /// Whether it knows a primary and has everything that the cluster has committed.
   public boolean isServing() {
     OkPayload.Status status = status();
     return status.primary().isPresent()
-        && status.row(self).map(own -> own.lagMs() == 0 && own.appliedIndex() > 0).orElse(false);
+        && status
+            .row(own.id())
+            .map(row -> row.lagMs() == 0 && row.appliedIndex() > 0)
+            .orElse(false);
   }
 
   /// The comparisons of all rows that this server has led.
   public Scrubber.Counts scrubs() {
-    return scrubber.counts();
+    return node.scrubs();
   }
 
   /// Where browsers reach this server, if they do.
   public Optional<String> web() {
-    return webPort.flatMap(WebPort::url);
+    return gateways.web();
   }
 
   /// The address of the metrics, if they are served.
   public Optional<URI> metrics() {
-    return httpPort.map(http -> http.address("/metrics"));
+    return gateways.metrics();
   }
 
   /// Submits a membership change to the current primary. Completes within about ten seconds, or
   /// never if this server stops.
   public CompletableFuture<ChangeResult> change(MemberChange change) {
-    return replicaExecutor.change((driver, result) -> driver.changeMembers(change, result));
+    return node.changeMembers(change);
   }
 
   // ---- shutdown
 
   /// Shuts down in order: takes leave of the clients (`GracefulStop`), and closes.
   public void stop() {
-    log.info("server {} is stopping", self);
-    new GracefulStop(views, replicaExecutor, gate, connections, this::stopListening)
-        .run(exitsWith(REMOVED));
-    log.info("server {} has stopped", self);
+    log.info("server {} is stopping", own.id());
+    new GracefulStop(node, clients, gateways).run(host.exitsWith(REMOVED));
+    log.info("server {} has stopped", own.id());
     close();
-  }
-
-  private void stopListening() {
-    webPort.ifPresent(WebPort::close);
-    clientPorts.ifPresent(ClientPorts::stopListening);
-    httpPort.ifPresent(HttpPort::close);
-  }
-
-  private boolean exitsWith(int status) {
-    return exit.isDone() && !exit.isCompletedExceptionally() && exit.join() == status;
   }
 
   /// Stops immediately, but closes the store properly if possible.
@@ -696,134 +347,27 @@ public final class Server implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    stopListening();
+    gateways.stopListening();
     watchdog.close();
-    purge.ifPresent(Workers.Worker::end);
-    push.ifPresent(Workers.Worker::end);
     acme.ifPresent(Workers.Worker::end);
-    files.close();
-    try {
-      if (!replicaExecutor.stop(REPLICA_END_MAX)) {
-        // Only the replica thread may use the store. Its writes are in the log.
-        log.error(
-            "the replica thread has not stopped within {} s, probably because the disk does not"
-                + " respond: halting the process",
-            REPLICA_END_MAX.toSeconds());
-        ProcessEnd.halt(1);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    clientPorts.ifPresent(ClientPorts::close);
+    services.stop();
+    node.stop();
+    gateways.close();
     encryption.close();
     // Their threads read the store, so they must end before it is closed.
-    Duration readersMax = exitsWith(RESTART) ? READERS_END_ANEW_MAX : READERS_END_MAX;
-    admin.close(readersMax);
-    replica.snapshots().close(readersMax);
-    scrubber.close(readersMax);
+    Duration readersMax = host.exitsWith(RESTART) ? READERS_END_ANEW_MAX : READERS_END_MAX;
+    services.close(readersMax);
+    node.close(readersMax);
     backups.close(readersMax);
-    links.close();
-    hasher.close();
+    peers.close();
     store.close();
-    exit.complete(0);
+    host.onClosed();
   }
 
   /// Waits for the exit status: 0 after `stop`. Two statuses ask the caller to close this server,
   /// which still runs: `RESTART`, to start it again with a received snapshot; `REMOVED`, for good,
   /// because the cluster refuses it or no member has a database.
   public int awaitExit() throws InterruptedException {
-    try {
-      return exit.get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the server failed", e.getCause());
-    }
-  }
-
-  /// This process, as the replica sees it.
-  private final class ProcessHost implements Host {
-    private final InstantSource wallClock;
-    private final RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
-    private final ServerStatsProbe stats =
-        new ServerStatsProbe(
-            config.directory(self), backups::last, Server.this::web, () -> ircPort);
-
-    ProcessHost(InstantSource wallClock) {
-      this.wallClock = wallClock;
-    }
-
-    @Override
-    public InstantSource wallClock() {
-      return wallClock;
-    }
-
-    @Override
-    public LongSupplier nanoTime() {
-      return System::nanoTime;
-    }
-
-    @Override
-    public RandomGenerator random() {
-      return random;
-    }
-
-    @Override
-    public RandomGenerator secrets() {
-      return new SecureRandom();
-    }
-
-    @Override
-    public String newClusterId() {
-      return ownSalt.text();
-    }
-
-    @Override
-    public Worker start(String name, Work work) {
-      return WorkerThread.start(name, work);
-    }
-
-    @Override
-    public int connections() {
-      return connections.size();
-    }
-
-    @Override
-    public ServerStats stats() {
-      return stats.now();
-    }
-
-    @Override
-    public Optional<String> page(Member member) {
-      return config.page(member);
-    }
-
-    @Override
-    public List<String> warnings() {
-      return Server.this.warnings();
-    }
-
-    @Override
-    public void restart() {
-      exit.complete(RESTART);
-    }
-
-    @Override
-    public void onDatabaseLost() {
-      if (exit.complete(REMOVED)) {
-        log.error(
-            "this server must stop: it has lost its database, and no other server has one that fits the log. Put the newest backup{} in the place of holdfast.db in {}; if you just did, it is older than the log: run `restore` with it",
-            config.backups().map(schedule -> " in " + schedule.folder()).orElse(""),
-            config.directory(self));
-      }
-    }
-
-    @Override
-    public void onRefused(PeerLinks.Refusal refusal) {
-      if (exit.complete(REMOVED)) {
-        log.error("this server must stop: {}", refusal.sentence());
-        if (refusal.code().equals(PeerLinks.Refusal.REMOVED)) {
-          RemovalNote.write(config.directory(self), refusal.sentence());
-        }
-      }
-    }
+    return host.awaitExit();
   }
 }

@@ -3,14 +3,13 @@ package holdfast.server;
 import holdfast.api.ErrorCode;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.ReplicaHeartbeat;
-import holdfast.service.request.RequestGate;
 import holdfast.session.ClientConnections;
+import holdfast.session.Clients;
+import holdfast.session.RequestGate;
 import holdfast.util.Durations;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,31 +31,19 @@ final class Watchdog implements AutoCloseable {
   private final ClusterViews views;
   private final RequestGate gate;
   private final ClientConnections connections;
-  private final Consumer<Boolean> onAvoided;
-  private final BooleanSupplier clientThreads;
+  private final Gateways gateways;
   private volatile boolean isBusy;
   private final int timeoutLooks;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
 
-  /// @param connections all client connections; safe to iterate
-  /// @param onAvoided told after each check whether clients are sent away; must not block
-  /// @param clientThreads whether they get on with their work; asked at each check
   /// @param requestTimeout a request without an answer after this time closes its connection
-  Watchdog(
-      ReplicaHeartbeat heartbeat,
-      ClusterViews views,
-      RequestGate gate,
-      ClientConnections connections,
-      Consumer<Boolean> onAvoided,
-      BooleanSupplier clientThreads,
-      Duration requestTimeout) {
-    this.onAvoided = onAvoided;
-    this.clientThreads = clientThreads;
-    this.heartbeat = heartbeat;
+  Watchdog(ClusterViews views, Clients clients, Gateways gateways, Duration requestTimeout) {
+    this.heartbeat = views.heartbeat();
     this.views = views;
-    this.gate = gate;
-    this.connections = connections;
+    this.gate = clients.gate();
+    this.connections = clients.connections();
+    this.gateways = gateways;
     this.timeoutLooks = Math.max(1, Math.toIntExact(requestTimeout.dividedBy(INTERVAL)));
     this.thread = Thread.ofPlatform().name("watchdog").daemon().unstarted(this::run);
   }
@@ -77,7 +64,7 @@ final class Watchdog implements AutoCloseable {
     int looks = 0;
     boolean sentAway = false;
     while (!isClosedAfter(INTERVAL)) {
-      isBusy = !clientThreads.getAsBoolean();
+      isBusy = !gateways.isResponsive();
       long now = heartbeat.lastPass();
       looks = now == pass ? looks + 1 : 0;
       pass = now;
@@ -103,7 +90,7 @@ final class Watchdog implements AutoCloseable {
             connection.askToLeave("this server cannot use its disk; use another server"));
       }
       sentAway = avoided;
-      onAvoided.accept(avoided);
+      gateways.setAvoided(avoided);
       if (looks >= timeoutLooks) {
         closeWaiting();
       }

@@ -1,10 +1,8 @@
 package holdfast.server;
 
-import holdfast.api.service.ChatService;
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
 import holdfast.gateway.web.FileDownloads;
-import holdfast.gateway.web.HostCheck;
 import holdfast.gateway.web.WebConnection;
 import holdfast.gateway.web.WebInput;
 import holdfast.gateway.web.WebOrigins;
@@ -13,6 +11,7 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
+import holdfast.service.Services;
 import holdfast.transport.Listener;
 import holdfast.transport.tls.TlsPort;
 import holdfast.wire.ClientCodec;
@@ -52,10 +51,8 @@ final class WebPort implements AutoCloseable {
       ServerConfig config,
       Member own,
       ClusterViews views,
-      HostCheck hosts,
       ClientPorts ports,
-      ChatService chat,
-      FileDownloads downloads,
+      Services services,
       HttpAddress address)
       throws IOException {
     this.own = own;
@@ -63,10 +60,10 @@ final class WebPort implements AutoCloseable {
     this.address = address;
     this.site =
         new WebSite(
-            chat,
-            Optional.of(downloads),
+            services.chat(),
+            Optional.of(new FileDownloads(services.fileLinks(), services.files())),
             ClientCodec.LINE_BYTES_MAX,
-            hosts,
+            new ServerHosts(config, views).check(),
             new WebOrigins(() -> addresses(views), config.web().url().stream().toList(), this::url),
             () -> {
               ClusterView view = views.shown();
@@ -115,10 +112,8 @@ final class WebPort implements AutoCloseable {
       ServerConfig config,
       Member own,
       ClusterViews views,
-      HostCheck hosts,
       ClientPorts ports,
-      ChatService chat,
-      FileDownloads downloads,
+      Services services,
       Consumer<String> onFault) {
     if (config.web().address().isEmpty()) {
       return Optional.empty();
@@ -131,7 +126,7 @@ final class WebPort implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      WebPort opened = new WebPort(config, own, views, hosts, ports, chat, downloads, address);
+      WebPort opened = new WebPort(config, own, views, ports, services, address);
       log.info("web page at {}", opened.localUrl());
       return Optional.of(opened);
     } catch (IOException e) {

@@ -1,5 +1,5 @@
-/// Starts and stops a server. [Server] opens the data directory and the ports, creates the parts
-/// and connects them; `docs/DESIGN.md` lists the threads.
+/// Starts and stops a server. [Server] opens the data directory and connects the subjects:
+/// `Clients`, `Node`, `Services`, [Gateways] and [LinkedPeers]. `docs/DESIGN.md` lists the threads.
 ///
 /// A request travels from `gateway` (a protocol becomes requests) through `service` (requests
 /// become commands and answers) to `node` (the replica thread). `session` knows who is connected.

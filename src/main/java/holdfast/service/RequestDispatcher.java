@@ -12,41 +12,28 @@ import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Registration;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
-import holdfast.node.status.ClusterView;
-import holdfast.node.status.ClusterViews;
 import holdfast.service.admin.AdminHandler;
 import holdfast.service.files.FileService;
 import holdfast.service.login.AccountWrites;
 import holdfast.service.login.LoginHandler;
 import holdfast.service.login.LoginWrites;
-import holdfast.service.login.PasswordHasher;
 import holdfast.service.push.WebPush;
-import holdfast.service.read.PageBudget;
-import holdfast.service.read.Queries;
 import holdfast.service.read.ReadHandler;
 import holdfast.service.request.NameResolver;
-import holdfast.service.request.RequestGate;
-import holdfast.service.token.FileLinks;
 import holdfast.service.webhook.WebhookPosts;
 import holdfast.service.write.WriteCommands;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
-import holdfast.session.ClientConnections;
+import holdfast.session.Clients;
 import holdfast.session.Login;
-import holdfast.session.NameCache;
-import holdfast.session.Presence;
+import holdfast.session.RequestGate;
 import holdfast.session.Responder;
-import holdfast.session.ResultCounts;
-import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
-import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -56,27 +43,15 @@ import org.slf4j.LoggerFactory;
 /// The chat service of this server. Passes each request to its handler: reads are answered from
 /// this server's copy (`ReadHandler`), writes go through the replica thread (`WriteHandler`).
 /// Thread-safe.
-public final class RequestDispatcher implements ChatService {
-  private static final int PROTOCOL = 1;
-
-  private static final String HELP =
-      """
-      One JSON object per line. Try: {"type":"REGISTER","payload":{"username":"alice","password":"at least 8 characters"}} \
-      then {"type":"LOGIN","payload":{"username":"alice","password":"..."}} \
-      then {"type":"SEND","request_id":"1","payload":{"to":"@bob","text":"hi"}} \
-      and {"type":"HISTORY","payload":{"conversation":"@bob"}}. Bare words: PING STATUS HELP QUIT. Requests:\
-      """;
-
+final class RequestDispatcher implements ChatService {
   private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
 
-  private final Settings settings;
-  private final ClientConnections connections;
+  private final ServerInfo info;
+  private final Clients clients;
   private final RequestGate gate;
   private final RateLimits limits;
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
-  private final ClusterViews views;
-  private final Supplier<List<String>> ownWarnings;
   private final LoginHandler loginHandler;
   private final NameResolver names;
   private final ReadHandler readHandler;
@@ -88,77 +63,36 @@ public final class RequestDispatcher implements ChatService {
   private final AdminHandler admin;
   private final FileService files;
 
-  /// Settings of the request handlers.
-  ///
-  /// @param requestTypes listed by HELP
-  public record Settings(String clusterName, String serverId, String requestTypes) {}
-
-  /// @param ownWarnings this server's warnings for STATUS, in addition to those about the cluster
-  public RequestDispatcher(
-      Settings settings,
-      ClientConnections connections,
-      RequestGate gate,
-      Reads reads,
-      ReplicaExecutor replicaExecutor,
-      ReadConsistency consistency,
-      ClusterViews views,
-      NameCache nameCache,
-      Presence presence,
-      Supplier<List<String>> ownWarnings,
-      PasswordHasher hasher,
-      DiskBudget diskBudget,
-      WebPush webPush,
+  /// Creates the handlers that have no thread or file of their own, and is given the others.
+  RequestDispatcher(
+      ServerInfo info,
+      Node node,
+      Clients clients,
       LoginHandler loginHandler,
       AdminHandler admin,
-      FileService files) {
-    this.connections = connections;
-    this.gate = gate;
+      FileService files,
+      WebPush webPush) {
+    this.info = info;
+    this.clients = clients;
+    this.gate = clients.gate();
+    this.limits = clients.limits();
+    this.replicaExecutor = node.executor();
+    this.consistency = node.consistency();
+    this.loginHandler = loginHandler;
     this.admin = admin;
     this.files = files;
-    this.settings = settings;
-    this.limits = new RateLimits();
-    this.replicaExecutor = replicaExecutor;
-    this.consistency = consistency;
-    this.views = views;
-    this.ownWarnings = ownWarnings;
-    this.loginHandler = loginHandler;
-    this.names = new NameResolver(nameCache, reads);
-    Queries queries = new Queries(reads, nameCache, names, presence, PageBudget.ofFrame());
-    this.readHandler =
-        new ReadHandler(
-            gate, limits, consistency, loginHandler, queries, webPush, nameCache::isGuest);
-    this.writeHandler =
-        new WriteHandler(gate, diskBudget, replicaExecutor, consistency, loginHandler::token);
-    this.loginWrites =
-        new LoginWrites(loginHandler, writeHandler, limits, diskBudget, reads, presence);
-    this.accountWrites =
-        new AccountWrites(
-            gate,
-            diskBudget,
-            replicaExecutor,
-            consistency,
-            writeHandler,
-            reads,
-            loginHandler.passwords(),
-            loginHandler.registrations(),
-            webPush);
-    this.webhookPosts =
-        new WebhookPosts(
-            Integer.parseInt(settings.serverId()),
-            reads,
-            consistency,
-            writeHandler,
-            limits,
-            diskBudget,
-            presence,
-            views::time);
-    this.commands = new WriteCommands(names, nameCache, reads, files);
+    this.names = new NameResolver(clients.names(), node.reads());
+    this.commands = new WriteCommands(names, clients.names(), node.reads(), files);
+    this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
+    this.writeHandler = new WriteHandler(node, clients, loginHandler::token);
+    this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);
+    this.accountWrites = new AccountWrites(node, clients, loginHandler, writeHandler, webPush);
+    this.webhookPosts = new WebhookPosts(node, clients, writeHandler);
   }
 
   @Override
   public ChatSession open(ClientChannel channel, ClientProtocol protocol) {
-    return new ClientSession(
-        connections.open(channel, protocol, limits.allowance(channel.origin())));
+    return new ClientSession(clients.open(channel, protocol));
   }
 
   private void invitation(Responder responder, ClientRequest.Invitation request) {
@@ -192,15 +126,15 @@ public final class RequestDispatcher implements ChatService {
   private boolean dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
-      case ClientRequest.Ping _ -> responder.ok(new OkPayload.Pong(applied()));
+      case ClientRequest.Ping _ -> responder.ok(info.pong());
       case ClientRequest.Hello hello -> {
         hello.client().ifPresent(connection::setClient);
         hello.silenceMaxMs().map(Duration::ofMillis).ifPresent(connection::setSilenceMax);
-        answer(responder, this::hello);
+        answer(responder, info::hello);
       }
-      case ClientRequest.Status _ -> answer(responder, this::status);
-      case ClientRequest.Elections _ -> answer(responder, () -> views.elections().payload());
-      case ClientRequest.Help _ -> answer(responder, this::help);
+      case ClientRequest.Status _ -> answer(responder, info::status);
+      case ClientRequest.Elections _ -> answer(responder, info::elections);
+      case ClientRequest.Help _ -> answer(responder, info::help);
       case ClientRequest.Exists exists ->
           connection.run(() -> readHandler.exists(responder, exists), false);
       case ClientRequest.Invitation invitation ->
@@ -232,46 +166,11 @@ public final class RequestDispatcher implements ChatService {
     return connection.allowsMore();
   }
 
-  /// The results of all logins.
-  public ResultCounts logins() {
-    return loginHandler.results();
-  }
-
   // ---- without login
 
   /// Answers a request from memory, without blocking.
   private void answer(Responder responder, Supplier<OkPayload> answer) {
     responder.answer(() -> responder.ok(answer.get()));
-  }
-
-  private OkPayload hello() {
-    ClusterView view = views.shown();
-    return new OkPayload.Hello(
-        PROTOCOL,
-        settings.clusterName(),
-        settings.serverId(),
-        view.role().name(),
-        view.term(),
-        // Clients avoid a server that names no primary.
-        view.avoided() ? Optional.empty() : ClusterViews.name(view.primary()),
-        view.addresses(),
-        view.solo(),
-        applied(),
-        views.registration() == Registration.GUESTS,
-        Optional.of(views.registration().text()));
-  }
-
-  /// What this server has applied, for clients to send as `since`.
-  private Optional<String> applied() {
-    return consistency.appliedIndexToken();
-  }
-
-  private OkPayload status() {
-    return views.shown().status(ownWarnings.get());
-  }
-
-  private OkPayload help() {
-    return new OkPayload.HelpText(HELP + " " + settings.requestTypes());
   }
 
   private void login(Responder responder, ClientRequest.Login request) {
@@ -289,11 +188,6 @@ public final class RequestDispatcher implements ChatService {
   }
 
   // ---- with login
-
-  /// Signs and verifies the links to files.
-  public FileLinks fileLinks() {
-    return loginHandler.fileLinks();
-  }
 
   /// Stores a piece in the order of the connection's requests. The wait for the other servers
   /// happens on a thread of its own, so that it delays no message.
@@ -319,7 +213,7 @@ public final class RequestDispatcher implements ChatService {
       responder.ok(
           new OkPayload.Links(
               request.files().stream()
-                  .map(file -> new OkPayload.Link(file, fileLinks().path(login, file)))
+                  .map(file -> new OkPayload.Link(file, loginHandler.fileLinks().path(login, file)))
                   .toList()));
     });
   }
@@ -385,7 +279,7 @@ public final class RequestDispatcher implements ChatService {
 
   /// Refuses the name under which servers speak to IRC clients.
   private void checkNewName(ClientConnection connection, String username) throws RequestRefused {
-    if (username.equals(NameSyntax.fold(settings.clusterName()))) {
+    if (username.equals(NameSyntax.fold(info.clusterName()))) {
       throw new RequestRefused(
           ErrorCode.USERNAME_TAKEN, username + " is the name of this chat; choose another name");
     }
@@ -442,11 +336,9 @@ public final class RequestDispatcher implements ChatService {
 
     @Override
     public Optional<String> fileLink(String file) {
-      return views.current().addresses().stream()
-          .sorted(Comparator.comparing(server -> !server.serverId().equals(settings.serverId())))
-          .flatMap(server -> server.web().stream())
-          .findFirst()
-          .flatMap(web -> connection.login().map(login -> web + fileLinks().path(login, file)));
+      return info.page()
+          .flatMap(web ->
+              connection.login().map(login -> web + loginHandler.fileLinks().path(login, file)));
     }
 
     @Override
@@ -475,7 +367,7 @@ public final class RequestDispatcher implements ChatService {
         sessions.logOut(connection);
         driver.pendingWrites().drop(connection.session());
       });
-      connections.onClosed(connection);
+      clients.connections().onClosed(connection);
     }
   }
 }

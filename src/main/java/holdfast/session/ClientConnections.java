@@ -16,11 +16,11 @@ public final class ClientConnections {
   private final FlushQueue flushQueue;
   private final ResultCounts answers = new ResultCounts();
 
-  public ClientConnections(FlushQueue flushQueue) {
+  ClientConnections(FlushQueue flushQueue) {
     this.flushQueue = flushQueue;
   }
 
-  public ClientConnection open(
+  ClientConnection open(
       ClientChannel channel, ClientProtocol protocol, RateLimits.Allowance allowance) {
     ClientConnection connection =
         new ClientConnection(

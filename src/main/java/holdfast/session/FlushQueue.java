@@ -6,7 +6,7 @@ import java.util.List;
 /// Connections with frames that the replica thread has queued since its last flush. It writes to a
 /// few sockets itself, which saves waking an I/O thread before a reply leaves. If there are many,
 /// the I/O threads write, and the replica thread continues with the next batch.
-public final class FlushQueue {
+final class FlushQueue {
   /// Up to this many connections, the replica thread writes to the sockets itself.
   private static final int DIRECT_WRITES_MAX = 8;
 
@@ -17,7 +17,7 @@ public final class FlushQueue {
   private long visibleId;
 
   /// Makes the calling thread the replica thread.
-  public void begin() {
+  void begin() {
     replicaThread = Thread.currentThread();
   }
 
@@ -36,12 +36,12 @@ public final class FlushQueue {
   }
 
   /// Replica thread: frames queued from now on may reveal the effects of all commands up to `id`.
-  public void setVisible(long id) {
+  void setVisible(long id) {
     visibleId = id;
   }
 
   /// Replica thread: sends the frames it has queued. Never blocks.
-  public void flush() {
+  void flush() {
     boolean here = waiting.size() <= DIRECT_WRITES_MAX;
     for (ClientConnection connection : waiting) {
       connection.flush(visibleId, here);

@@ -13,6 +13,8 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Webhook;
 import holdfast.replication.log.ServerId;
 import holdfast.session.limits.DiskBudget;
+import holdfast.storage.Reads;
+import holdfast.storage.SqliteStore;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /// Logs connections in and out on this server, and maintains what depends on it: pushed events,
@@ -69,27 +72,37 @@ public final class SessionRegistry implements LocalClients {
   private long sessionsLoggedNanos = System.nanoTime();
   private Optional<ServerEvent.Cluster> lastClusterEvent = Optional.empty();
 
+  /// @param replicaThread runs tasks on the replica thread, and loses none
   public SessionRegistry(
-      ServerId self,
-      ChatState state,
-      EventPublisher publisher,
-      Presence presence,
-      Peers peers,
-      CatchUp catchUp,
-      PresenceNotifier notifier,
-      FlushQueue flushQueue,
-      DiskBudget diskBudget) {
+      ServerId self, SqliteStore store, Peers peers, Clients clients, Executor replicaThread) {
+    Reads reads = store.reads();
     this.self = self;
-    this.state = state;
-    this.publisher = publisher;
-    this.presence = presence;
+    this.state = store.chat();
     this.peers = peers;
-    this.catchUp = catchUp;
-    this.notifier = notifier;
-    this.flushQueue = flushQueue;
-    this.diskBudget = diskBudget;
+    this.presence = clients.presence();
+    this.flushQueue = clients.flushQueue();
+    this.diskBudget = clients.diskBudget();
+    this.publisher =
+        new EventPublisher(state, clients.names(), store.appliedId(), reads::clusterId);
+    this.catchUp =
+        new CatchUp(
+            reads,
+            clients.names(),
+            (connection, epoch, position) ->
+                replicaThread.execute(() -> caughtUp(connection, epoch, position)));
+    this.notifier =
+        new PresenceNotifier(
+            reads,
+            clients.names(),
+            presence,
+            found -> replicaThread.execute(() -> pushPresence(found)));
     this.guests = new GuestRegistry(state, presence);
     this.typingNotifier = new TypingNotifier(publisher, peers, linked);
+  }
+
+  /// Makes the calling thread the replica thread, whose frames wait for the next `flush`.
+  public void bindToCurrentThread() {
+    flushQueue.begin();
   }
 
   public TypingNotifier typingNotifier() {
@@ -177,7 +190,7 @@ public final class SessionRegistry implements LocalClients {
   }
 
   /// `CatchUp` has sent every event up to `position`.
-  public void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
+  private void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
     if (connection.epoch() == epoch && connection.login().isPresent()) {
       connection.sentUpTo(position);
       advance(connection);
@@ -373,7 +386,7 @@ public final class SessionRegistry implements LocalClients {
   }
 
   /// Pushes presence and profile notifications to clients of this server.
-  public void pushPresence(List<PresenceNotifier.Notification> found) {
+  private void pushPresence(List<PresenceNotifier.Notification> found) {
     for (PresenceNotifier.Notification notification : found) {
       Set<ClientConnection> told =
           publisher.watchersOf(notification.account(), notification.username());

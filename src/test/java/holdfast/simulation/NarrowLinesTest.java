@@ -2,6 +2,7 @@ package holdfast.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.replication.ReplicaSettings;
 import java.util.Optional;
 import java.util.Set;

@@ -3,8 +3,7 @@ package holdfast.gateway.metrics;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
-import holdfast.node.ReplicaDriver;
-import holdfast.node.ReplicaLoop;
+import holdfast.node.NodeMetrics;
 import holdfast.replication.log.ServerId;
 import holdfast.session.ResultCounts;
 import holdfast.transport.tls.ServerCertificates;
@@ -43,16 +42,13 @@ public final class ServerMetrics {
   ///
   /// @param directory on the disk that is measured
   /// @param status the payload of STATUS
-  /// @param syncTimes how long syncs of the log take
   /// @param certificates empty: nothing is encrypted
   public record Sources(
       ServerId self,
       String version,
       Path directory,
       Supplier<OkPayload.Status> status,
-      ReplicaDriver replica,
-      ReplicaLoop loop,
-      LatencyHistogram syncTimes,
+      NodeMetrics node,
       ResultCounts replies,
       ResultCounts logins,
       Optional<ServerCertificates> certificates) {
@@ -120,7 +116,7 @@ public final class ServerMetrics {
         to,
         "holdfast_primary_changes_total",
         "Elections of a primary that this server noticed since its start",
-        value -> value.add(from.replica().views().primaryChanges()));
+        value -> value.add(from.node().primaryChanges()));
     gauge(
         to,
         "holdfast_failures_tolerated",
@@ -161,17 +157,14 @@ public final class ServerMetrics {
         to,
         "holdfast_databases_differing",
         "On the primary: members whose database differs from its own",
-        value -> value.add(from.replica().snapshots().differing()));
+        value -> value.add(from.node().differing()));
   }
 
   private void clockOffsets(Values value) {
     if (from.isPrimary()) {
-      for (ServerId voter : from.replica().views().current().membership().voters()) {
-        from.replica()
-            .clock()
-            .offsetMs(voter)
-            .ifPresent(ms -> value.add(ms / MS_A_SECOND, voter.toString()));
-      }
+      from.node()
+          .clockOffsetsMs()
+          .forEach((voter, ms) -> value.add(ms / MS_A_SECOND, voter.toString()));
     }
   }
 
@@ -180,27 +173,27 @@ public final class ServerMetrics {
         to,
         "holdfast_write_seconds",
         "Time of a client's write from its arrival to its reply",
-        from.replica().pendingWrites().writeTimes());
+        from.node().writeTimes());
     histogram(
         to,
         "holdfast_write_queue_seconds",
         "Time of a client's write from its arrival until it is proposed or forwarded to the primary",
-        from.replica().pendingWrites().queueTimes());
+        from.node().queueTimes());
     histogram(
         to,
         "holdfast_log_sync_seconds",
         "Time to write entries of the log to this server's disk",
-        from.syncTimes());
+        from.node().syncTimes());
     histogram(
         to,
         "holdfast_log_commit_seconds",
         "On the primary: time from appending entries until a quorum has them on disk",
-        from.loop().commitTimes());
+        from.node().commitTimes());
     histogram(
         to,
         "holdfast_log_apply_seconds",
         "Time to apply a batch of committed entries to the database",
-        from.loop().applyTimes());
+        from.node().applyTimes());
     gauge(
         to,
         "holdfast_log_applied_index",

@@ -2,6 +2,7 @@ package holdfast.node.status;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.replication.Role;
 import holdfast.replication.log.JointMembership;
@@ -91,6 +92,15 @@ public record ClusterView(
 
   private static Optional<String> joined(List<String> warnings) {
     return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", warnings));
+  }
+
+  /// Free bytes on the fullest disk of a server; 0: not known.
+  public long diskFreeMin() {
+    return servers.stream()
+        .flatMap(server -> server.vitals().stream())
+        .mapToLong(ServerStats::diskFree)
+        .min()
+        .orElse(0);
   }
 
   public List<ServerAddress> addresses() {

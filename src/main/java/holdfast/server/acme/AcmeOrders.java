@@ -7,6 +7,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ServerConfig;
+import holdfast.node.Node;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterViews;
@@ -74,18 +75,13 @@ public final class AcmeOrders implements Workers.Work {
   private volatile Optional<String> warning = Optional.empty();
 
   public AcmeOrders(
-      ServerConfig config,
-      ServerKeys keys,
-      ServerCertificates certificates,
-      Reads reads,
-      ClusterViews views,
-      ReplicaExecutor replica) {
+      ServerConfig config, ServerKeys keys, ServerCertificates certificates, Node node) {
     this.config = config;
     this.keys = keys;
     this.certificates = certificates;
-    this.reads = reads;
-    this.views = views;
-    this.replica = replica;
+    this.reads = node.reads();
+    this.views = node.views();
+    this.replica = node.executor();
     certificates.prove(this::proof);
   }
 

@@ -3,6 +3,7 @@ package holdfast.server.keys;
 import holdfast.config.ClusterSecret;
 import holdfast.config.OperatorKey;
 import holdfast.replication.log.ServerId;
+import holdfast.service.ServiceKeys;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.ClusterAuthority;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 /// replicated state. Until this server has that, it uses a random one of its own: whoever connects
 /// is told, so that two servers need not agree on one before they have talked. The founder's
 /// becomes the cluster's, and all others have computed the keys for it by then. Thread-safe.
-public final class ServerKeys {
+public final class ServerKeys implements ServiceKeys {
   /// Bytes queued for one peer; beyond, the link is closed. Greater than the core's replication
   /// window, so that the window slows a slow backup down first.
   private static final long PEER_QUEUE_BYTES_MAX = 48L << 20;
@@ -47,11 +48,12 @@ public final class ServerKeys {
     return clusterSalt.get().map(KeySalt::ofCluster).orElse(own);
   }
 
+  @Override
   public byte[] key(ClusterSecret.Use use) {
     return secret.key(use, salt().text());
   }
 
-  /// One for each valid secret, the newest first.
+  @Override
   public List<byte[]> keys(ClusterSecret.Use use) {
     return keys(use, salt());
   }
@@ -73,6 +75,7 @@ public final class ServerKeys {
         .toList();
   }
 
+  @Override
   public List<OperatorKey> forOperators() {
     String salt = salt().text();
     return secret.valid().stream().map(each -> new OperatorKey(each, salt)).toList();

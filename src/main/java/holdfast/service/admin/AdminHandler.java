@@ -7,6 +7,7 @@ import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRefused;
 import holdfast.config.OperatorKey;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaExecutor;
@@ -18,8 +19,7 @@ import holdfast.service.files.FileService;
 import holdfast.service.login.PasswordHasher;
 import holdfast.service.request.AuditLog;
 import holdfast.session.ClientConnection;
-import holdfast.session.NameCache;
-import holdfast.session.Presence;
+import holdfast.session.Clients;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SqliteStore;
 import java.security.SecureRandom;
@@ -68,33 +68,31 @@ public final class AdminHandler {
 
   /// @param isShared whether servers on other machines may have the cluster's secret
   public AdminHandler(
-      ServerId self,
-      Supplier<List<OperatorKey>> keys,
-      boolean isShared,
+      Node node,
+      Clients clients,
       SqliteStore store,
-      ReplicaExecutor replicaExecutor,
-      ReadConsistency consistency,
-      ClusterViews views,
+      FileService files,
       PasswordHasher hasher,
-      NameCache nameCache,
-      Presence presence,
-      FileService files) {
-    this.self = self;
+      Supplier<List<OperatorKey>> keys,
+      boolean isShared) {
+    this.self = node.self();
     this.keys = keys;
     this.files = files;
     this.store = store;
-    this.replicaExecutor = replicaExecutor;
-    this.consistency = consistency;
-    this.views = views;
-    this.members =
-        new MemberRequests(
-            change ->
-                replicaExecutor.change((driver, result) -> driver.changeMembers(change, result)),
-            isShared);
+    this.replicaExecutor = node.executor();
+    this.consistency = node.consistency();
+    this.views = node.views();
+    this.members = new MemberRequests(node::changeMembers, isShared);
     this.backups = new BackupRequests(store, views, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
     this.users =
-        new UserRequests(replicaExecutor, consistency, store.reads(), hasher, nameCache, presence);
+        new UserRequests(
+            replicaExecutor,
+            consistency,
+            store.reads(),
+            hasher,
+            clients.names(),
+            clients.presence());
   }
 
   public OkPayload answer(ClientConnection connection, ClientRequest.Operator request)

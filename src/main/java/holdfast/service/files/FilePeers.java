@@ -62,7 +62,7 @@ final class FilePeers {
   }
 
   void send(ServerId to, PeerFrame.FileFrame frame) {
-    links.send(to, frame);
+    links.sendNow(to, frame);
   }
 
   // ---- copies
@@ -72,7 +72,7 @@ final class FilePeers {
   FileService.Copies replicate(StoredFile file, long deadlineNanos) throws InterruptedException {
     while (true) {
       for (ServerId peer : dueOffers(file)) {
-        links.send(peer, new PeerFrame.FileOffer(file));
+        links.sendNow(peer, new PeerFrame.FileOffer(file));
       }
       long leftNanos = deadlineNanos - System.nanoTime();
       await(() -> copies(file).isMajority(), Math.min(leftNanos, REPEAT_NANOS));
@@ -125,7 +125,7 @@ final class FilePeers {
     synchronized (this) {
       pieces.clear();
     }
-    links.send(source, new PeerFrame.FileAsk(file, at, length));
+    links.sendNow(source, new PeerFrame.FileAsk(file, at, length));
     await(() -> arrived(source, file, at).isPresent(), PIECE_TIMEOUT.toNanos());
     return arrived(source, file, at).filter(bytes -> bytes.length > 0);
   }
@@ -149,7 +149,7 @@ final class FilePeers {
       reports.remove(peer);
     }
     if (links.isLinked(peer)) {
-      links.send(peer, new PeerFrame.FileQuery());
+      links.sendNow(peer, new PeerFrame.FileQuery());
       await(() -> reports.containsKey(peer), PIECE_TIMEOUT.toNanos());
     }
     synchronized (this) {

@@ -103,7 +103,7 @@ public final class FileService {
     boolean isLinked(ServerId peer);
 
     /// Sends a frame at once, if `isLinked`. Never blocks.
-    void send(ServerId peer, PeerFrame.FileFrame frame);
+    void sendNow(ServerId peer, PeerFrame.FileFrame frame);
   }
 
   /// How many voters have confirmed a durable copy, and how many must.

@@ -14,13 +14,15 @@ import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.service.push.WebPush;
-import holdfast.service.request.RequestGate;
 import holdfast.service.write.WriteFuture;
 import holdfast.service.write.WriteHandler;
+import holdfast.session.Clients;
 import holdfast.session.Login;
+import holdfast.session.RequestGate;
 import holdfast.session.Responder;
 import holdfast.session.limits.DiskBudget;
 import holdfast.storage.Reads;
@@ -43,24 +45,16 @@ public final class AccountWrites {
   private final WebPush webPush;
 
   public AccountWrites(
-      RequestGate gate,
-      DiskBudget diskBudget,
-      ReplicaExecutor replicaExecutor,
-      ReadConsistency consistency,
-      WriteHandler writeHandler,
-      Reads reads,
-      PasswordVerifier passwords,
-      RegistrationGate registrations,
-      WebPush webPush) {
+      Node node, Clients clients, LoginHandler logins, WriteHandler writeHandler, WebPush webPush) {
     this.webPush = webPush;
-    this.gate = gate;
-    this.diskBudget = diskBudget;
-    this.replicaExecutor = replicaExecutor;
-    this.consistency = consistency;
+    this.gate = clients.gate();
+    this.diskBudget = clients.diskBudget();
+    this.replicaExecutor = node.executor();
+    this.consistency = node.consistency();
     this.writeHandler = writeHandler;
-    this.reads = reads;
-    this.passwords = passwords;
-    this.registrations = registrations;
+    this.reads = node.reads();
+    this.passwords = logins.passwords();
+    this.registrations = logins.registrations();
   }
 
   /// Runs a request that changes an account, and answers it.

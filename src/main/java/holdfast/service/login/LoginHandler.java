@@ -6,6 +6,7 @@ import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.Account;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterViews;
@@ -60,18 +61,15 @@ public final class LoginHandler {
 
   /// @param tokenKeys derived from the cluster's valid secrets for tokens
   public LoginHandler(
-      Reads reads,
-      ReplicaExecutor replicaExecutor,
-      ReadConsistency consistency,
-      ClusterViews views,
+      Node node,
       PasswordHasher hasher,
       KnownAddresses known,
       Supplier<List<byte[]>> tokenKeys,
       Duration tokenLifetime) {
-    this.reads = reads;
-    this.replicaExecutor = replicaExecutor;
-    this.consistency = consistency;
-    this.views = views;
+    this.reads = node.reads();
+    this.replicaExecutor = node.executor();
+    this.consistency = node.consistency();
+    this.views = node.views();
     this.throttle = new LoginThrottle(known, System::nanoTime);
     this.passwords = new PasswordVerifier(reads, hasher, throttle);
     this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);

@@ -10,8 +10,10 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.RequestKey;
+import holdfast.node.Node;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
+import holdfast.session.Clients;
 import holdfast.session.Login;
 import holdfast.session.Presence;
 import holdfast.session.Responder;
@@ -42,18 +44,13 @@ public final class LoginWrites {
   private final Presence presence;
 
   public LoginWrites(
-      LoginHandler loginHandler,
-      WriteHandler writeHandler,
-      RateLimits limits,
-      DiskBudget diskBudget,
-      Reads reads,
-      Presence presence) {
+      Node node, Clients clients, LoginHandler loginHandler, WriteHandler writeHandler) {
     this.loginHandler = loginHandler;
     this.writeHandler = writeHandler;
-    this.limits = limits;
-    this.diskBudget = diskBudget;
-    this.reads = reads;
-    this.presence = presence;
+    this.limits = clients.limits();
+    this.diskBudget = clients.diskBudget();
+    this.reads = node.reads();
+    this.presence = clients.presence();
   }
 
   public void login(Responder responder, ClientRequest.Login request)

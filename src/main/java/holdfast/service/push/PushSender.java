@@ -7,11 +7,13 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
+import holdfast.node.Node;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.service.push.PushQueue.Delivery;
 import holdfast.service.push.PushQueue.Notification;
+import holdfast.session.Clients;
 import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
@@ -105,24 +107,17 @@ public final class PushSender implements Workers.Work {
         new Settings(WebPush::isKnownService, Duration.ofSeconds(20));
   }
 
-  /// @param propose submits a command of this server itself
+  /// @param unread see `Settings`
   public PushSender(
-      Duration unread,
-      Duration tokenLifetime,
-      WebPush webPush,
-      Reads reads,
-      NameCache names,
-      Presence presence,
-      ClusterViews views,
-      Consumer<Command> propose) {
+      Node node, Clients clients, WebPush webPush, Duration unread, Duration tokenLifetime) {
     this.unread = unread;
     this.tokenLifetime = tokenLifetime;
     this.webPush = webPush;
-    this.reads = reads;
-    this.names = names;
-    this.presence = presence;
-    this.views = views;
-    this.propose = propose;
+    this.reads = node.reads();
+    this.names = clients.names();
+    this.presence = clients.presence();
+    this.views = node.views();
+    this.propose = node.executor()::propose;
   }
 
   /// What an operator should know, for STATUS.

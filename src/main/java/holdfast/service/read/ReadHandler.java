@@ -6,13 +6,16 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.RequestHeader.ReadLevel;
 import holdfast.api.service.RequestRefused;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.service.login.LoginHandler;
 import holdfast.service.login.PasswordVerifier;
 import holdfast.service.push.WebPush;
-import holdfast.service.request.RequestGate;
+import holdfast.service.request.NameResolver;
 import holdfast.session.ClientConnection;
+import holdfast.session.Clients;
 import holdfast.session.Login;
+import holdfast.session.RequestGate;
 import holdfast.session.Responder;
 import holdfast.session.limits.RateLimits;
 import holdfast.transport.budget.FairQueue;
@@ -76,20 +79,15 @@ public final class ReadHandler {
   }
 
   public ReadHandler(
-      RequestGate gate,
-      RateLimits limits,
-      ReadConsistency consistency,
-      LoginHandler loginHandler,
-      Queries queries,
-      WebPush webPush,
-      LongPredicate isGuest) {
-    this.gate = gate;
-    this.limits = limits;
-    this.consistency = consistency;
+      Node node, Clients clients, LoginHandler loginHandler, NameResolver names, WebPush webPush) {
+    this.gate = clients.gate();
+    this.limits = clients.limits();
+    this.consistency = node.consistency();
     this.loginHandler = loginHandler;
-    this.queries = queries;
+    this.queries =
+        new Queries(node.reads(), clients.names(), names, clients.presence(), PageBudget.ofFrame());
     this.webPush = webPush;
-    this.isGuest = isGuest;
+    this.isGuest = clients.names()::isGuest;
   }
 
   /// Answers on a virtual thread of its own, so that a slow read does not delay later requests.

@@ -12,10 +12,12 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Webhook;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.service.write.WriteFuture;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
+import holdfast.session.Clients;
 import holdfast.session.Presence;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
@@ -85,24 +87,15 @@ public final class WebhookPosts {
     }
   }
 
-  /// @param time the cluster's time, ms since the epoch
-  public WebhookPosts(
-      int server,
-      Reads reads,
-      ReadConsistency consistency,
-      WriteHandler writeHandler,
-      RateLimits limits,
-      DiskBudget diskBudget,
-      Presence presence,
-      LongSupplier time) {
-    this.server = server;
-    this.reads = reads;
-    this.consistency = consistency;
+  public WebhookPosts(Node node, Clients clients, WriteHandler writeHandler) {
+    this.server = node.self().value();
+    this.reads = node.reads();
+    this.consistency = node.consistency();
     this.writeHandler = writeHandler;
-    this.limits = limits;
-    this.diskBudget = diskBudget;
-    this.presence = presence;
-    this.time = time;
+    this.limits = clients.limits();
+    this.diskBudget = clients.diskBudget();
+    this.presence = clients.presence();
+    this.time = node.views()::time;
     this.process = writeHandler.newRequestId();
   }
 

@@ -10,13 +10,15 @@ import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
+import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.service.request.AuditLog;
-import holdfast.service.request.RequestGate;
 import holdfast.session.ClientConnection;
+import holdfast.session.Clients;
 import holdfast.session.Login;
 import holdfast.session.PendingWrite;
+import holdfast.session.RequestGate;
 import holdfast.session.Responder;
 import holdfast.session.WriteReply;
 import holdfast.session.limits.DiskBudget;
@@ -64,16 +66,11 @@ public final class WriteHandler {
         throws RequestRefused;
   }
 
-  public WriteHandler(
-      RequestGate gate,
-      DiskBudget diskBudget,
-      ReplicaExecutor replicaExecutor,
-      ReadConsistency consistency,
-      TokenIssuer tokens) {
-    this.gate = gate;
-    this.diskBudget = diskBudget;
-    this.replicaExecutor = replicaExecutor;
-    this.consistency = consistency;
+  public WriteHandler(Node node, Clients clients, TokenIssuer tokens) {
+    this.gate = clients.gate();
+    this.diskBudget = clients.diskBudget();
+    this.replicaExecutor = node.executor();
+    this.consistency = node.consistency();
     this.tokens = tokens;
   }
 

@@ -2,6 +2,7 @@ package holdfast.wire.peer;
 
 import static holdfast.util.As.Form.FLAT;
 import static holdfast.util.As.Form.UNLESS_ZERO;
+
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;

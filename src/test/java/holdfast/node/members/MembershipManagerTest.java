@@ -6,6 +6,7 @@ import static holdfast.server.TestCore.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import holdfast.chat.Command;
 import holdfast.node.PeerLinkHandler;
 import holdfast.replication.Event;
@@ -44,11 +45,10 @@ final class MembershipManagerTest {
 
   private MembershipManager members(TestCore of) {
     return new MembershipManager(
-        of.replica, new NoPeers(),
+        of.replica,
+        new NoPeers(),
         new ClusterClock(ONE, InstantSource.system(), () -> now),
-        new RequestFreeze(() -> isFrozen,
-        () -> rescuedWritesWait,
-        () -> mayFreeze),
+        new RequestFreeze(() -> isFrozen, () -> rescuedWritesWait, () -> mayFreeze),
         new CommandVersions(
             ONE, CommandCodec.VERSION, () -> CommandCodec.VERSION, of.replica::membership),
         () -> now,

@@ -1,9 +1,7 @@
-package holdfast.service.request;
+package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
-import holdfast.session.ClientConnection;
-import holdfast.session.Login;
 import java.util.Optional;
 
 /// Refuses requests while the server stops or its replica thread is blocked, and requests that need

@@ -1,0 +1,160 @@
+package holdfast.server;
+
+import holdfast.api.OkPayload;
+import holdfast.api.service.ChatService;
+import holdfast.config.ServerConfig;
+import holdfast.gateway.json.JsonConnection;
+import holdfast.gateway.json.JsonFormat;
+import holdfast.gateway.metrics.HttpPort;
+import holdfast.gateway.metrics.ServerMetrics;
+import holdfast.gateway.web.HostCheck;
+import holdfast.node.Node;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.Member;
+import holdfast.service.Services;
+import holdfast.session.ClientConnections;
+import holdfast.transport.tls.ServerCertificates;
+import holdfast.wire.ClientCodec;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens and closes the ports for clients: JSON, the web page, IRC and metrics. Only the first is
+/// necessary; the server goes on without another that cannot be opened, with a warning.
+/// Thread-safe, except that one thread opens and closes it.
+final class Gateways {
+  private static final Logger log = LoggerFactory.getLogger(Gateways.class);
+
+  private final ServerConfig config;
+  private final Member own;
+  private final ClientConnections connections;
+
+  /// Why optional ports are not open, for STATUS.
+  private final List<String> closedPorts = new CopyOnWriteArrayList<>();
+
+  private volatile Optional<ClientPorts> clientPorts = Optional.empty();
+  private volatile Optional<WebPort> webPort = Optional.empty();
+  private volatile Optional<Long> ircPort = Optional.empty();
+  private Optional<HttpPort> httpPort = Optional.empty();
+
+  Gateways(ServerConfig config, Member own, ClientConnections connections) {
+    this.config = config;
+    this.own = own;
+    this.connections = connections;
+  }
+
+  /// Opens the client port, which speaks JSON. Called before any other port is opened.
+  ///
+  /// @param certificates empty: connections are not encrypted
+  void openJson(ChatService chat, Optional<ServerCertificates> certificates) throws IOException {
+    clientPorts = Optional.of(new ClientPorts(config, connections, certificates));
+    open(
+        own.clientPort(),
+        new ClientPorts.Protocol(
+            ClientCodec.LINE_BYTES_MAX,
+            channel ->
+                new JsonConnection(chat, channel, JsonFormat.LINES, ClientCodec.LINE_BYTES_MAX),
+            refusal -> JsonFormat.LINES.answer(Optional.empty(), refusal)));
+  }
+
+  /// Opens the port for browsers.
+  void openWeb(Services services, ClusterViews views) {
+    webPort =
+        WebPort.open(config, own, views, clientPorts.orElseThrow(), services, this::onClosedPort);
+  }
+
+  /// Opens the port for IRC clients.
+  void openIrc(ChatService chat, String version) {
+    ircPort =
+        IrcPort.open(
+            config,
+            own,
+            version,
+            (port, protocol) -> open(port, protocol.apply(chat)),
+            this::onClosedPort);
+  }
+
+  /// Opens the port for metrics and health checks.
+  ///
+  /// @param isBusy whether clients wait for this server's threads
+  void openMetrics(
+      Services services,
+      Node node,
+      String version,
+      Supplier<OkPayload.Status> status,
+      BooleanSupplier isBusy,
+      Optional<ServerCertificates> certificates) {
+    ServerMetrics.Sources sources =
+        new ServerMetrics.Sources(
+            own.id(),
+            version,
+            config.directory(own.id()),
+            status,
+            node.metrics(),
+            connections.answers(),
+            services.loginResults(),
+            certificates);
+    HostCheck hosts = new ServerHosts(config, node.views()).check();
+    httpPort = HttpEndpoints.open(config, own, isBusy, hosts, sources, this::onClosedPort);
+  }
+
+  /// Opens a port on this server's address, and returns its number.
+  ///
+  /// @param port 0: any free one
+  int open(int port, ClientPorts.Protocol protocol) throws IOException {
+    return clientPorts.orElseThrow().open(own.host(), port, false, protocol).port();
+  }
+
+  private void onClosedPort(String why) {
+    log.warn(why);
+    closedPorts.add("server " + own.id() + ": " + why);
+  }
+
+  /// Why optional ports are not open, for STATUS.
+  List<String> warnings() {
+    return closedPorts;
+  }
+
+  /// Where browsers reach this server, if they do.
+  Optional<String> web() {
+    return webPort.flatMap(WebPort::url);
+  }
+
+  /// The port for IRC clients, if it is open.
+  Optional<Long> ircPort() {
+    return ircPort;
+  }
+
+  /// The address of the metrics, if they are served.
+  Optional<URI> metrics() {
+    return httpPort.map(http -> http.address("/metrics"));
+  }
+
+  /// Whether the threads of client connections get on with their work.
+  boolean isResponsive() {
+    return clientPorts.map(ClientPorts::isResponsive).orElse(true);
+  }
+
+  /// Closes the web port while clients are sent to other servers, and opens it afterwards.
+  void setAvoided(boolean avoided) {
+    webPort.ifPresent(port -> port.setOpen(!avoided));
+  }
+
+  /// Accepts no more connections. Those that are open continue.
+  void stopListening() {
+    webPort.ifPresent(WebPort::close);
+    clientPorts.ifPresent(ClientPorts::stopListening);
+    httpPort.ifPresent(HttpPort::close);
+  }
+
+  /// Closes all connections.
+  void close() {
+    clientPorts.ifPresent(ClientPorts::close);
+  }
+}

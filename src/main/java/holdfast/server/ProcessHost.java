@@ -1,0 +1,152 @@
+package holdfast.server;
+
+import holdfast.api.ServerStats;
+import holdfast.config.ServerConfig;
+import holdfast.node.host.Host;
+import holdfast.node.host.WorkerThread;
+import holdfast.node.status.ServerStatsProbe;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.session.ClientConnections;
+import holdfast.transport.PeerLinks;
+import holdfast.transport.tls.KeySalt;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This process, as the node sees it: real clocks, randomness and threads, and the status with
+/// which the server ends.
+final class ProcessHost implements Host {
+  private static final Logger log = LoggerFactory.getLogger(ProcessHost.class);
+
+  private final ServerConfig config;
+  private final ServerId self;
+  private final InstantSource wallClock;
+  private final ClientConnections connections;
+  private final ServerStatsProbe stats;
+  private final Supplier<List<String>> warnings;
+  private final RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
+  private final KeySalt ownSalt = KeySalt.ofServer();
+  private final CompletableFuture<Integer> exit = new CompletableFuture<>();
+
+  /// @param warnings see `Host.warnings`
+  ProcessHost(
+      ServerConfig config,
+      ServerId self,
+      InstantSource wallClock,
+      ClientConnections connections,
+      ServerStatsProbe stats,
+      Supplier<List<String>> warnings) {
+    this.config = config;
+    this.self = self;
+    this.wallClock = wallClock;
+    this.connections = connections;
+    this.stats = stats;
+    this.warnings = warnings;
+  }
+
+  /// The salt of this server's keys until it has a cluster, and of a cluster that it founds.
+  KeySalt ownSalt() {
+    return ownSalt;
+  }
+
+  /// The server is closed: its exit status is 0, unless it has another already.
+  void onClosed() {
+    exit.complete(0);
+  }
+
+  boolean exitsWith(int status) {
+    return exit.isDone() && !exit.isCompletedExceptionally() && exit.join() == status;
+  }
+
+  int awaitExit() throws InterruptedException {
+    try {
+      return exit.get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the server failed", e.getCause());
+    }
+  }
+
+  @Override
+  public InstantSource wallClock() {
+    return wallClock;
+  }
+
+  @Override
+  public LongSupplier nanoTime() {
+    return System::nanoTime;
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public RandomGenerator secrets() {
+    return new SecureRandom();
+  }
+
+  @Override
+  public String newClusterId() {
+    return ownSalt.text();
+  }
+
+  @Override
+  public Worker start(String name, Work work) {
+    return WorkerThread.start(name, work);
+  }
+
+  @Override
+  public int connections() {
+    return connections.size();
+  }
+
+  @Override
+  public ServerStats stats() {
+    return stats.now();
+  }
+
+  @Override
+  public Optional<String> page(Member member) {
+    return config.page(member);
+  }
+
+  @Override
+  public List<String> warnings() {
+    return warnings.get();
+  }
+
+  @Override
+  public void restart() {
+    exit.complete(Server.RESTART);
+  }
+
+  @Override
+  public void onDatabaseLost() {
+    if (exit.complete(Server.REMOVED)) {
+      log.error(
+          "this server must stop: it has lost its database, and no other server has one that fits the log. Put the newest backup{} in the place of holdfast.db in {}; if you just did, it is older than the log: run `restore` with it",
+          config.backups().map(schedule -> " in " + schedule.folder()).orElse(""),
+          config.directory(self));
+    }
+  }
+
+  @Override
+  public void onRefused(PeerLinks.Refusal refusal) {
+    if (exit.complete(Server.REMOVED)) {
+      log.error("this server must stop: {}", refusal.sentence());
+      if (refusal.code().equals(PeerLinks.Refusal.REMOVED)) {
+        RemovalNote.write(config.directory(self), refusal.sentence());
+      }
+    }
+  }
+}

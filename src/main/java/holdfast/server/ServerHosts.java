@@ -1,0 +1,48 @@
+package holdfast.server;
+
+import holdfast.config.HttpAddress;
+import holdfast.config.ServerConfig;
+import holdfast.gateway.web.HostCheck;
+import holdfast.node.status.ClusterViews;
+import holdfast.replication.log.Member;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The names and addresses under which clients reach the servers. Thread-safe.
+final class ServerHosts {
+  private final ServerConfig config;
+  private final ClusterViews views;
+
+  ServerHosts(ServerConfig config, ClusterViews views) {
+    this.config = config;
+    this.views = views;
+  }
+
+  /// Names and addresses under which browsers reach the servers, the same at all of them.
+  List<String> forBrowsers() {
+    return Stream.of(
+            views.current().membership().members().stream().map(Member::host),
+            Stream.concat(config.web().url().stream(), views.current().web().values().stream())
+                .flatMap(url -> HostCheck.name(url.substring(url.lastIndexOf('/') + 1)).stream()),
+            Stream.of("localhost", "127.0.0.1", "::1"))
+        .flatMap(hosts -> hosts)
+        .map(host -> host.replaceAll("[\\[\\]]", ""))
+        .toList();
+  }
+
+  /// Accepts only HTTP requests that name one of the servers.
+  HostCheck check() {
+    return new HostCheck(this::all);
+  }
+
+  /// The hosts and URLs under which the operator has made the servers known.
+  private Stream<String> all() {
+    return Stream.of(
+            forBrowsers().stream(),
+            Stream.of(config.http(), config.web().address())
+                .flatMap(Optional::stream)
+                .map(HttpAddress::host))
+        .flatMap(hosts -> hosts);
+  }
+}

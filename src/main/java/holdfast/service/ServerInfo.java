@@ -1,0 +1,92 @@
+package holdfast.service;
+
+import holdfast.api.OkPayload;
+import holdfast.api.RequestTypes;
+import holdfast.chat.model.Registration;
+import holdfast.node.Node;
+import holdfast.node.ReadConsistency;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Answers the requests about this server and its cluster, which need no login. Answers come from
+/// memory and never block. Thread-safe.
+final class ServerInfo {
+  private static final int PROTOCOL = 1;
+
+  private static final String HELP =
+      """
+      One JSON object per line. Try: {"type":"REGISTER","payload":{"username":"alice","password":"at least 8 characters"}} \
+      then {"type":"LOGIN","payload":{"username":"alice","password":"..."}} \
+      then {"type":"SEND","request_id":"1","payload":{"to":"@bob","text":"hi"}} \
+      and {"type":"HISTORY","payload":{"conversation":"@bob"}}. Bare words: PING STATUS HELP QUIT. Requests:\
+      """;
+
+  private final String clusterName;
+  private final String serverId;
+  private final ClusterViews views;
+  private final ReadConsistency consistency;
+  private final Supplier<List<String>> ownWarnings;
+
+  /// @param ownWarnings this server's warnings for STATUS, in addition to those about the cluster
+  ServerInfo(String clusterName, Node node, Supplier<List<String>> ownWarnings) {
+    this.clusterName = clusterName;
+    this.serverId = node.self().toString();
+    this.views = node.views();
+    this.consistency = node.consistency();
+    this.ownWarnings = ownWarnings;
+  }
+
+  String clusterName() {
+    return clusterName;
+  }
+
+  OkPayload pong() {
+    return new OkPayload.Pong(applied());
+  }
+
+  OkPayload elections() {
+    return views.elections().payload();
+  }
+
+  OkPayload hello() {
+    ClusterView view = views.shown();
+    return new OkPayload.Hello(
+        PROTOCOL,
+        clusterName,
+        serverId,
+        view.role().name(),
+        view.term(),
+        // Clients avoid a server that names no primary.
+        view.avoided() ? Optional.empty() : ClusterViews.name(view.primary()),
+        view.addresses(),
+        view.solo(),
+        applied(),
+        views.registration() == Registration.GUESTS,
+        Optional.of(views.registration().text()));
+  }
+
+  /// What this server has applied, for clients to send as `since`.
+  private Optional<String> applied() {
+    return consistency.appliedIndexToken();
+  }
+
+  OkPayload status() {
+    return views.shown().status(ownWarnings.get());
+  }
+
+  OkPayload help() {
+    return new OkPayload.HelpText(HELP + " " + String.join(" ", RequestTypes.names()));
+  }
+
+  /// Where browsers reach this server, or else another one.
+  Optional<String> page() {
+    return views.current().addresses().stream()
+        .sorted(Comparator.comparing(server -> !server.serverId().equals(serverId)))
+        .flatMap(server -> server.web().stream())
+        .findFirst();
+  }
+}

@@ -1,0 +1,138 @@
+package holdfast.service;
+
+import holdfast.api.service.ChatService;
+import holdfast.chat.model.ChatLimits;
+import holdfast.config.ClusterSecret;
+import holdfast.config.ServerConfig;
+import holdfast.node.Node;
+import holdfast.node.host.WorkerThread;
+import holdfast.node.host.Workers;
+import holdfast.service.admin.AdminHandler;
+import holdfast.service.files.FileService;
+import holdfast.service.login.KnownAddresses;
+import holdfast.service.login.LoginHandler;
+import holdfast.service.login.PasswordHasher;
+import holdfast.service.purge.MessagePurge;
+import holdfast.service.push.PushSender;
+import holdfast.service.push.WebPush;
+import holdfast.service.token.FileLinks;
+import holdfast.session.Clients;
+import holdfast.session.ResultCounts;
+import holdfast.storage.SqliteStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Assembles the services of one server, and starts and ends their threads. Gateways send their
+/// requests to `chat`. Thread-safe, except that one thread starts and ends it.
+public final class Services {
+  private final PasswordHasher hasher;
+  private final FileService files;
+  private final LoginHandler logins;
+  private final AdminHandler admin;
+  private final MessagePurge purge;
+  private final PushSender push;
+  private final RequestDispatcher dispatcher;
+  private List<Workers.Worker> workers = List.of();
+
+  /// The configuration, and what tests replace.
+  ///
+  /// @param limits the same on all servers
+  /// @param hashKib the memory, and so the time, that hashing a password takes
+  public record Settings(
+      ServerConfig config,
+      InstantSource wallClock,
+      ChatLimits limits,
+      int hashKib,
+      PushSender.Settings push) {}
+
+  /// @param links carry the frames about files
+  /// @param ownWarnings all warnings about this server, for STATUS
+  public Services(
+      Settings settings,
+      ServiceKeys keys,
+      SqliteStore store,
+      Node node,
+      Clients clients,
+      FileService.Links links,
+      Supplier<List<String>> ownWarnings) {
+    ServerConfig config = settings.config();
+    Path directory = config.directory(node.self());
+    long requestAgeMs = settings.limits().requestAgeMs();
+    hasher = new PasswordHasher(settings.hashKib());
+    files =
+        new FileService(
+            new FileService.Settings(
+                node.self(),
+                directory,
+                config.filesLimitBytes(),
+                Duration.ofMillis(requestAgeMs),
+                settings.wallClock()),
+            node.reads(),
+            node.consistency(),
+            node.views(),
+            links);
+    KnownAddresses known =
+        new KnownAddresses(
+            directory.resolve("known-addresses"), () -> keys.key(ClusterSecret.Use.ADDRESSES));
+    logins =
+        new LoginHandler(
+            node, hasher, known, () -> keys.keys(ClusterSecret.Use.TOKENS), config.tokenLifetime());
+    admin =
+        new AdminHandler(
+            node, clients, store, files, hasher, keys::forOperators, config.secret().isPresent());
+    purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
+    WebPush webPush =
+        new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
+    push = new PushSender(node, clients, webPush, settings.push().unread(), config.tokenLifetime());
+    ServerInfo info = new ServerInfo(config.clusterName(), node, ownWarnings);
+    dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
+  }
+
+  /// Takes the requests of all protocols.
+  public ChatService chat() {
+    return dispatcher;
+  }
+
+  /// The files of messages.
+  public FileService files() {
+    return files;
+  }
+
+  /// Signs and verifies the links to files.
+  public FileLinks fileLinks() {
+    return logins.fileLinks();
+  }
+
+  /// The results of all logins.
+  public ResultCounts loginResults() {
+    return logins.results();
+  }
+
+  /// The services' warnings for STATUS.
+  public List<String> warnings() {
+    return Stream.concat(push.warning().stream(), files.warnings().stream()).toList();
+  }
+
+  /// Starts the background work. Only for a server that has its database.
+  public void start() throws IOException {
+    files.start();
+    workers = List.of(WorkerThread.start("purge", purge), WorkerThread.start("push", push));
+  }
+
+  /// Ends the background work, which needs the replica thread.
+  public void stop() {
+    workers.forEach(Workers.Worker::end);
+    files.close();
+  }
+
+  /// Ends the threads that serve requests. Waits for the one that reads the store.
+  public void close(Duration atMost) {
+    admin.close(atMost);
+    hasher.close();
+  }
+}

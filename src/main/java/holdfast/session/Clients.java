@@ -1,0 +1,67 @@
+package holdfast.session;
+
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.session.limits.DiskBudget;
+import holdfast.session.limits.RateLimits;
+import holdfast.storage.SqliteStore;
+import java.util.function.LongSupplier;
+
+/// This server's clients, as any thread sees them: their connections, who is online, and the limits
+/// on what they may do. Their logins belong to the replica thread (`SessionRegistry`). Thread-safe.
+public final class Clients {
+  private final FlushQueue flushQueue = new FlushQueue();
+  private final ClientConnections connections = new ClientConnections(flushQueue);
+  private final Presence presence = new Presence();
+  private final RateLimits limits = new RateLimits();
+  private final RequestGate gate;
+  private final NameCache names;
+  private final DiskBudget diskBudget;
+
+  /// @param time the cluster's time, ms since the epoch
+  /// @param diskFree free bytes on the fullest disk of a server; 0: not known
+  public Clients(SqliteStore store, LongSupplier time, LongSupplier diskFree) {
+    this.gate = new RequestGate(store.hasState());
+    this.names = new NameCache(store.reads());
+    this.diskBudget = new DiskBudget(time, diskFree);
+  }
+
+  /// Registers a new connection, with the allowance of its origin.
+  public ClientConnection open(ClientChannel channel, ClientProtocol protocol) {
+    return connections.open(channel, protocol, limits.allowance(channel.origin()));
+  }
+
+  /// The open connections of all protocols.
+  public ClientConnections connections() {
+    return connections;
+  }
+
+  /// Whether requests are accepted at all.
+  public RequestGate gate() {
+    return gate;
+  }
+
+  /// How often a client may make certain requests.
+  public RateLimits limits() {
+    return limits;
+  }
+
+  /// How much strangers may write.
+  public DiskBudget diskBudget() {
+    return diskBudget;
+  }
+
+  /// Who is online, at any server.
+  public Presence presence() {
+    return presence;
+  }
+
+  /// The names of accounts and rooms.
+  public NameCache names() {
+    return names;
+  }
+
+  FlushQueue flushQueue() {
+    return flushQueue;
+  }
+}
