@@ -103,6 +103,10 @@ final class Progress {
     return !dead && ackedRoundOf(tick);
   }
 
+  boolean isDead() {
+    return dead;
+  }
+
   /// Records at a heartbeat whether the member is in sync (`ProgressTracker.isInSync`).
   void recordInSync(long tick, boolean isInSync) {
     if (!isInSync) {

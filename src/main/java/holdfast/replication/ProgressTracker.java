@@ -166,6 +166,20 @@ final class ProgressTracker {
     return startTick < since && !progress(voter).map(p -> p.ackedRoundOf(since)).orElse(false);
   }
 
+  /// See `Replica.heldByVoters`. A new primary gives every voter an election time-out to answer.
+  long heldByVoters() {
+    boolean isNew = startTick >= now - timeout.max();
+    long held = Long.MAX_VALUE;
+    for (ServerId voter : membership().voters()) {
+      Optional<Progress> following =
+          progress(voter)
+              .filter(p -> p.state() != Progress.State.SNAPSHOT)
+              .filter(p -> answers(voter) || (isNew && !p.isDead()));
+      held = Math.min(held, following.map(Progress::match).orElse(held));
+    }
+    return held;
+  }
+
   // ---- snapshots
 
   /// See `Replica.lacking`.

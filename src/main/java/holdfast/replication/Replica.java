@@ -490,6 +490,12 @@ public final class Replica {
     return elections.state() instanceof Primary primary && primary.members().isInSync(peer);
   }
 
+  /// The last entry that every other voter holds which answers and needs no snapshot. That includes
+  /// the voters in sync. `Long.MAX_VALUE` if there is none; 0 on a server that is not primary.
+  public long heldByVoters() {
+    return elections.state() instanceof Primary primary ? primary.members().heldByVoters() : 0;
+  }
+
   /// The members that need a snapshot: this log no longer has the entries they lack, or they are of
   /// a lower timeline. The server hands in `Event.SnapshotEnded` after each. Empty on a server that
   /// is not primary.

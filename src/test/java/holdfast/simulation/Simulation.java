@@ -2,7 +2,6 @@ package holdfast.simulation;
 
 import holdfast.replication.Role;
 import holdfast.replication.log.Membership;
-import holdfast.replication.log.ServerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -192,28 +191,10 @@ final class Simulation {
                 .map(world::server)
                 .filter(chaos::isUp)
                 .toList());
-    List<ServerId> lackedBefore = primary.orElseThrow().replica().lacking();
     for (int i = 0; i < tolerated; i++) {
       world.crash(voters.remove(random.nextInt(voters.size())));
     }
-    Client prober = world.newClient();
-    boolean isDone =
-        world.agenda().runUntil(prober::registered, world.agenda().now() + PROGRESS_US);
-    if (!isDone && !world.plan().keepsWholeLog() && hasFallenOffTheLog(lackedBefore)) {
-      world.stallCopies(false);
-      isDone = world.agenda().runUntil(prober::registered, world.agenda().now() + PROGRESS_US);
-    }
-    Violation.unless(isDone, "no new client signs up after %d tolerated failures", tolerated);
-    prober.stop();
-  }
-
-  /// Whether a member needs a snapshot that did not before. These logs keep a few milliseconds of
-  /// writes, less than a voter in sync may lag; then progress waits for its copy.
-  private boolean hasFallenOffTheLog(List<ServerId> lackedBefore) {
-    return world
-        .primary()
-        .filter(now -> !lackedBefore.containsAll(now.replica().lacking()))
-        .isPresent();
+    demandProgress();
   }
 
   /// A majority is enough, whatever goes on with the others, once the log holds everybody's key

@@ -28,6 +28,7 @@ public final class LogCompaction {
   private final Store store;
   private final long keepBytes;
   private final LongSupplier appliedByAll;
+  private final LongSupplier heldByVoters;
   private final LongSupplier nanoTime;
   private final TimeToReturn timeToReturn = new TimeToReturn();
   private long pinnedIndex = Long.MAX_VALUE;
@@ -38,12 +39,18 @@ public final class LogCompaction {
   private long ageCheckNanos;
 
   /// @param appliedByAll the last log index that every member is known to have applied
+  /// @param heldByVoters the last log index that every voter holds which follows the primary
   /// @param nanoTime as `System.nanoTime`
   public LogCompaction(
-      Store store, long keepBytes, LongSupplier appliedByAll, LongSupplier nanoTime) {
+      Store store,
+      long keepBytes,
+      LongSupplier appliedByAll,
+      LongSupplier heldByVoters,
+      LongSupplier nanoTime) {
     this.store = store;
     this.keepBytes = keepBytes;
     this.appliedByAll = appliedByAll;
+    this.heldByVoters = heldByVoters;
     this.nanoTime = nanoTime;
     this.lengthCheckNanos = nanoTime.getAsLong();
     this.ageCheckNanos = lengthCheckNanos;
@@ -91,6 +98,7 @@ public final class LogCompaction {
             deleted,
             applied,
             pinnedIndex,
+            heldByVoters.getAsLong(),
             forLength ? 0 : lastOld(deleted + 1, applied),
             appliedByAll.getAsLong(),
             timeToReturn.fetchable()));

@@ -25,6 +25,7 @@ record LogCut(long upTo, Reason reason) {
   /// @param deleted the start of the log
   /// @param applied applied here, for good
   /// @param unpinned not needed by a member that is getting a snapshot
+  /// @param heldByVoters held by every voter that follows the primary
   /// @param old older than the maximum age; 0: none
   /// @param appliedByAll known to be applied by every member
   /// @param fetchable members that were away had time to fetch it
@@ -34,6 +35,7 @@ record LogCut(long upTo, Reason reason) {
       long deleted,
       long applied,
       long unpinned,
+      long heldByVoters,
       long old,
       long appliedByAll,
       long fetchable) {}
@@ -41,15 +43,23 @@ record LogCut(long upTo, Reason reason) {
   /// While a member is getting a snapshot, the log may grow to this multiple of `log.keep`.
   static final int PINNED_FACTOR = 4;
 
+  /// The log may exceed `log.keep` by this much for voters that follow the primary: a few seconds
+  /// of writing at full speed, which is more than a voter in sync lags. The next commit may need
+  /// such a voter, and must not wait for a snapshot.
+  static final long FOR_VOTERS_BYTES_MAX = 32L << 20;
+
   static LogCut of(Facts facts) {
-    if (facts.logBytes() > PINNED_FACTOR * facts.keepBytes()) {
-      return new LogCut(facts.applied(), Reason.TOO_LONG);
-    }
-    long unneeded = Math.min(facts.applied(), facts.unpinned());
     if (facts.logBytes() > facts.keepBytes()) {
-      return new LogCut(unneeded, Reason.TOO_LONG);
+      long upTo = facts.applied();
+      if (facts.logBytes() <= PINNED_FACTOR * facts.keepBytes()) {
+        upTo = Math.min(upTo, facts.unpinned());
+      }
+      if (facts.logBytes() <= facts.keepBytes() + FOR_VOTERS_BYTES_MAX) {
+        upTo = Math.min(upTo, facts.heldByVoters());
+      }
+      return new LogCut(upTo, Reason.TOO_LONG);
     }
-    long old = Math.min(unneeded, facts.old());
+    long old = Math.min(Math.min(facts.applied(), facts.unpinned()), facts.old());
     if (old <= facts.deleted()) {
       return new LogCut(facts.deleted(), Reason.NOTHING_TO_DELETE);
     }

@@ -125,7 +125,12 @@ public final class SnapshotManager {
     this.statusTable = statusTable;
     this.survives = survives;
     this.compaction =
-        new LogCompaction(store, logKeepBytes, () -> statusTable.appliedByAll(replica), nanoTime);
+        new LogCompaction(
+            store,
+            logKeepBytes,
+            () -> statusTable.appliedByAll(replica),
+            () -> statusTable.heldByVoters(replica),
+            nanoTime);
     this.digests = new DigestComparison(self);
     this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, host::restart);
   }

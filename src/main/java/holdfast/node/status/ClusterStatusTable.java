@@ -161,6 +161,30 @@ public final class ClusterStatusTable {
             .orElse(0L);
   }
 
+  /// The last entry that every other voter holds which answers and can continue from this server's
+  /// log. A backup goes by the primary's report, because it may be the next primary. 0 while it has
+  /// no report of the present term.
+  public long heldByVoters(Replica replica) {
+    if (replica.role() == Role.PRIMARY) {
+      return replica.heldByVoters();
+    }
+    Optional<ServerStatus> primary =
+        replica
+            .primary()
+            .map(id -> reported.get(id.toString()))
+            .filter(row -> row.term() == replica.term());
+    if (primary.isEmpty()) {
+      return 0;
+    }
+    return reported.values().stream()
+        .filter(row -> !row.equals(primary.get()) && !row.serverId().equals(self.toString()))
+        .filter(row -> row.voter() && row.up() && row.lastIndex() >= replica.compacted().index())
+        // Entries after the applied index may differ from the primary's.
+        .mapToLong(ServerStatus::appliedIndex)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   /// The members as last reported by the primary, without their keys.
   public List<Member> reportedMembers() {
     return reported.values().stream().map(ServerStatus::member).toList();

@@ -37,6 +37,7 @@ final class LogCompactionTest {
   private LogCompaction compaction;
   private long nanos;
   private long appliedByAll = Long.MAX_VALUE;
+  private long heldByVoters = Long.MAX_VALUE;
 
   /// Ten entries, each in a file of its own.
   @BeforeEach
@@ -53,7 +54,7 @@ final class LogCompactionTest {
   }
 
   private LogCompaction compaction(long keepBytes) {
-    return new LogCompaction(store, keepBytes, () -> appliedByAll, () -> nanos);
+    return new LogCompaction(store, keepBytes, () -> appliedByAll, () -> heldByVoters, () -> nanos);
   }
 
   private Replica replica() {
@@ -119,6 +120,15 @@ final class LogCompactionTest {
     assertEquals(2, check());
     assertTrue(store.logBytes() > keepBytes);
     makeFiveOld();
+    assertEquals(5, check());
+  }
+
+  @Test
+  void aLogThatIsTooLongKeepsItsLimitAndWhatAFollowingVoterLacks() {
+    compaction = compaction(store.logBytes() * 9 / 20);
+    heldByVoters = 3;
+    assertEquals(3, check());
+    heldByVoters = 10;
     assertEquals(5, check());
   }
 

@@ -13,7 +13,7 @@ final class LogCutTest {
 
   private static LogCut cut(
       long bytes, long unpinned, long old, long appliedByAll, long fetchable) {
-    return LogCut.of(new Facts(bytes, KEEP, 10, 90, unpinned, old, appliedByAll, fetchable));
+    return LogCut.of(new Facts(bytes, KEEP, 10, 90, unpinned, 90, old, appliedByAll, fetchable));
   }
 
   @Test
@@ -40,7 +40,14 @@ final class LogCutTest {
   }
 
   @Test
-  void aLogThatIsTooLongIsCutWhoeverLacksIt() {
+  void whatAFollowingVoterLacksIsKeptUpToALimit() {
+    long limit = KEEP + LogCut.FOR_VOTERS_BYTES_MAX;
+    assertEquals(30, LogCut.of(new Facts(limit, KEEP, 10, 90, UNPINNED, 30, 0, 0, 0)).upTo());
+    assertEquals(90, LogCut.of(new Facts(limit + 1, KEEP, 10, 90, UNPINNED, 30, 0, 0, 0)).upTo());
+  }
+
+  @Test
+  void aLogThatIsTooLongIsCutAlthoughAnAbsentMemberLacksIt() {
     assertEquals(new LogCut(90, Reason.TOO_LONG), cut(KEEP + 1, UNPINNED, 0, 0, 0));
   }
 

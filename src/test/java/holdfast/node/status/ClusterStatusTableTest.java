@@ -1,6 +1,7 @@
 package holdfast.node.status;
 
 import static holdfast.server.TestCore.ONE;
+import static holdfast.server.TestCore.THREE;
 import static holdfast.server.TestCore.TWO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,6 +36,62 @@ final class ClusterStatusTableTest {
     assertEquals(1, table.failuresTolerated(core.replica));
     core.step(new Event.PeerDied(TWO));
     assertEquals(0, table.failuresTolerated(core.replica));
+  }
+
+  @Test
+  void aPrimaryKeepsEntriesForVotersThatAnswerAndANewOneForAll() {
+    ReplicaSettings settings = ReplicaSettings.defaults();
+    core.winElection();
+    core.hold(TWO);
+    core.beat(TWO);
+    assertEquals(0, table.heldByVoters(core.replica), "server 3 may still answer");
+    for (int i = 0; i <= settings.electionTicksMax() / settings.heartbeatTicks(); i++) {
+      core.beat(TWO);
+    }
+    assertEquals(2, table.heldByVoters(core.replica), "server 3 is away");
+    core.beat(TWO, THREE);
+    core.hear(THREE, new PeerMessage.ReplicateAck(core.replica.term(), 1));
+    assertEquals(1, table.heldByVoters(core.replica));
+    core.step(new Event.PeerDied(THREE));
+    assertEquals(2, table.heldByVoters(core.replica));
+  }
+
+  @Test
+  void aBackupKeepsEntriesForVotersThatThePrimaryReportsAsUp() {
+    core.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(0, table.heldByVoters(core.replica), "nothing is reported yet");
+    report(row(TWO, true, 9), row(THREE, false, 5));
+    assertEquals(Long.MAX_VALUE, table.heldByVoters(core.replica));
+    report(row(TWO, true, 9), row(THREE, true, 5));
+    assertEquals(5, table.heldByVoters(core.replica));
+    core.hear(TWO, new PeerMessage.Heartbeat(2, 1, 1, ElectionTiming.UNKNOWN));
+    assertEquals(0, table.heldByVoters(core.replica), "the report is of an earlier term");
+  }
+
+  private void report(ServerStatus... rows) {
+    table.onPrimaryReport(new PeerFrame.ClusterReport(List.of(rows), 1, 0));
+  }
+
+  /// A voter in term 1 that has applied its whole log.
+  private static ServerStatus row(ServerId id, boolean up, long index) {
+    return new ServerStatus(
+        id.toString(),
+        "localhost",
+        1,
+        2,
+        "BACKUP",
+        1,
+        up,
+        index,
+        index,
+        index,
+        true,
+        0,
+        0,
+        "1",
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test
