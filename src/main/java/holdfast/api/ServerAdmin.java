@@ -69,6 +69,9 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// Has the server asked found a cluster, although not all servers of its file answer.
   record FoundCluster(RequestHeader header) implements ServerAdmin {}
 
+  /// Has the server asked vote again, although damage may have cost it acknowledged log entries.
+  record AcceptLoss(RequestHeader header) implements ServerAdmin {}
+
   /// Has the server asked go on by itself, with all that it has, though it may lack something.
   record Survive(RequestHeader header) implements ServerAdmin {}
 

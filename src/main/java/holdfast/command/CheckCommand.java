@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "With FILE, it starts a server with the backup, on free ports and in a temporary folder beside "
           + "FILE, checks its tables, and deletes the folder. It needs as much room as FILE takes. "
           + "It also verifies the file of every message.",
-      "Exit status: 0 all that answer are intact and equal, 1 not, or the backup lacks files, "
+      "Exit status: 0 all servers are intact and equal, 1 not, or one was skipped, or the backup lacks files, "
           + "4 the backup cannot be used.",
       "Examples: check        check monday.backup"
     },
@@ -119,17 +119,17 @@ final class CheckCommand extends ConfiguredCommand {
     for (Member member : answering) {
       ask(config, member, logIndex, comparison, failures);
     }
-    for (Member member : config.servers()) {
-      if (status.of(member).isEmpty()) {
-        say("server " + member.id() + ": no answer, skipped");
-      }
-    }
+    List<Member> skipped =
+        status.view().map(ClusterStatus.Answer::members).orElse(config.servers()).stream()
+            .filter(one -> status.of(one).isEmpty())
+            .toList();
+    skipped.forEach(member -> say("server " + member.id() + ": no answer, skipped"));
     List<String> differences = comparison.differences();
     differences.forEach(this::say);
     boolean well = failures.isEmpty() && differences.isEmpty() && comparison.faults() == 0;
-    String whole = answering.size() < config.servers().size() ? "the others" : "all servers";
+    String whole = skipped.isEmpty() ? "all servers" : "the others";
     say(well ? whole + " are intact and equal" : "problems found; see docs/OPERATING.md");
-    return well ? 0 : ExitStatus.FAILED;
+    return well && skipped.isEmpty() ? 0 : ExitStatus.FAILED;
   }
 
   private void ask(

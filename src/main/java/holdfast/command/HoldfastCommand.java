@@ -66,6 +66,7 @@ public final class HoldfastCommand implements Runnable {
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
           FoundCommand.class,
+          AcceptLossCommand.class,
           SurvivorCommand.class,
           ServerCommand.class,
           BenchCommand.class,

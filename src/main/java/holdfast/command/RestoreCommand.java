@@ -174,7 +174,7 @@ final class RestoreCommand extends ConfiguredCommand {
                   recovery.chosen().last().index(),
                   HumanUnits.utc(recovery.chosen().time()),
                   recovery.mayHaveLost(false)
-                      ? "The missing servers alone are a majority"
+                      ? "Servers that are missing, or whose last log record is damaged, are a majority"
                       : "A missing server may have continued alone (survivor.takeover)"));
     } else {
       say("no acknowledged write is lost: the missing servers alone are not a majority");

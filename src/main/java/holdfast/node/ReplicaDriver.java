@@ -154,7 +154,7 @@ public final class ReplicaDriver {
             self,
             settings.core(),
             store.storedLog(settings.configured()),
-            store,
+            store::readIfIntact,
             new CommandCodec(),
             CommandCodec.noop(),
             host.random());
@@ -257,6 +257,11 @@ public final class ReplicaDriver {
   /// Founds a cluster at an operator's order, although some servers do not answer.
   public void foundCluster(CompletableFuture<ChangeResult> result) {
     founding.order(result);
+  }
+
+  /// Ends the doubt after a damaged log record; see `Replica.isInDoubt`.
+  public void acceptLoss() {
+    events.add(new Event.LossAccepted());
   }
 
   /// Continues alone at an operator's order (survivor rule 12).
@@ -483,6 +488,10 @@ public final class ReplicaDriver {
     warnings.addAll(takeover.warnings());
     warnings.addAll(snapshots.warnings());
     warnings.addAll(rescueReplayer.warnings(self));
+    store.logEvidence().ifPresent(folder -> warnings.add(new Condition.LogDamaged(self, folder)));
+    if (replica.isInDoubt()) {
+      warnings.addFirst(new Condition.LogInDoubt(self));
+    }
     if (!store.hasState()) {
       warnings.addFirst(new Condition.DatabaseLost(self));
     }

@@ -273,6 +273,9 @@ public final class ReplicaLoop {
       if (hasRows) {
         driver.writeRows();
       }
+      if (!replica.isInDoubt()) {
+        store.endDoubt(); // only now that the entry which ended it is on disk
+      }
     } catch (DiskFullException e) {
       onDiskFull(applied);
       return false;

@@ -82,13 +82,14 @@ public record Recovery(
     return membership.voters().size() - votersMissing.size() >= membership.quorum();
   }
 
-  /// Returns true if acknowledged writes may be missing from all survivors: the missing voters
-  /// include a majority, or a server that continued alone.
+  /// Returns true if acknowledged writes may be missing from all survivors: the voters that are
+  /// missing or in doubt include a majority, or a server that continued alone.
   ///
   /// @param survives whether a server may continue alone (`survivor.takeover`)
   public boolean mayHaveLost(boolean survives) {
     int enough = survives ? 1 : chosen.membership().quorum();
-    return votersMissing.size() >= enough;
+    return votersMissing.size() + survivors.stream().filter(OfflineDirectory::isInDoubt).count()
+        >= enough;
   }
 
   /// Returns the number of log entries that are kept without knowing whether they were

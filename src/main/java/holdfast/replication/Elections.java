@@ -93,6 +93,13 @@ final class Elections {
             : new Backup(Optional.empty(), settings.electionTicksMin());
   }
 
+  /// Enters the next term without giving a vote in it, because entries of this term are lost. Its
+  /// primary relies on what this server has acknowledged, and would never send it again. It learns
+  /// the new term from an answer, and the next primary starts afresh.
+  void leaveTerm() {
+    hardState.vote(Timeline.termAfter(hardState.term()), self);
+  }
+
   /// Sets the preferred primary: this server stands for election later than those preferred to it.
   void prefer(PrimaryPreference wanted) {
     preference = wanted;
@@ -163,7 +170,7 @@ final class Elections {
       return;
     }
     timer.advance(listened);
-    if (isOnlyVoter() && !(state instanceof Candidate)) {
+    if (winsAlone() && !(state instanceof Candidate)) {
       becomeCandidate(false);
     } else if (timer.expired()) {
       onElectionTimeout();
@@ -175,11 +182,11 @@ final class Elections {
     if (state instanceof Primary primary) {
       return primary.ticksToTimer(timer.now());
     }
-    return isOnlyVoter() ? 1 : timer.left();
+    return winsAlone() ? 1 : timer.left();
   }
 
-  private boolean isOnlyVoter() {
-    return Quorum.reached(membership(), self::equals);
+  private boolean winsAlone() {
+    return !log.isInDoubt() && Quorum.reached(membership(), self::equals);
   }
 
   /// Starts a pre-vote. A server that does not count as a voter only waits, since it could not win.
@@ -187,7 +194,7 @@ final class Elections {
   /// membership is committed: it may be the only one whose log has it (thesis §4.2.2).
   private void onElectionTimeout() {
     boolean counts = membership().counts(self) || log.memberships().views().before().counts(self);
-    if (counts && (log.hasState() || isLastResort())) {
+    if (counts && !log.isInDoubt() && (log.hasState() || isLastResort())) {
       becomePreCandidate();
     } else {
       becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
@@ -299,19 +306,16 @@ final class Elections {
   }
 
   private VoteRules voteRules() {
+    LogPosition last = log.lastPossible();
     return switch (state) {
       case Backup backup -> {
         boolean alive = timer.now() < backup.heardUntil();
         Optional<ServerId> heard = backup.primary().filter(id -> alive && !dead.contains(id));
-        yield new VoteRules(
-            hardState.current(), log.last(), heard, alive && backup.primary().isEmpty());
+        yield new VoteRules(hardState.current(), last, heard, alive && backup.primary().isEmpty());
       }
-      case PreCandidate asking ->
-          new VoteRules(hardState.current(), log.last(), Optional.empty(), false);
-      case Candidate asking ->
-          new VoteRules(hardState.current(), log.last(), Optional.empty(), false);
-      case Primary primary ->
-          new VoteRules(hardState.current(), log.last(), Optional.of(self), false);
+      case PreCandidate asking -> new VoteRules(hardState.current(), last, Optional.empty(), false);
+      case Candidate asking -> new VoteRules(hardState.current(), last, Optional.empty(), false);
+      case Primary primary -> new VoteRules(hardState.current(), last, Optional.of(self), false);
     };
   }
 
@@ -438,6 +442,7 @@ final class Elections {
         && primary().equals(Optional.of(from))
         && !from.equals(self)
         && log.hasState()
+        && !log.isInDoubt()
         && membership().counts(self)) {
       becomeCandidate(true);
     }
@@ -563,7 +568,7 @@ final class Elections {
   }
 
   private Optional<Membership> foundable(Predicate<ServerId> silent) {
-    return filter.superior().isPresent()
+    return filter.superior().isPresent() || log.isInDoubt()
         ? Optional.empty()
         : foundingRules(silent).flatMap(FoundingRules::foundable);
   }

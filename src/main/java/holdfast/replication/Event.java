@@ -42,6 +42,9 @@ public sealed interface Event {
   /// if `forced`, of `Replica.foundableByForce`. Ignored if that no longer allows it.
   record TimelineFounded(byte[] command, boolean forced) implements Event {}
 
+  /// An operator gives up the entries that this server may have lost (`Replica.isInDoubt`).
+  record LossAccepted() implements Event {}
+
   /// A linearizable read asks for its read index. Answered by `ReadReady` or `ReadRefused`.
   record ReadRequested(long readId) implements Event {}
 

@@ -409,6 +409,9 @@ final class Primary implements RoleState {
           break;
         }
         entries = log.entries(next, progress.entriesRoom(settings), progress.bytesRoom(settings));
+        if (entries.isEmpty()) {
+          break; // Damaged. Once they are compacted, the member needs a snapshot.
+        }
       }
       send(peer, progress, next - 1, entries);
       sent = true;

@@ -67,6 +67,9 @@ public final class Replica {
             outbox,
             new ElectionTimer(settings, timeout, random),
             filter);
+    if (log.isInDoubt() && stored.doubtTerm() == elections.term()) {
+      elections.leaveTerm();
+    }
     this.lastCommitIndex = log.commitIndex();
     checkInvariants();
   }
@@ -121,6 +124,7 @@ public final class Replica {
         }
       }
       case Event.TimelineFounded founded -> elections.onTimelineFounded(memberships, founded);
+      case Event.LossAccepted _ -> log.endDoubt();
       case Event.ReadRequested(var readId) -> {
         if (elections.state() instanceof Primary primary) {
           primary.onReadRequested(readId);
@@ -330,6 +334,13 @@ public final class Replica {
     return log.last();
   }
 
+  /// Returns whether damage may have cost this server entries that it acknowledged. It then stands
+  /// for no election, and votes only for a log that ends in a later term than the damaged one. The
+  /// doubt ends when it receives an entry of such a term, or with `Event.LossAccepted`.
+  public boolean isInDoubt() {
+    return log.isInDoubt();
+  }
+
   /// The position before the first entry that is still kept.
   public LogPosition compacted() {
     return log.compacted();
@@ -447,7 +458,7 @@ public final class Replica {
   }
 
   /// Reads entries from `fromIndex`, which the log must have: at most `entriesMax`, and at most
-  /// `bytesMax` bytes of commands, but always at least one.
+  /// `bytesMax` bytes of commands, but at least one unless they are applied and damaged.
   public List<LogEntry> entries(long fromIndex, int entriesMax, long bytesMax) {
     return log.entries(fromIndex, entriesMax, bytesMax);
   }

@@ -2,6 +2,7 @@ package holdfast.storage;
 
 import holdfast.chat.RunningDigest;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.log.LogRepair;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -119,6 +120,15 @@ public final class DatabaseFile {
           || Integer.toUnsignedLong(header.getInt(SCHEMA_FORMAT_AT)) > SCHEMA_FORMAT_MAX) {
         throw new DiskFailedException(file, "its header is invalid");
       }
+    }
+  }
+
+  /// What the prepared database has applied.
+  static LogRepair.Applied applied(DataDirectory data) {
+    try (Sqlite main = Sqlite.openToRead(data.main(), CACHE_KIB)) {
+      SnapshotState state = SnapshotState.of(main);
+      return new LogRepair.Applied(
+          new LogFiles.Cluster(state.clusterId(), state.keySalt()), state.position());
     }
   }
 

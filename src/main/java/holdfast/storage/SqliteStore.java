@@ -16,6 +16,7 @@ import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.log.LogRepair;
 import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.snapshot.Snapshots;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
@@ -149,8 +150,7 @@ public final class SqliteStore implements Store, AutoCloseable {
       LogFiles.create(directory, settings.log(), LogFiles.Cluster.UNKNOWN, 0, LogPosition.NONE);
     }
     DatabaseFile.prepare(data);
-    SnapshotInstall.runIfReady(data, settings.log(), memberships, writes);
-    logFiles = LogFiles.open(data.directory(), settings.log(), memberships);
+    logFiles = openLog(settings.log(), memberships, writes);
     opened.push(logFiles);
     DatabaseFile.matchTo(logFiles, data);
     SyncedFile mainFile = closedLater(new SyncedFile(data.main()));
@@ -186,6 +186,19 @@ public final class SqliteStore implements Store, AutoCloseable {
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
     snapshots = new Snapshots(data, room, logFiles);
+  }
+
+  /// Repairs the log if it is damaged, installs a snapshot that waits, and opens the log.
+  private LogFiles openLog(
+      LogFiles.Settings settings, MembershipReader memberships, WriteCodec writes)
+      throws IOException {
+    Path directory = data.directory();
+    if (SnapshotInstall.isReady(data)) {
+      // A move to a later timeline may read all of the log.
+      LogRepair.open(directory, settings, memberships, DatabaseFile.applied(data), true).close();
+      SnapshotInstall.runIfReady(data, settings, memberships, writes);
+    }
+    return LogRepair.open(directory, settings, memberships, DatabaseFile.applied(data), false);
   }
 
   private <T extends AutoCloseable> T closedLater(T part) {
@@ -235,22 +248,60 @@ public final class SqliteStore implements Store, AutoCloseable {
   @Override
   public Optional<LogPosition> compact(long upToIndex, long keepBytes) {
     Check.that(!hasState || upToIndex <= committedIndex(), "%d is not committed", upToIndex);
-    return !hasState || state.held().outside()
-        ? Optional.empty()
-        : logFiles.compact(upToIndex, keepBytes, writeAheadLog::sync);
+    if (!hasState) {
+      return Optional.empty();
+    }
+    if (!state.held().outside()) {
+      return logFiles.compact(upToIndex, keepBytes, writeAheadLog::sync);
+    }
+    OptionalLong damaged = damagedUpTo();
+    if (damaged.isEmpty()) {
+      return Optional.empty();
+    }
+    heldMeasured = DedupFreeze.NOTHING;
+    return logFiles.compact(
+        Math.min(upToIndex, damaged.getAsLong()), keepBytes, writeAheadLog::sync);
   }
 
-  /// Discards the file that `failure` reports as damaged, if a restart can recover without it: the
-  /// database, or a log file whose entries are all in the database. Returns whether it did.
+  @Override
+  public OptionalLong damagedUpTo() {
+    return hasState ? logFiles.damagedUpTo() : OptionalLong.empty();
+  }
+
+  @Override
+  public List<LogEntry> readIfIntact(long fromIndex, int entriesMax, long bytesMax) {
+    try {
+      return read(fromIndex, entriesMax, bytesMax);
+    } catch (DiskFailedException e) {
+      if (e.damagedFile().isEmpty() || fromIndex > committedIndex()) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  @Override
+  public Optional<Path> logEvidence() {
+    return logFiles.evidence();
+  }
+
+  @Override
+  public void endDoubt() {
+    logFiles.endDoubt();
+  }
+
+  /// Returns whether a restart can recover from `failure`, and prepares that. The next start drops
+  /// a damaged database, and a damaged log file whose entries the database lacks.
   public boolean discardDamaged(DiskFailedException failure) {
-    Optional<Long> last =
-        failure.damagedFile().flatMap(logFiles::lastIndexOf).filter(at -> at <= committedIndex());
-    if (last.flatMap(index -> compact(index, 0)).isPresent()) {
-      log.warn(
-          "{}: deleted, since the database has its entries; check the disk", failure.getMessage());
+    if (DatabaseFile.condemnIfDamaged(failure)) {
       return true;
     }
-    return DatabaseFile.condemnIfDamaged(failure);
+    OptionalLong damaged = logFiles.damagedUpTo();
+    if (damaged.isEmpty() || failure.damagedFile().isEmpty()) {
+      return false;
+    }
+    var _ = compact(Math.min(damaged.getAsLong(), committedIndex()), 0);
+    return true;
   }
 
   @Override
@@ -424,7 +475,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     }
     try {
       rollback();
-      // With a record after it, damage to the last step cannot be taken for a torn write.
+      // Saves the commit index.
       logFiles.append(logFiles.hardState(), List.of(), state.committedIndex());
       index.mergeAll();
     } catch (DiskFullException | DiskFailedException e) {

@@ -9,6 +9,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.snapshot.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -94,9 +95,21 @@ public interface Store extends LogReader {
 
   /// Deletes the oldest log files, as far as their entries end at `upToIndex`, which must be
   /// committed to the database, and at least `keepBytes` remain. Nothing is deleted while a member
-  /// is outside, because its own writes can only be found by comparing it with the common log.
-  /// Returns the new start of the log, if it has moved.
+  /// is outside, because its own writes can only be found by comparing it with the common log. Only
+  /// damaged files go even then. Returns the new start of the log, if it has moved.
   Optional<LogPosition> compact(long upToIndex, long keepBytes);
+
+  /// The index up to which the log must be compacted, because a read has found damage.
+  OptionalLong damagedUpTo();
+
+  /// As `read`, but returns nothing if the log is damaged where the database has the entries.
+  List<LogEntry> readIfIntact(long fromIndex, int entriesMax, long bytesMax);
+
+  /// The folder with damaged parts of the log, until an operator deletes it.
+  Optional<Path> logEvidence();
+
+  /// Sets `StoredLog.doubtTerm` to 0. Costs nothing if it is.
+  void endDoubt();
 
   /// The index of the last log entry.
   long lastIndex();

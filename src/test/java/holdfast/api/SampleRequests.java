@@ -222,6 +222,7 @@ public final class SampleRequests {
         new ServerAdmin.Survive(header),
         new ServerAdmin.Unreplayable(header, none(0), none(0)),
         new ServerAdmin.Unreplayable(header, Optional.of(7L), Optional.of(9L)),
-        new ServerAdmin.FoundCluster(header));
+        new ServerAdmin.FoundCluster(header),
+        new ServerAdmin.AcceptLoss(header));
   }
 }

@@ -1,6 +1,8 @@
 package holdfast.operate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
@@ -21,6 +23,10 @@ final class RecoveryTest {
           new Member(new ServerId(3), "localhost", 3, 3, true, Optional.of("three")));
 
   private static Recovery missing(int voters) {
+    return missing(voters, false);
+  }
+
+  private static Recovery missing(int voters, boolean isInDoubt) {
     OfflineDirectory left =
         new OfflineDirectory(
             Path.of("server-1"),
@@ -29,7 +35,8 @@ final class RecoveryTest {
             new LogPosition(1, 9),
             9,
             0,
-            new Membership(1, VOTERS));
+            new Membership(1, VOTERS),
+            isInDoubt);
     return new Recovery(List.of(left), left, VOTERS.subList(3 - voters, 3));
   }
 
@@ -43,5 +50,11 @@ final class RecoveryTest {
   void missingSoloServerMayHaveAcknowledgedWrites() {
     assertEquals(false, missing(0).mayHaveLost(true));
     assertEquals(true, missing(1).mayHaveLost(true));
+  }
+
+  @Test
+  void aSurvivorWithADamagedLastRecordProvesNothing() {
+    assertFalse(missing(1, false).mayHaveLost(false));
+    assertTrue(missing(1, true).mayHaveLost(false));
   }
 }

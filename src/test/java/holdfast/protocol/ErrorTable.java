@@ -499,6 +499,9 @@ public final class ErrorTable {
       FOUND_CLUSTER | alice | {} | FORBIDDEN
       FOUND_CLUSTER | operator | {} | BAD_REQUEST
 
+      ACCEPT_LOSS | alice | {} | FORBIDDEN
+      ACCEPT_LOSS | operator | {} | BAD_REQUEST
+
       SURVIVE | alice | {} | FORBIDDEN
       SURVIVE | operator | {} | BAD_REQUEST
 

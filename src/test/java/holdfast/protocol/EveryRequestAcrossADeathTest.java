@@ -54,6 +54,7 @@ final class EveryRequestAcrossADeathTest {
           "BACKUP_FILE",
           "CHECK",
           "FOUND_CLUSTER",
+          "ACCEPT_LOSS",
           "SURVIVE",
           "UNREPLAYABLE");
 

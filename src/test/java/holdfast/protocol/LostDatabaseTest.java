@@ -102,7 +102,7 @@ final class LostDatabaseTest {
   }
 
   @Test
-  void aPrimaryDiscardsADamagedOldLogFileAndSendsACopyInstead() throws Exception {
+  void aPrimaryDropsADamagedOldLogFileWarnsAndSendsACopyInstead() throws Exception {
     send("on all", 3);
     servers.server(3).close();
     for (int i = 0; i < 20; i++) {
@@ -118,13 +118,14 @@ final class LostDatabaseTest {
     overwrite(sealed, Files.size(sealed) / 2, 0xff);
     servers.restart(1);
     servers.restart(3);
-    for (int number : List.of(1, 3)) {
-      assertEquals(Server.RESTART, servers.server(number).awaitExit());
-      servers.server(number).close();
-      servers.restart(number);
-    }
-    assertFalse(Files.exists(sealed));
+    assertEquals(Server.RESTART, servers.server(3).awaitExit());
+    servers.server(3).close();
+    servers.restart(3);
     assertHasAllMessages(3);
+    assertFalse(Files.exists(sealed));
+    try (RawClient client = servers.client(1)) {
+      assertTrue(client.ok("STATUS", "{}").path("warning").asString().contains("log-damaged"));
+    }
   }
 
   @Test

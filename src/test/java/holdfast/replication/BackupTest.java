@@ -210,7 +210,7 @@ final class BackupTest {
     TestServer server = backup(1, 1, 1);
     server.receive(2, new Heartbeat(1, 3, 1, ElectionTiming.UNKNOWN));
     assertThrows(
-        Check.Broken.class,
+        EntriesLostException.class,
         () -> server.receive(2, new Replicate(2, at(1, 1), List.of(entry(2, 2, "other")), 1)));
   }
 

@@ -367,6 +367,21 @@ final class ElectionTest {
     assertEquals(Optional.empty(), answer(server, 3, request(6, at(2, 2))), "another term");
   }
 
+  /// It had the log up to 3@2, and cannot know how much of it is lost.
+  @Test
+  void aServerInDoubtVotesOnlyForALogThatEndsInALaterTerm() {
+    TestServer server = TestServer.founded(3, 1, 2, 2);
+    server.damageLastRecord();
+    server.restart();
+    server.tick(3 * TestServer.SETTINGS.electionTicksMax());
+    assertEquals(List.of(), server.takeSent(), "it stands for no election");
+    server.receive(2, new RequestVote(4, false, false, at(99, 2)));
+    server.receive(3, new RequestVote(4, false, false, at(3, 3)));
+    assertFalse(server.sentTo(2, VoteResponse.class).getLast().granted());
+    assertTrue(server.sentTo(3, VoteResponse.class).getLast().granted());
+    assertTrue(server.replica().isInDoubt());
+  }
+
   @Test
   void aVoteSurvivesARestart() {
     TestServer server = voterWithoutPrimary();

@@ -31,6 +31,7 @@ import java.util.TreeSet;
 /// propose 1 a b | read 1 7 | take-over 1 [3]
 /// died 2 1 | alive 2 1            evidence at server 2 about the process of 1
 /// crash 1 | restart 1 | hold-sync 1 | sync 1
+/// damage 1 | accept-loss 1        a crashed server loses its last entry; an operator gives it up
 /// status | log 2
 /// ```
 ///
@@ -103,6 +104,8 @@ final class ScriptedCluster {
       case "alive" -> step(words.getFirst(), new Event.PeerAlive(id(words.get(1))));
       case "crash" -> crash(id(words.getFirst()));
       case "restart" -> restart(id(words.getFirst()));
+      case "damage" -> server(words.getFirst()).damageLastRecord();
+      case "accept-loss" -> step(words.getFirst(), new Event.LossAccepted());
       case "hold-sync" -> server(words.getFirst()).holdSyncs();
       case "sync" -> server(words.getFirst()).syncAll();
       case "status" -> servers.values().forEach(this::traceStatus);

@@ -220,6 +220,18 @@ final class SurvivorTest {
   }
 
   @Test
+  void aVoterWithADamagedLastRecordGoesOnAloneOnlyByForce() {
+    TestServer server = oneOfTwo();
+    server.damageLastRecord();
+    server.restart();
+    server.tick(TAKEOVER);
+    assertEquals(Optional.empty(), server.replica().foundable());
+    server.step(forced("members 1 2l 3l"));
+    assertTrue(server.replica().solo());
+    assertFalse(server.replica().isInDoubt());
+  }
+
+  @Test
   void termAndEntryOfAFoundingAreDurableTogetherBeforeAnyMessageLeaves() {
     TestServer server = oneOfTwo();
     server.tick(TAKEOVER);

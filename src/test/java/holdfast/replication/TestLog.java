@@ -108,7 +108,11 @@ public final class TestLog {
 
   /// The stored log of a server whose disk has `entries`, none of them compacted.
   public static StoredLog stored(
-      HardState hardState, List<LogEntry> entries, Membership configured, long appliedIndex) {
+      HardState hardState,
+      List<LogEntry> entries,
+      Membership configured,
+      long appliedIndex,
+      long doubtTerm) {
     List<LogPosition> terms = new ArrayList<>();
     List<Membership> memberships = new ArrayList<>();
     for (LogEntry entry : entries) {
@@ -127,7 +131,8 @@ public final class TestLog {
         configured,
         appliedIndex,
         appliedIndex,
-        true);
+        true,
+        doubtTerm);
   }
 
   /// Reads from `entries`, the first of which has index 1.

@@ -29,6 +29,7 @@ final class TestServer {
   private HardState hardState;
   private List<LogEntry> disk;
   private long applied;
+  private long doubtTerm;
 
   /// While false, nothing is synced, and messages that need a sync wait.
   private boolean syncing = true;
@@ -118,11 +119,18 @@ final class TestServer {
         new Replica(
             id,
             settings,
-            TestLog.stored(hardState, disk, configured, applied),
+            TestLog.stored(hardState, disk, configured, applied, doubtTerm),
             (from, entries, bytes) -> TestLog.read(disk, from, entries, bytes),
             TestLog::membershipOf,
             TestLog.NOOP,
             random);
+  }
+
+  /// Drops the last entry from the disk, as a start does with a damaged record.
+  void damageLastRecord() {
+    disk.removeLast();
+    applied = Math.min(applied, disk.size());
+    doubtTerm = hardState.term();
   }
 
   /// Takes one step with `events` and carries out its effects.
@@ -184,6 +192,10 @@ final class TestServer {
                       id, saved.term(), saved.vote().map(ServerId::toString).orElse("none")));
         });
     write(effects.entries());
+    if (doubtTerm > 0 && !replica.isInDoubt()) {
+      doubtTerm = 0;
+      trace.accept(id + " ends its doubt");
+    }
     send(effects.sendAfterSync());
     for (Answer answer : effects.answers()) {
       trace.accept(id + " answers " + answer);

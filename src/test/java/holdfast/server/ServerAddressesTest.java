@@ -49,7 +49,8 @@ final class ServerAddressesTest {
         new Membership(0, List.of()),
         1,
         1,
-        true);
+        true,
+        0);
   }
 
   @BeforeEach

@@ -66,7 +66,8 @@ public final class TestCore {
                 configured,
                 applied,
                 applied,
-                true);
+                true,
+                0);
     this.replica =
         new Replica(
             ONE,

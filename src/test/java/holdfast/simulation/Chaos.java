@@ -230,6 +230,12 @@ final class Chaos {
         world.trace().line(world.agenda().now(), "%s loses its database", server.id());
         server.disk().loseDatabase();
       }
+      // One at a time, so that the others can elect a primary and no operator is needed.
+      if (world.plan().damagesLogs()
+          && world.servers().stream().noneMatch(one -> one.disk().isInDoubt())
+          && server.disk().damageLastRecord()) {
+        world.trace().line(world.agenda().now(), "%s has a damaged last record", server.id());
+      }
       later(lasts, () -> restart(server));
     }
   }

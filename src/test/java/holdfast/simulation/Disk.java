@@ -16,6 +16,7 @@ import holdfast.storage.snapshot.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Check;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// A store in memory, as strict as a disk. Log, hard state and commit index are synced before
 /// `save` returns; what is applied stands in transactions that several steps share, and that are
@@ -74,8 +76,15 @@ class Disk implements Store {
   /// Stay whatever is installed.
   private final RescuedRows rescued = new RescuedRows();
 
-  /// What stood in the logs of timelines that were left.
+  /// What stood in the logs of timelines that were left, and in damaged records.
   private final Set<LogPosition> left = new HashSet<>();
+
+  /// The last record of the log, if it has entries and is not followed by a repeat (`LogFiles`).
+  private Optional<LastRecord> lastRecord = Optional.empty();
+
+  private record LastRecord(List<LogEntry> added, List<LogEntry> replaced, long commitBefore) {}
+
+  private long doubtTerm;
 
   /// A consistent copy of the chat tables, with the place in the log that they are of.
   ///
@@ -135,15 +144,17 @@ class Disk implements Store {
       hardState = before;
       savedCommit = commitBefore;
     });
-    if (!entries.isEmpty()) {
-      append(entries);
-    }
+    lastRecord = Optional.empty();
+    List<LogEntry> replaced = entries.isEmpty() ? List.of() : append(entries);
     logJournal.commit();
     process().awaitSync();
     logJournal.sync();
     firstUnsynced = last().index() + 1;
     if (!entries.isEmpty()) {
       world.laws().synced(process(), entries);
+      if (hardState.equals(before)) {
+        lastRecord = Optional.of(new LastRecord(entries, replaced, commitBefore));
+      }
     }
   }
 
@@ -152,7 +163,8 @@ class Disk implements Store {
     return savedCommit;
   }
 
-  private void append(List<LogEntry> entries) {
+  /// Returns the entries that were replaced.
+  private List<LogEntry> append(List<LogEntry> entries) {
     world.laws().appends(process(), entries);
     long from = entries.getFirst().index();
     Violation.unless(
@@ -161,8 +173,10 @@ class Disk implements Store {
         from,
         last(),
         settled);
+    List<LogEntry> replaced = new ArrayList<>();
     while (last().index() >= from) {
       LogEntry removed = log.removeLast();
+      replaced.addFirst(removed);
       logJournal.changed(() -> log.add(removed));
     }
     for (LogEntry entry : entries) {
@@ -175,6 +189,7 @@ class Disk implements Store {
       logJournal.changed(log::removeLast);
     }
     firstUnsynced = Math.min(firstUnsynced, from);
+    return replaced;
   }
 
   @Override
@@ -279,6 +294,7 @@ class Disk implements Store {
   /// A process starts.
   void open() {
     snapshots.tidy();
+    lastRecord = Optional.empty();
     if (ready().isPresent()) {
       world.laws().installs(server, this::install);
     }
@@ -349,6 +365,43 @@ class Disk implements Store {
     appliedId = 0;
     digest = new byte[RunningDigest.BYTES];
     restarted();
+  }
+
+  /// Damages the last record of a server that has just crashed, and repairs the log as the next
+  /// start would (`LogRepair`). Returns false if that record has no entries to lose.
+  boolean damageLastRecord() {
+    Optional<LastRecord> lost =
+        lastRecord
+            .filter(record -> record.added().getFirst().index() > log.compacted().index())
+            .filter(record ->
+                Stream.concat(record.added().stream(), record.replaced().stream())
+                    .allMatch(entry -> world.membershipOf(entry).isEmpty()));
+    if (lost.isEmpty()) {
+      return false;
+    }
+    MemoryLog ofDatabase = log.upTo(applied).withoutEntries();
+    lost.get().added().forEach(_ -> left.add(log.removeLast().position()));
+    lost.get().replaced().forEach(log::add);
+    savedCommit = lost.get().commitBefore();
+    if (!log.has(ofDatabase.last())) {
+      log = ofDatabase;
+      savedCommit = applied;
+    }
+    lastRecord = Optional.empty();
+    doubtTerm = hardState.term();
+    logJournal.sync();
+    journal.sync();
+    restarted();
+    return true;
+  }
+
+  boolean isInDoubt() {
+    return doubtTerm > 0;
+  }
+
+  @Override
+  public void endDoubt() {
+    doubtTerm = 0;
   }
 
   /// The process ends in order.
@@ -477,6 +530,21 @@ class Disk implements Store {
   }
 
   @Override
+  public List<LogEntry> readIfIntact(long fromIndex, int entriesMax, long bytesMax) {
+    return read(fromIndex, entriesMax, bytesMax);
+  }
+
+  @Override
+  public OptionalLong damagedUpTo() {
+    return OptionalLong.empty();
+  }
+
+  @Override
+  public Optional<Path> logEvidence() {
+    return Optional.empty();
+  }
+
+  @Override
   public StoredLog storedLog(Membership configured) {
     long committed = Math.max(savedCommit, Math.max(applied, log.compacted().index()));
     return new StoredLog(
@@ -488,7 +556,8 @@ class Disk implements Store {
         configured,
         isStateless ? committed : applied,
         committed,
-        !isStateless);
+        !isStateless,
+        doubtTerm);
   }
 
   // ---- snapshots

@@ -99,6 +99,15 @@ record Plan(
     return chaosUs / Agenda.MS % 3 == 0 && !files && !survivor() && !membersChange();
   }
 
+  /// Whether servers that crash may find the last record of their log damaged.
+  boolean damagesLogs() {
+    return chaosUs / Agenda.MS % 3 == 1
+        && servers >= 3
+        && !files
+        && !survivor()
+        && !membersChange();
+  }
+
   /// Whether servers remember so few requests that one is forgotten while an attempt of it waits in
   /// a paused server. Then clients say what they knew before the first attempt. Always more than
   /// clients have under way and backups lag, as in a real server: else each is forgotten before its

@@ -225,6 +225,9 @@ final class Simulation {
     if (majority.stream().anyMatch(server -> !server.disk().hasState())) {
       return; // The only database may be outside.
     }
+    if (majority.stream().anyMatch(server -> server.disk().isInDoubt())) {
+      return; // So may the only copy of an acknowledged write.
+    }
     chaos.heal(majority);
     chaos.cutOff(majority);
     demandProgress();

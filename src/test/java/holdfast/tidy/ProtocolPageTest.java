@@ -87,6 +87,7 @@ final class ProtocolPageTest {
           Map.entry("LINKS", Set.of(OkPayload.Links.class)),
           Map.entry("CHECK", Set.of(OkPayload.Checked.class)),
           Map.entry("FOUND_CLUSTER", Set.of(OkPayload.Empty.class)),
+          Map.entry("ACCEPT_LOSS", Set.of(OkPayload.Empty.class)),
           Map.entry("SURVIVE", Set.of(OkPayload.PrimaryMoved.class)),
           Map.entry("UNREPLAYABLE", Set.of(OkPayload.Unreplayables.class)),
           Map.entry("TYPING", Set.of(OkPayload.Empty.class)),

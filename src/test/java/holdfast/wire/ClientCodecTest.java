@@ -471,6 +471,7 @@ class ClientCodecTest {
             "BACKUP_FILE",
             "CHECK",
             "FOUND_CLUSTER",
+            "ACCEPT_LOSS",
             "SURVIVE",
             "UNREPLAYABLE"),
         open);

@@ -1,17 +1,16 @@
 package holdfast.node.log;
 
 import holdfast.replication.Replica;
+import holdfast.replication.log.LogPosition;
 import holdfast.storage.Store;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Deletes log files beyond `log.keep`, and old ones, as `LogCut` decides. Owned by the replica
-/// thread.
+/// Deletes log files beyond `log.keep`, and old ones, as `LogCut` decides; also damaged ones. Owned
+/// by the replica thread.
 public final class LogCompaction {
   /// The pause between two attempts to shorten a log that is too long.
   private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
@@ -22,8 +21,6 @@ public final class LogCompaction {
   /// Older entries are deleted from a short log, too, in command time. The log has the text of
   /// messages that were deleted since (docs/OPERATING.md).
   static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
-
-  private static final Logger log = LoggerFactory.getLogger(LogCompaction.class);
 
   private final Store store;
   private final long keepBytes;
@@ -77,19 +74,40 @@ public final class LogCompaction {
   /// Deletes what may be deleted, if a check is due. Only whole files are deleted, so a log that
   /// was too long once stays a little longer than `log.keep`, and still has old entries to delete.
   public void run(Replica replica) {
+    store.damagedUpTo().ifPresent(last -> dropDamaged(replica, last));
     long now = nanoTime.getAsLong();
     if (store.logBytes() > keepBytes && now - lengthCheckNanos >= 0) {
       lengthCheckNanos = now + PAUSE_NANOS;
-      store.compact(cut(replica, true).upTo(), keepBytes).ifPresent(replica::compacted);
+      store
+          .compact(cut(replica, true).upTo(), keepBytes)
+          .ifPresent(start -> moveStart(replica, start));
     }
     if (now - ageCheckNanos >= 0) {
       ageCheckNanos = now + AGE_CHECK_NANOS;
-      store.compact(cut(replica, false).upTo(), 0).ifPresent(replica::compacted);
+      store.compact(cut(replica, false).upTo(), 0).ifPresent(start -> moveStart(replica, start));
     }
   }
 
+  /// Drops the entries up to `last` as far as they are applied. The core gives them up even before
+  /// their file can go: its last entries may wait for the very member that now needs a snapshot.
+  private void dropDamaged(Replica replica, long last) {
+    long upTo = Math.min(last, applied(replica));
+    var _ = store.compact(upTo, 0);
+    replica.termAt(upTo).ifPresent(term -> moveStart(replica, new LogPosition(term, upTo)));
+  }
+
+  private static void moveStart(Replica replica, LogPosition start) {
+    if (start.index() > replica.compacted().index()) {
+      replica.compacted(start);
+    }
+  }
+
+  private long applied(Replica replica) {
+    return Math.min(store.committedIndex(), replica.appliedAndSynced());
+  }
+
   private LogCut cut(Replica replica, boolean forLength) {
-    long applied = Math.min(store.committedIndex(), replica.appliedAndSynced());
+    long applied = applied(replica);
     long deleted = replica.compacted().index();
     return LogCut.of(
         new LogCut.Facts(
@@ -137,7 +155,6 @@ public final class LogCompaction {
       if (e.damagedFile().isEmpty()) {
         throw e;
       }
-      log.warn("{}; the database has these entries, but check the disk", e.getMessage());
       return true;
     }
   }

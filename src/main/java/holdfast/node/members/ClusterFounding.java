@@ -11,6 +11,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.Store;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerLinks;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerIdentity;
@@ -94,8 +95,17 @@ public final class ClusterFounding {
         && !stored.memberships().isEmpty()
         && stored.compacted().equals(LogPosition.NONE)
         && stored.last().index() <= UNUSED_ENTRIES_MAX
-        && store.read(1, UNUSED_ENTRIES_MAX, Long.MAX_VALUE).stream()
-            .allMatch(entry -> isOfServerAlone(self, entry));
+        && stored.doubtTerm() == 0
+        && wasAlone(self, store);
+  }
+
+  private static boolean wasAlone(ServerId self, Store store) {
+    try {
+      return store.read(1, UNUSED_ENTRIES_MAX, Long.MAX_VALUE).stream()
+          .allMatch(entry -> isOfServerAlone(self, entry));
+    } catch (DiskFailedException e) {
+      return false; // Damaged entries may be anybody's.
+    }
   }
 
   private static boolean isOfServerAlone(ServerId self, LogEntry entry) {

@@ -419,6 +419,9 @@ public final class ClusterStatusTable {
       return Optional.of(
           new Condition.NoQuorum(self, reachable, voters, membership.quorum(), silent, refusing));
     }
+    if (replica.isInDoubt()) {
+      return Optional.of(new Condition.Abstaining(self));
+    }
     return unheard(membership, reachable)
         .or(() -> Optional.of(new Condition.Electing(self, reachable, membership.quorum())));
   }

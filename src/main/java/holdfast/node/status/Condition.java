@@ -38,6 +38,7 @@ public sealed interface Condition {
       case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
           Level.ERROR;
       case SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
+      case LogInDoubt _ -> Level.ERROR;
       case CatchingUp _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ -> Level.INFO;
       case Condition _ -> Level.WARN;
     };
@@ -85,6 +86,24 @@ public sealed interface Condition {
     public String text() {
       return "the disk of server %s is slow: a sync takes %d ms; check it, and what else uses it"
           .formatted(server, syncMs);
+    }
+  }
+
+  /// The server has dropped damaged parts of its log.
+  record LogDamaged(ServerId server, Path evidence) implements Condition {
+    @Override
+    public String text() {
+      return "server %s found damage in its log, and moved the damaged part to %s: check its disk, then delete that folder"
+          .formatted(server, evidence);
+    }
+  }
+
+  /// See `Replica.isInDoubt`.
+  record LogInDoubt(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "the end of the log of server %s was damaged and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the others elect. Start all servers. If they cannot elect one without it, `accept-loss %s` gives up those writes"
+          .formatted(server, server);
     }
   }
 
@@ -427,6 +446,15 @@ public sealed interface Condition {
     public String text() {
       return "no primary: an election is under way among %d reachable voters (quorum %d)"
           .formatted(reachable, quorum);
+    }
+  }
+
+  /// The server takes no part in the election, because of `LogInDoubt`.
+  record Abstaining(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "no primary: server %s does not vote, because its log is damaged; start all servers, or see `accept-loss %s`"
+          .formatted(server, server);
     }
   }
 

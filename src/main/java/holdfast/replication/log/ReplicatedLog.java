@@ -36,6 +36,11 @@ public final class ReplicatedLog {
   private long appliedIndex;
   private long commitIndex;
 
+  /// See `StoredLog.doubtTerm`. Invariant: 0, or at least the term of the last entry. No lost entry
+  /// can follow one of a later term, so with such an entry the log is what it would be without the
+  /// damage.
+  private long doubtTerm;
+
   /// The end of the range already counted in `windowBytesBehind`: applied and synced.
   private long cachedIndex;
 
@@ -52,6 +57,7 @@ public final class ReplicatedLog {
     this.hasState = stored.hasState();
     this.compacted = stored.compacted();
     this.last = stored.last();
+    this.doubtTerm = last.term() > stored.doubtTerm() ? 0 : stored.doubtTerm();
     this.syncedIndex = last.index();
     this.appliedIndex = stored.appliedIndex();
     this.commitIndex = stored.appliedIndex();
@@ -88,6 +94,22 @@ public final class ReplicatedLog {
 
   public LogPosition last() {
     return last;
+  }
+
+  /// Returns whether this log may lack entries that the server has acknowledged.
+  public boolean isInDoubt() {
+    return doubtTerm > 0;
+  }
+
+  /// The latest position at which this log may have ended without damage. Votes compare with it, so
+  /// a server in doubt grants only votes that it would have granted with the lost entries.
+  public LogPosition lastPossible() {
+    return isInDoubt() ? new LogPosition(doubtTerm, Long.MAX_VALUE) : last;
+  }
+
+  /// Gives up the entries that may be lost.
+  public void endDoubt() {
+    doubtTerm = 0;
   }
 
   public LogPosition compacted() {
@@ -137,7 +159,7 @@ public final class ReplicatedLog {
     if (prevIndex > last.index()) {
       return new LogPosition(0, last.index() + 1);
     }
-    Check.that(prevIndex > commitIndex, "conflict at %d, committed is %d", prevIndex, commitIndex);
+    requireUncommitted(prevIndex);
     Map.Entry<Long, Long> run = runs.floorEntry(prevIndex);
     // Committed entries cannot differ, so the search ends there.
     return new LogPosition(run.getValue(), Math.max(run.getKey(), commitIndex + 1));
@@ -166,6 +188,9 @@ public final class ReplicatedLog {
     window.append(entry);
     unsaved.add(entry);
     last = entry.position();
+    if (entry.term() > doubtTerm) {
+      endDoubt();
+    }
     memberships.append(entry);
   }
 
@@ -183,8 +208,17 @@ public final class ReplicatedLog {
     }
   }
 
+  /// @param index of an entry that differs from the primary's
+  private void requireUncommitted(long index) {
+    if (index <= commitIndex) {
+      throw new EntriesLostException(
+          "the primary's log lacks entry %d, which this server knows to be committed: an operator has accepted its loss (`holdfast accept-loss`), or other disks have lost data; keep the directory, which may have the only copy, and replace this server (`holdfast replace`)"
+              .formatted(index));
+    }
+  }
+
   private void truncateFrom(long index) {
-    Check.that(index > commitIndex, "truncate %d, committed is %d", index, commitIndex);
+    requireUncommitted(index);
     while (!unsaved.isEmpty() && unsaved.getLast().index() >= index) {
       unsaved.removeLast();
     }
@@ -242,7 +276,7 @@ public final class ReplicatedLog {
   }
 
   /// Reads entries from `fromIndex`: at most `entriesMax`, and at most `bytesMax` bytes of
-  /// commands, but always at least one.
+  /// commands, but at least one unless they are applied and damaged on disk.
   public List<LogEntry> entries(long fromIndex, int entriesMax, long bytesMax) {
     Check.that(
         fromIndex > compacted.index() && fromIndex <= last.index() && entriesMax >= 1,
@@ -272,7 +306,11 @@ public final class ReplicatedLog {
     // window.
     int max = (int) Math.min(entriesMax, window.firstIndex() - fromIndex);
     List<LogEntry> found = reader.read(fromIndex, max, bytesMax);
-    Check.that(!found.isEmpty() && found.size() <= max, "%d entries of %d", found.size(), max);
+    Check.that(
+        (!found.isEmpty() || fromIndex <= commitIndex) && found.size() <= max,
+        "%d entries of %d",
+        found.size(),
+        max);
     for (int i = 0; i < found.size(); i++) {
       LogEntry entry = found.get(i);
       Check.that(
@@ -345,8 +383,8 @@ public final class ReplicatedLog {
         last);
   }
 
-  /// This server's log lacks entries that it has acknowledged: the disk has lost them, or is an
-  /// older copy. A vote may be lost, too (Raft thesis §3.8).
+  /// This server's log, or the primary's, lacks entries that were acknowledged: a disk has lost
+  /// them, or is an older copy. A vote may be lost, too (Raft thesis §3.8).
   public static final class EntriesLostException extends IllegalStateException implements LostData {
     private static final long serialVersionUID = 1L;
 
@@ -355,6 +393,10 @@ public final class ReplicatedLog {
       super(
           "this server has acknowledged the log up to entry %d, but its disk has it up to %d: it was brought back from an older copy, or the disk has lost data; keep the directory, and replace this server (`holdfast replace`)"
               .formatted(acknowledged, last.index()));
+    }
+
+    private EntriesLostException(String remedy) {
+      super(remedy);
     }
 
     @Override

@@ -18,6 +18,8 @@ import java.util.List;
 /// @param commitIndex the last index known to be committed; at least `appliedIndex`
 /// @param hasState false if the server has lost its database and the log does not reach back to the
 ///   first entry. Then it applies nothing, and `appliedIndex` equals `commitIndex`
+/// @param doubtTerm the server's term when it lost the end of its log to damage; 0 if it has not.
+///   It may have acknowledged entries up to that term that it no longer has
 public record StoredLog(
     HardState hardState,
     LogPosition compacted,
@@ -27,7 +29,8 @@ public record StoredLog(
     Membership configured,
     long appliedIndex,
     long commitIndex,
-    boolean hasState) {
+    boolean hasState,
+    long doubtTerm) {
   public StoredLog {
     terms = List.copyOf(terms);
     memberships = List.copyOf(memberships);
@@ -37,6 +40,6 @@ public record StoredLog(
   public static StoredLog empty(Membership configured) {
     LogPosition none = LogPosition.NONE;
     return new StoredLog(
-        HardState.INITIAL, none, none, List.of(), List.of(), configured, 0, 0, true);
+        HardState.INITIAL, none, none, List.of(), List.of(), configured, 0, 0, true, 0);
   }
 }

@@ -127,6 +127,7 @@ public final class AdminHandler {
       case ServerAdmin.Check check -> check(check);
       case ServerAdmin.FoundCluster _ ->
           members.found(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
+      case ServerAdmin.AcceptLoss _ -> acceptLoss();
       case ServerAdmin.Survive _ -> survivor.survive();
       case ServerAdmin.Unreplayable lost -> survivor.unreplayable(lost);
     };
@@ -162,6 +163,30 @@ public final class AdminHandler {
     }
     connection.trustOperator();
     log.info("client {}: authenticated as operator", connection.number());
+    return new OkPayload.Empty();
+  }
+
+  // ---- a damaged log
+
+  private OkPayload acceptLoss() throws RequestRefused, InterruptedException {
+    Condition isInDoubt = () -> replicaExecutor.call((driver, _) -> driver.core().isInDoubt());
+    if (!isInDoubt.holds()) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "not done: server %s is not missing any log entries".formatted(self));
+    }
+    Optional<ServerId> primary = views.current().primary();
+    if (primary.isPresent()) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "not done: server %s is primary, and server %s catches up with it without any loss"
+              .formatted(primary.get(), self));
+    }
+    replicaExecutor.run((driver, _) -> driver.acceptLoss());
+    if (!await(() -> !isInDoubt.holds(), APPLIED_MAX)) {
+      throw new RequestRefused(
+          ErrorCode.TIMEOUT, "timed out; the request may still take effect: check `status`");
+    }
     return new OkPayload.Empty();
   }
 

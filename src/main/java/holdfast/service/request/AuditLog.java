@@ -106,6 +106,7 @@ public final class AuditLog {
       case ServerAdmin.BackupFile _ -> Optional.empty();
       case ServerAdmin.Check _ -> Optional.of("check the database");
       case ServerAdmin.FoundCluster _ -> Optional.of("found a cluster");
+      case ServerAdmin.AcceptLoss _ -> Optional.of("accept the loss of damaged log entries");
       case ServerAdmin.Survive _ -> Optional.of("let this server continue alone");
       case ServerAdmin.Unreplayable r ->
           Optional.of(

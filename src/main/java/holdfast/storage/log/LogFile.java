@@ -33,7 +33,7 @@ import java.util.zip.CRC32C;
 /// - Its first page is zero until the next file has begun. Then it holds the *seal*: a record with
 ///   this file's length and first index.
 /// - The second page begins with the *head*, a record that `LogFiles` defines.
-/// - Each further record is one `Step`. After the last one there are zeros, or a torn record.
+/// - Each further record is one `Step`. After the last one there are zeros, or a `LogTail`.
 ///
 /// A record has a tag (8 bytes), the length of its content (4), a CRC-32C of tag and content (4),
 /// and the content, padded to 8 bytes. The tag is the file's random salt plus the record's offset,
@@ -43,9 +43,9 @@ import java.util.zip.CRC32C;
 final class LogFile {
   static final int PAGE_BYTES = 4_096;
 
-  private static final int FRAME_BYTES = 16;
-  private static final int STEP_BYTES = 32;
-  private static final int ENTRY_BYTES = 12;
+  static final int FRAME_BYTES = 16;
+  static final int STEP_BYTES = 32;
+  static final int ENTRY_BYTES = 12;
 
   /// The distance between two offsets that are remembered, and so the most that a read skips.
   private static final int MARK_BYTES = 16 << 10;
@@ -80,6 +80,11 @@ final class LogFile {
   private volatile boolean isScanned = true;
   private long nextIndex;
 
+  private volatile boolean isSealed;
+
+  /// A write has failed, and may have left a part of its record after `end`.
+  private boolean hasRemains;
+
   /// Open while records are appended. With O_DSYNC a write returns when it is on disk. Not a
   /// FileChannel, which an interrupt would close.
   private Optional<RandomAccessFile> writer = Optional.empty();
@@ -96,7 +101,7 @@ final class LogFile {
       return sum;
     }
 
-    private void put(ByteBuffer out) {
+    void put(ByteBuffer out) {
       out.putLong(hardState.term()).putInt(hardState.vote().map(ServerId::value).orElse(0));
       out.putLong(commitIndex).putLong(entries.isEmpty() ? 0 : entries.getFirst().index());
       out.putInt(entries.size());
@@ -146,9 +151,9 @@ final class LogFile {
     return lastAt > PAGE_BYTES;
   }
 
-  /// Whether `step` would make the file longer than `fileBytes`.
+  /// Whether `step` and an empty one after it would make the file longer than `fileBytes`.
   boolean overflows(Step step, long fileBytes) {
-    return end + FRAME_BYTES + step.bytes() > fileBytes;
+    return end + padded(step.bytes()) + padded(STEP_BYTES) > fileBytes;
   }
 
   // ---- writing
@@ -196,7 +201,21 @@ final class LogFile {
 
   /// Appends a record and waits until it is on disk.
   void append(Step step) throws IOException {
+    if (hasRemains) {
+      eraseTail();
+    }
+    hasRemains = true;
     onRecord(step, write(end, step.bytes(), step::put));
+    hasRemains = false;
+  }
+
+  /// Overwrites everything after the last record with zeros, and waits until they are on disk.
+  /// Otherwise the next torn record could not be told from a damaged one.
+  void eraseTail() throws IOException {
+    int length = tail().written().length;
+    if (length > 0) {
+      writerAt(end).write(new byte[length]);
+    }
   }
 
   private void onRecord(Step step, long length) {
@@ -217,6 +236,7 @@ final class LogFile {
   /// Declares that the log continues in the next file.
   void seal() throws IOException {
     write(0, 3 * Long.BYTES, out -> out.putLong(end).putLong(firstIndex).putLong(bytes));
+    isSealed = true;
   }
 
   /// Closes a sealed file, and frees the space that it has not used.
@@ -227,7 +247,7 @@ final class LogFile {
 
   /// Returns the length of the record.
   private long write(long offset, int length, Consumer<ByteBuffer> content) throws IOException {
-    ByteBuffer out = ByteBuffer.allocate(padded(length));
+    ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(padded(length)));
     content.accept(out.putLong(salt + offset).putInt(length).putInt(0));
     out.putInt(FRAME_BYTES - Integer.BYTES, crc(salt + offset, out.slice(FRAME_BYTES, length)));
     writerAt(offset).write(out.array());
@@ -257,11 +277,11 @@ final class LogFile {
     }
   }
 
-  private static int padded(int length) {
+  static long padded(long length) {
     return FRAME_BYTES + Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
   }
 
-  private static int crc(long tag, ByteBuffer content) {
+  static int crc(long tag, ByteBuffer content) {
     CRC32C crc = new CRC32C();
     crc.update(ByteBuffer.allocate(Long.BYTES).putLong(tag).flip());
     crc.update(content);
@@ -279,9 +299,23 @@ final class LogFile {
         firstIndex = in.getLong();
         bytes = in.getLong();
         isScanned = false;
+        isSealed = true;
       });
       return seal.isPresent();
     }
+  }
+
+  /// Whether something was written where the seal belongs.
+  boolean hasTracesOfSeal() throws IOException {
+    try (FileInputStream in = new FileInputStream(path.toFile())) {
+      return !LogTail.isBlank(in.readNBytes(LogTail.SECTOR_BYTES));
+    }
+  }
+
+  /// Records that the file was sealed, but its seal is damaged. None of its entries can be found.
+  void onSealLost() {
+    isSealed = true;
+    firstIndex = Long.MAX_VALUE;
   }
 
   /// Reads the head. Empty if the file has not begun.
@@ -293,19 +327,25 @@ final class LogFile {
     }
   }
 
-  /// Passes on the steps that follow the head of the newest file. Only the last one may be torn,
-  /// because each is on disk before the next one is written.
+  /// Passes on the steps that follow the head of the newest file, and returns what follows them.
+  /// Only the last one may be torn, because each is on disk before the next one is written.
   ///
   /// @param next the index that follows the previous file
   /// @throws DiskFailedException if an earlier one is damaged
-  void replay(long next, Consumer<Step> into) throws IOException {
+  LogTail replay(long next, Consumer<Step> into) throws IOException {
     firstIndex = next;
     nextIndex = next;
     scan(into);
-    try (Records rest = new Records(end + Long.BYTES)) {
-      if (rest.findTag()) {
-        throw damagedAt(end);
-      }
+    LogTail tail = tail();
+    if (tail.hasLaterRecord()) {
+      throw damagedAt(end);
+    }
+    return tail;
+  }
+
+  private LogTail tail() throws IOException {
+    try (Records rest = new Records(end)) {
+      return new LogTail(rest.in.readAllBytes(), end, salt + end);
     }
   }
 
@@ -326,6 +366,11 @@ final class LogFile {
     }
   }
 
+  /// Verifies a sealed file, unless it has been read since the start.
+  void verifyOnce() throws IOException {
+    var _ = marks();
+  }
+
   private synchronized NavigableMap<Long, Long> marks() throws IOException {
     if (!isScanned) {
       marks.putAll(verify().marks);
@@ -334,12 +379,15 @@ final class LogFile {
     return marks;
   }
 
-  /// Reads all records again.
+  /// Reads all records again, and the seal.
   ///
   /// @throws DiskFailedException if one is damaged
   LogFile verify() throws IOException {
     long known = end;
     LogFile again = new LogFile(path.getParent(), number);
+    if (isSealed && !new LogFile(path.getParent(), number).readSeal()) {
+      throw damagedAt(0);
+    }
     if (again.readHead().isEmpty()) {
       throw damagedAt(PAGE_BYTES);
     }
@@ -373,7 +421,7 @@ final class LogFile {
     }
   }
 
-  private DiskFailedException damagedAt(long offset) {
+  DiskFailedException damagedAt(long offset) {
     return new DiskFailedException(path, "the record at byte %d is damaged".formatted(offset));
   }
 
@@ -421,17 +469,6 @@ final class LogFile {
       } catch (EOFException e) {
         return Optional.empty();
       }
-    }
-
-    /// Whether a record begins anywhere in the rest of the file.
-    boolean findTag() throws IOException {
-      ByteBuffer rest = ByteBuffer.wrap(in.readAllBytes());
-      for (; rest.remaining() >= Long.BYTES; offset += Long.BYTES) {
-        if (rest.getLong() == salt + offset) {
-          return true;
-        }
-      }
-      return false;
     }
 
     @Override

@@ -19,7 +19,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,18 +32,25 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A server's identity, term, vote, commit index and entries, in numbered files in `log/`.
 ///
 /// The log is the chain of files up to the first one without a seal. Each step appends one record
 /// to that file, with one sync. Every file begins with a [Head] that repeats all that must outlive
 /// older files. So a start reads only the newest file, and compaction deletes the oldest.
+///
+/// A step that changes the term, the vote or the membership is followed by an empty one before
+/// anybody relies on it. So the loss of the last record never costs any of these, only other
+/// entries: see `doubtTerm`. A damaged older file is expendable: see `damagedUpTo`.
 ///
 /// Owned by the replica thread; `read`, `verify` and the synchronized methods are for any thread.
 /// Methods throw DiskFullException and DiskFailedException as those of `Store` do.
@@ -54,6 +63,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   /// A file takes entries for this long, so that old ones can be deleted from a short log, too.
   private static final Duration FILE_AGE_MAX = Duration.ofHours(6);
+
+  private static final Logger log = LoggerFactory.getLogger(LogFiles.class);
 
   /// How the log is written.
   ///
@@ -75,6 +86,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// @param firstFile earlier files belong to a log that a snapshot has replaced
   /// @param allocated the length of the file then
   /// @param begun ms since the epoch
+  /// @param erasesTails see `LogFile.eraseTail`. Version 1.0.0 neither writes nor reads this
   private record Head(
       String memberKey,
       Cluster cluster,
@@ -83,7 +95,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
       long begun,
       HardState hardState,
       long commitIndex,
-      LogSummary summary) {
+      LogSummary summary,
+      boolean erasesTails) {
     byte[] encode() throws IOException {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       DataOutputStream out = new DataOutputStream(bytes);
@@ -98,6 +111,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       out.writeInt(hardState.vote().map(ServerId::value).orElse(0));
       out.writeLong(commitIndex);
       out.write(summary.encode());
+      out.writeBoolean(erasesTails);
       return bytes.toByteArray();
     }
 
@@ -115,7 +129,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
           new HardState(
               in.readLong(), Optional.of(in.readInt()).filter(id -> id > 0).map(ServerId::new)),
           in.readLong(),
-          LogSummary.decode(in.readAllBytes()));
+          LogSummary.decode(in),
+          in.read() > 0);
     }
   }
 
@@ -123,6 +138,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   private final Settings settings;
   private final MembershipReader memberships;
   private final Optional<ExecutorService> background;
+  private final DamageFiles damageFiles;
 
   /// Oldest first. Guarded by `this`, as `summary` is.
   private final List<LogFile> files = new ArrayList<>();
@@ -135,6 +151,17 @@ public final class LogFiles implements LogReader, AutoCloseable {
   private Cluster cluster;
   private HardState hardState;
   private long commitIndex;
+
+  /// Term, vote or membership are in the last record only.
+  private boolean needsRepeat;
+
+  /// What followed the last intact record at the start, until `open` has erased it.
+  private Optional<LogTail> tail;
+
+  private long doubtTerm;
+
+  /// The newest file that is known to be damaged. Written under `this`.
+  private volatile Optional<LogFile> damaged = Optional.empty();
 
   /// The size of all files but the newest.
   private long sealedBytes;
@@ -175,7 +202,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
             settings.clock().millis(),
             new HardState(term, Optional.empty()),
             start.index(),
-            new LogSummary(start));
+            new LogSummary(start),
+            true);
     try {
       first.begin(head.encode(), start.index() + 1);
     } finally {
@@ -195,7 +223,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   /// Reads the log of `directory` without changing it.
   ///
-  /// @throws DiskFailedException if something that was once on disk is missing or damaged
+  /// @throws DiskFailedException if a file is missing, or the newest one is damaged before its last
+  ///   record
   public static LogFiles look(Path directory, MembershipReader memberships) throws IOException {
     return new LogFiles(directory.resolve(DataDirectory.LOG), Settings.OFFLINE, memberships);
   }
@@ -203,14 +232,16 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// Reads the log as `look` does, and prepares it for appending.
   public static LogFiles open(Path directory, Settings settings, MembershipReader memberships)
       throws IOException {
-    LogFiles log = new LogFiles(directory.resolve(DataDirectory.LOG), settings, memberships);
+    LogFiles opened = new LogFiles(directory.resolve(DataDirectory.LOG), settings, memberships);
     try {
-      log.deleteStrays();
-      log.newest().rewriteLast();
-      log.allocateNext();
-      return log;
+      opened.deleteStrays();
+      opened.newest().rewriteLast();
+      opened.dropTail();
+      opened.repeatIfNeeded();
+      opened.allocateNext();
+      return opened;
     } catch (IOException | RuntimeException e) {
-      log.close();
+      opened.close();
       throw e;
     }
   }
@@ -220,6 +251,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     this.folder = folder;
     this.settings = settings;
     this.memberships = memberships;
+    this.damageFiles = new DamageFiles(folder);
     long number = numbers().stream().findFirst().orElse(1L);
     LogFile newest;
     do {
@@ -228,21 +260,24 @@ public final class LogFiles implements LogReader, AutoCloseable {
         throw new DiskFailedException(newest.path, "the file is missing");
       }
       files.add(newest);
-    } while (newest.readSeal());
+    } while (newest.readSeal() || hasLostSeal(newest));
     Path path = newest.path;
     head =
         Head.decode(
             newest.readHead().orElseThrow(() -> new DiskFailedException(path, "it has no head")));
-    if (Files.size(path) < head.allocated() || continuesIn(new LogFile(folder, number))) {
-      throw new DiskFailedException(path, "the file was cut off, or has lost its seal");
+    if (Files.size(path) < head.allocated()) {
+      throw new DiskFailedException(path, "the file was cut off");
     }
     files.removeIf(file -> file.number < head.firstFile());
+    damaged = damaged.filter(files::contains);
     sealedBytes = files.stream().mapToLong(LogFile::bytes).sum();
     summary = head.summary();
     cluster = head.cluster();
     hardState = head.hardState();
     commitIndex = head.commitIndex();
-    newest.replay(summary.last().index() + 1, this::onSaved);
+    tail = Optional.of(newest.replay(summary.last().index() + 1, this::onSaved));
+    doubtTerm =
+        kindOf(tail.get()) == LogTail.Kind.DAMAGED ? hardState.term() : damageFiles.doubtTerm();
     background =
         settings.background()
             ? Optional.of(
@@ -260,12 +295,53 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
   }
 
-  /// Whether `next` was written to, which happens only after the file before it was sealed.
-  private static boolean continuesIn(LogFile next) throws IOException {
+  /// Whether `file`, which has no intact seal, had one; then it is noted as damaged. A seal is
+  /// written after the head of the next file, and before the steps that continue the same log
+  /// there.
+  private boolean hasLostSeal(LogFile file) throws IOException {
+    LogFile next = new LogFile(folder, file.number + 1);
     Optional<byte[]> begun = Files.exists(next.path) ? next.readHead() : Optional.empty();
-    return begun.isPresent()
-        && Head.decode(begun.get()).firstFile() < next.number
-        && (next.hasSteps() || next.readSeal());
+    boolean wasSealed =
+        begun.isPresent()
+            ? file.hasTracesOfSeal()
+                || (Head.decode(begun.get()).firstFile() < next.number
+                    && (next.hasSteps() || next.readSeal()))
+            : Files.exists(next.path) && next.readSeal();
+    if (wasSealed) {
+      file.onSealLost();
+      onDamaged(file, file.damagedAt(0));
+    }
+    return wasSealed;
+  }
+
+  private LogTail.Kind kindOf(LogTail found) {
+    return found.kind(hardState, head.erasesTails());
+  }
+
+  /// Erases what follows the last intact record. The doubt and the evidence are on disk first.
+  private void dropTail() throws IOException {
+    LogTail dropped = tail.orElseThrow();
+    tail = Optional.empty();
+    LogFile file = newest();
+    String record =
+        "%s: dropped the last record, at byte %d".formatted(file.path, dropped.offset());
+    switch (kindOf(dropped)) {
+      case EMPTY -> {
+        return;
+      }
+      case TORN -> log.warn("{}: it is torn, so it was never acknowledged", record);
+      case DAMAGED_REPEAT -> {
+        damageFiles.keep(file, dropped);
+        log.warn("{}: it is damaged, but had no entries; check the disk", record);
+      }
+      case DAMAGED -> {
+        damageFiles.markDoubt(doubtTerm);
+        damageFiles.keep(file, dropped);
+        log.error(
+            "{}: it is damaged, and may have had acknowledged entries; check the disk", record);
+      }
+    }
+    file.eraseTail();
   }
 
   /// Deletes the files of a replaced log, and those after the newest.
@@ -314,14 +390,6 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return files.stream().skip(dropped).mapToLong(LogFile::firstIndex).min().orElseThrow() - 1;
   }
 
-  /// The index up to which `compact` must go to delete the sealed file `path`; empty for any other.
-  public synchronized Optional<Long> lastIndexOf(Path path) {
-    int dropped = files.stream().map(file -> file.path).toList().indexOf(path) + 1;
-    return dropped > 0 && dropped < files.size()
-        ? Optional.of(startIndex(dropped))
-        : Optional.empty();
-  }
-
   public synchronized LogPosition last() {
     return summary.last();
   }
@@ -354,8 +422,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
       if (file.firstIndex() <= index) {
         try {
           return sum + file.bytesAfter(index);
-        } catch (IOException e) {
-          throw DiskCondition.failure(file.path, e);
+        } catch (IOException | DiskFailedException e) {
+          var _ = onUnreadable(file, e);
+          return sum + file.bytes();
         }
       }
       sum += file.bytes();
@@ -381,10 +450,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
         configured,
         applied,
         Math.max(applied, commitIndex),
-        hasState);
+        hasState,
+        doubtTerm);
   }
 
   /// As in `LogReader`, but returns nothing if the entry at `fromIndex` is not in the log.
+  ///
+  /// @throws DiskFailedException if the entries are damaged
   @Override
   public List<LogEntry> read(long fromIndex, int entriesMax, long bytesMax) {
     List<LogEntry> found = new ArrayList<>();
@@ -406,7 +478,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
                   bytes[0] += entry.command().length;
                   return (found.isEmpty() || bytes[0] <= bytesMax) && found.add(entry);
                 });
-      } catch (IOException e) {
+      } catch (IOException | DiskFailedException e) {
         failUnlessDeleted(file, e);
       }
     }
@@ -427,22 +499,22 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return Optional.empty();
   }
 
-  /// Reads every record.
+  /// Reads every record and every seal, newest file first.
   ///
   /// @throws DiskFailedException if one is damaged
   public void verify() {
-    for (LogFile file : files()) {
+    for (LogFile file : files().reversed()) {
       try {
         file.verify();
-      } catch (IOException e) {
+      } catch (IOException | DiskFailedException e) {
         failUnlessDeleted(file, e);
       }
     }
   }
 
-  private void failUnlessDeleted(LogFile file, IOException cause) {
+  private void failUnlessDeleted(LogFile file, Exception cause) {
     if (files().contains(file)) {
-      throw new DiskFailedException(file.path + " cannot be read: " + cause.getMessage(), cause);
+      throw onUnreadable(file, cause);
     }
   }
 
@@ -454,14 +526,123 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return files.getLast();
   }
 
+  // ---- damage
+
+  /// See `StoredLog.doubtTerm`. Survives restarts and snapshots, until `endDoubt`.
+  public long doubtTerm() {
+    return doubtTerm;
+  }
+
+  /// Forgets the doubt, if there is one.
+  public void endDoubt() {
+    if (doubtTerm > 0) {
+      try {
+        damageFiles.clearDoubt();
+      } catch (IOException e) {
+        throw DiskCondition.failure(folder, e);
+      }
+      doubtTerm = 0;
+    }
+  }
+
+  /// The folder with the damaged parts that were dropped, until an operator deletes it.
+  public Optional<Path> evidence() {
+    return damageFiles.evidence();
+  }
+
+  /// The index up to which `compact` must go to drop all files that are known to be damaged.
+  public OptionalLong damagedUpTo() {
+    if (damaged.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    synchronized (this) {
+      int dropped = damaged.map(files::indexOf).orElseThrow() + 1;
+      return OptionalLong.of(dropped < files.size() ? startIndex(dropped) : last().index());
+    }
+  }
+
+  /// Notes `file` as damaged, and returns the failure that says so.
+  ///
+  /// @throws DiskFailedException if the file cannot even be opened, which is no damage
+  private DiskFailedException onUnreadable(LogFile file, Exception cause) {
+    if (cause instanceof FileNotFoundException || cause instanceof FileSystemException) {
+      throw new DiskFailedException(file.path + " cannot be read: " + cause.getMessage(), cause);
+    }
+    DiskFailedException damage =
+        cause instanceof DiskFailedException found
+            ? found
+            : new DiskFailedException(file.path, "it cannot be read: " + cause.getMessage());
+    onDamaged(file, damage);
+    return damage;
+  }
+
+  private void onDamaged(LogFile file, DiskFailedException failure) {
+    synchronized (this) {
+      if (!files.contains(file)
+          || damaged.filter(known -> known.number >= file.number).isPresent()) {
+        return;
+      }
+      damaged = Optional.of(file);
+    }
+    log.warn("{}; check the disk", failure.getMessage());
+  }
+
+  /// Verifies the sealed files that have entries after `index`, for `damagedUpTo`.
+  void findDamageAfter(long index) {
+    for (LogFile file : sealedAfter(index).reversed()) {
+      try {
+        file.verifyOnce();
+      } catch (IOException | DiskFailedException e) {
+        var _ = onUnreadable(file, e);
+      }
+    }
+  }
+
+  private synchronized List<LogFile> sealedAfter(long index) {
+    int first = files.size() - 1;
+    while (first > 0 && startIndex(first) > index) {
+      first--;
+    }
+    return List.copyOf(files.subList(first, files.size() - 1));
+  }
+
+  /// Keeps the damaged file as evidence, and the files with entries after `index` up to
+  /// `upToIndex`, of which this may be the only copy.
+  void keepFiles(long index, long upToIndex) throws IOException {
+    List<LogFile> kept = new ArrayList<>(sealedAfter(index));
+    kept.removeAll(sealedAfter(upToIndex));
+    damaged.ifPresent(kept::add);
+    if (index < last().index() && last().index() < upToIndex) {
+      kept.add(newest());
+    }
+    for (LogFile file : kept) {
+      damageFiles.keep(file);
+    }
+  }
+
+  /// Replaces the log by an empty one after `start`, as `replace` does, and marks the doubt first.
+  void restartInDoubt(LogSummary start) throws IOException {
+    long term = start.last().term();
+    HardState state = term > hardState.term() ? new HardState(term, Optional.empty()) : hardState;
+    damageFiles.markDoubt(state.term());
+    replace(start, state, cluster, _ -> List.of());
+  }
+
   // ---- writing
 
-  /// Saves one step with one sync.
+  /// Saves one step with one sync, or with two if it changes term, vote or membership.
   ///
   /// @param entries consecutive; they replace all entries from their first index on
   public void append(HardState state, List<LogEntry> entries, long committed) {
-    checkFollows(entries, committed);
-    Step step = new Step(state, Math.max(commitIndex, committed), entries);
+    // After a full disk the step may come again although only its repeat has failed.
+    List<LogEntry> added =
+        needsRepeat
+            ? entries.stream()
+                .dropWhile(e -> e.index() <= commitIndex && has(e.position()))
+                .toList()
+            : entries;
+    checkFollows(added, committed);
+    Step step = new Step(state, Math.max(commitIndex, committed), added);
     LogFile file = newest();
     boolean isDone =
         file.overflows(step, settings.fileBytes())
@@ -470,11 +651,22 @@ public final class LogFiles implements LogReader, AutoCloseable {
       if (isRolling || (isDone && file.hasGrown())) {
         roll();
       }
-      newest().append(step);
+      write(step);
+      repeatIfNeeded();
     } catch (IOException e) {
       throw DiskCondition.failure(folder, e);
     }
+  }
+
+  private void write(Step step) throws IOException {
+    newest().append(step);
     onSaved(step);
+  }
+
+  private void repeatIfNeeded() throws IOException {
+    if (needsRepeat) {
+      write(new Step(hardState, commitIndex, List.of()));
+    }
   }
 
   private void checkFollows(List<LogEntry> entries, long committed) {
@@ -494,16 +686,18 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   private synchronized void onSaved(Step step) {
-    hardState = step.hardState();
-    commitIndex = step.commitIndex();
+    Optional<LogPosition> membership = summary.lastMembership();
     for (LogEntry entry : step.entries()) {
       summary.add(entry, memberships.membershipOf(entry).isPresent());
     }
+    needsRepeat =
+        !step.hardState().equals(hardState) || !summary.lastMembership().equals(membership);
+    hardState = step.hardState();
+    commitIndex = step.commitIndex();
   }
 
   /// Continues the log in the next file. The seal decides: without it the next file is ignored.
   private void roll() throws IOException {
-    isRolling = true;
     LogFile old = newest();
     Head before = head;
     LogFile next;
@@ -512,6 +706,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       old.seal();
     } catch (IOException e) {
       head = before;
+      isRolling = true;
       throw e;
     }
     isRolling = false;
@@ -537,9 +732,13 @@ public final class LogFiles implements LogReader, AutoCloseable {
             settings.clock().millis(),
             hardState,
             commitIndex,
-            summary);
+            summary,
+            true);
     try {
       next.begin(head.encode(), last().index() + 1);
+      if (isRolling) {
+        next.eraseTail(); // The head of the failed attempt may have been longer.
+      }
     } finally {
       next.close();
     }
@@ -576,11 +775,14 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   /// Deletes the oldest files, as far as their entries end at `upToIndex` and at least `keepBytes`
-  /// remain. Returns the new start of the log, if it has moved.
+  /// remain. Returns the new start of the log, if it has moved. A damaged file is kept as evidence.
   ///
   /// @param syncDatabase makes everything up to `upToIndex` durable there; runs before a file is
   ///   deleted, in the background
   public Optional<LogPosition> compact(long upToIndex, long keepBytes, Runnable syncDatabase) {
+    if (!isRolling && damaged.equals(Optional.of(newest()))) {
+      rollOrFail();
+    }
     List<LogFile> gone = new ArrayList<>();
     long left = bytes();
     for (LogFile file : files()) {
@@ -597,15 +799,16 @@ public final class LogFiles implements LogReader, AutoCloseable {
       if (deletion.isDone()) {
         deletion.join();
       }
-      if (!head.cluster().equals(cluster)) {
-        roll();
-      }
     } catch (CompletionException e) {
       throw new DiskFailedException("log files cannot be deleted: " + e.getMessage(), e);
-    } catch (IOException e) {
-      throw DiskCondition.failure(folder, e);
     }
+    if (!head.cluster().equals(cluster)) {
+      rollOrFail();
+    }
+    Optional<LogFile> evidence;
     synchronized (this) {
+      evidence = damaged.filter(gone::contains);
+      damaged = damaged.filter(_ -> evidence.isEmpty());
       files.removeAll(gone);
       summary.onDeleted(startIndex(0));
     }
@@ -615,11 +818,29 @@ public final class LogFiles implements LogReader, AutoCloseable {
             deletion,
             () -> {
               syncDatabase.run();
+              evidence.ifPresent(this::keepIfPossible);
               for (LogFile file : gone) {
                 deleteDurably(file);
               }
             });
     return Optional.of(start());
+  }
+
+  private void rollOrFail() {
+    try {
+      roll();
+    } catch (IOException e) {
+      throw DiskCondition.failure(folder, e);
+    }
+  }
+
+  /// For a file whose entries are safe elsewhere.
+  private void keepIfPossible(LogFile file) {
+    try {
+      damageFiles.keep(file);
+    } catch (IOException e) {
+      log.warn("{} cannot be kept as evidence: {}", file.path, e.getMessage());
+    }
   }
 
   /// Replaces all entries by those of a snapshot, atomically: the new files count only when the old
@@ -639,6 +860,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       commitIndex = start.last().index();
       LogFile first = beginNext(old.number + 1);
       files.clear();
+      damaged = Optional.empty();
       files.add(first);
       sealedBytes = 0;
       allocateNext();

@@ -58,6 +58,29 @@ public final class LogSummary {
         : new LogPosition(terms.floorEntry(index).getValue(), index);
   }
 
+  /// Whether the entry at `position` is part of this log's history.
+  boolean knows(LogPosition position) {
+    return firstKnown() <= position.index()
+        && position.index() <= lastIndex
+        && positionAt(position.index()).equals(position);
+  }
+
+  /// The last entry that states a membership.
+  Optional<LogPosition> lastMembership() {
+    return Optional.ofNullable(memberships.lastEntry()).map(last -> last.getValue().position());
+  }
+
+  /// A copy that ends at `position`, after lost entries that stated no membership. If the term
+  /// changed among them, nobody knows where: then the earlier terms are forgotten.
+  LogSummary continuedTo(LogPosition position) {
+    LogSummary copy = upTo(position.index() - 1);
+    if (copy.last().term() != position.term()) {
+      copy.terms.clear();
+    }
+    copy.add(new LogEntry(position.index(), position.term(), new byte[0]), false);
+    return copy;
+  }
+
   /// The last entry that both logs have: the greatest index with equal terms (Log Matching, thesis
   /// §3.5). Empty if none is remembered.
   public Optional<LogPosition> lastCommon(LogSummary other) {
@@ -151,7 +174,10 @@ public final class LogSummary {
 
   /// Reads what `encode` wrote.
   public static LogSummary decode(byte[] bytes) throws IOException {
-    DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+    return decode(new DataInputStream(new ByteArrayInputStream(bytes)));
+  }
+
+  static LogSummary decode(DataInputStream in) throws IOException {
     LogSummary summary = new LogSummary(LogPosition.NONE);
     summary.lastIndex = in.readLong();
     for (int left = in.readInt(); left > 0; left--) {

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 /// @param appliedIndex everything up to here is known to be committed
 /// @param time the time of the last applied command, ms since the epoch
 /// @param membership the latest membership in its log
+/// @param isInDoubt its log may have lost acknowledged entries to damage
 public record OfflineDirectory(
     Path directory,
     String memberKey,
@@ -34,7 +35,8 @@ public record OfflineDirectory(
     LogPosition last,
     long appliedIndex,
     long time,
-    Membership membership) {
+    Membership membership,
+    boolean isInDoubt) {
   private static final int CACHE_KIB = 8 * 1024;
 
   /// Reads `directory`.
@@ -68,7 +70,8 @@ public record OfflineDirectory(
           Collections.max(List.of(log.last(), state.position())),
           stored.commitIndex(),
           sqlite.number("SELECT time FROM state"),
-          stored.memberships().getLast());
+          stored.memberships().getLast(),
+          stored.doubtTerm() > 0);
     } catch (DiskFullException | DiskFailedException e) {
       throw new StoreException(
           Kind.REFUSED, "%s cannot be read: %s".formatted(directory, e.getMessage()), e);

@@ -70,6 +70,11 @@ public final class SnapshotInstall {
 
   private SnapshotInstall() {}
 
+  /// Whether a complete snapshot waits.
+  public static boolean isReady(DataDirectory data) {
+    return SnapshotFiles.waitingIn(data.directory()).isPresent();
+  }
+
   /// Installs the waiting snapshot, if there is one and it is useful. Otherwise deletes it.
   public static void runIfReady(
       DataDirectory data,

@@ -28,7 +28,7 @@ final class ReplicatedLogTest {
     disk.clear();
     disk.addAll(stored);
     return new ReplicatedLog(
-        TestLog.stored(HardState.INITIAL, stored, TestLog.configured(3), 0),
+        TestLog.stored(HardState.INITIAL, stored, TestLog.configured(3), 0, 0),
         (from, entries, bytes) -> TestLog.read(disk, from, entries, bytes),
         TestLog::membershipOf,
         CACHE);

@@ -2,6 +2,7 @@ package holdfast.storage.log;
 
 import static holdfast.storage.StoreBench.MEMBERSHIPS;
 import static holdfast.storage.StoreBench.entry;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -30,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -37,10 +39,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The log's files against a list in memory, cut off at every write, and damaged.
 final class LogFilesTest {
   private static final int SECTOR_BYTES = 512;
+  private static final String FIRST = "0000000001";
   private static final Membership CONFIGURED = StoreBench.membership(0, 1);
 
   @TempDir Path temp;
@@ -136,9 +141,10 @@ final class LogFilesTest {
     HardState voted = new HardState(2, Optional.of(new ServerId(3)));
     log.append(new HardState(1, Optional.empty()), List.of(entry(1, 1, "a")), 0);
     log.append(voted, List.of(entry(2, 2, "b")), 1);
+    log.append(voted, List.of(entry(3, 2, "c")), 1);
     reopen();
     assertEquals(voted, log.storedLog(CONFIGURED, 0).hardState());
-    assertEquals(new LogPosition(2, 2), log.last());
+    assertEquals(new LogPosition(2, 3), log.last());
   }
 
   @Test
@@ -193,16 +199,24 @@ final class LogFilesTest {
     return mixed;
   }
 
-  /// The file without what follows its head.
-  private static byte[] headOf(byte[] file) {
-    int length = ByteBuffer.wrap(file).getInt(LogFile.PAGE_BYTES + Long.BYTES);
-    byte[] head = file.clone();
-    Arrays.fill(head, LogFile.PAGE_BYTES + 2 * Long.BYTES + length, head.length, (byte) 0);
-    return head;
+  /// The offset after each record of a file, from its head on.
+  private static List<Integer> recordEnds(byte[] file) {
+    List<Integer> ends = new ArrayList<>();
+    ByteBuffer bytes = ByteBuffer.wrap(file);
+    int at = LogFile.PAGE_BYTES;
+    while (at < file.length && bytes.getLong(at) != 0) {
+      at += (int) LogFile.padded(bytes.getInt(at + Long.BYTES));
+      ends.add(at);
+    }
+    return ends;
   }
 
-  /// A step writes its record. Before that it may write the next file's head, then this file's
-  /// seal.
+  private static byte[] zeroFrom(int offset, byte[] file) {
+    return Arrays.copyOf(Arrays.copyOf(file, offset), file.length);
+  }
+
+  /// A step writes its record, and perhaps a repeat. Before that it may write the next file's head,
+  /// then this file's seal.
   @Test
   void aPowerFailureDuringAnyWriteLeavesTheLogBeforeOrAfterTheStep() throws IOException {
     create(12 << 10);
@@ -215,13 +229,15 @@ final class LogFilesTest {
       List<String> names = List.copyOf(after.keySet());
       String newest = names.get(names.size() - 2);
       List<Map.Entry<String, byte[]>> writes = new ArrayList<>();
+      List<Integer> ends = recordEnds(after.get(newest));
+      for (int end : ends.subList(recordEnds(disk.get(newest)).size(), ends.size())) {
+        writes.add(Map.entry(newest, zeroFrom(end, after.get(newest))));
+      }
       if (after.size() > disk.size()) {
         rolls++;
         String sealed = names.get(names.size() - 3);
-        writes.add(Map.entry(newest, headOf(after.get(newest))));
-        writes.add(Map.entry(sealed, after.get(sealed)));
+        writes.add(1, Map.entry(sealed, after.get(sealed)));
       }
-      writes.add(Map.entry(newest, after.get(newest)));
       for (Map.Entry<String, byte[]> write : writes) {
         disk.put(write.getKey(), torn(disk.get(write.getKey()), write.getValue()));
         assertContinues(copyOf(disk), List.of(before, contentOf(log)));
@@ -237,10 +253,82 @@ final class LogFilesTest {
     LogEntry next;
     try (LogFiles found = LogFiles.open(directory, settings, MEMBERSHIPS)) {
       assertTrue(allowed.contains(contentOf(found)));
+      assertEquals(Optional.empty(), found.evidence());
       next = entry(found.last().index() + 1, hardState.term(), "next");
       found.append(hardState, List.of(next), 0);
     }
-    assertEquals(List.of(next), LogFiles.look(directory, MEMBERSHIPS).read(next.index(), 9, 99));
+    LogFiles again = LogFiles.look(directory, MEMBERSHIPS);
+    assertEquals(List.of(next), again.read(next.index(), 9, 99));
+    assertEquals(0, again.doubtTerm());
+  }
+
+  /// Appends a vote, and then a record with entries of these lengths. Returns its offset.
+  private int appendLastRecord(int... lengths) throws IOException {
+    hardState = new HardState(hardState.term() + 1, Optional.of(new ServerId(2)));
+    log.append(hardState, List.of(), 0);
+    int offset = recordEnds(files().get(FIRST)).getLast();
+    int before = entries.size();
+    for (int length : lengths) {
+      entries.add(entry(entries.size() + 1, hardState.term(), "x".repeat(length)));
+    }
+    log.append(hardState, List.copyOf(entries.subList(before, entries.size())), 0);
+    return offset;
+  }
+
+  private LogFiles lookWith(byte[] first) throws IOException {
+    return LogFiles.look(copyOf(Map.of(FIRST, first)), MEMBERSHIPS);
+  }
+
+  /// A round appends 1,064 bytes, an odd multiple of 8, so every field meets a sector's border.
+  @Test
+  void everyChoiceOfSectorsIsATornRecordAtEveryAlignment() throws IOException {
+    create(256 << 10);
+    for (int round = 0; round < SECTOR_BYTES / Long.BYTES; round++) {
+      int offset = appendLastRecord(300, 596);
+      byte[] whole = files().get(FIRST);
+      int end = recordEnds(whole).getLast();
+      int first = offset / SECTOR_BYTES;
+      int sectors = (end - 1) / SECTOR_BYTES - first + 1;
+      for (int lost = 1; lost < 1 << sectors; lost++) {
+        byte[] torn = Arrays.copyOfRange(whole, offset, end + SECTOR_BYTES);
+        for (int at = 0; at < end - offset; at++) {
+          torn[at] = (lost >> ((offset + at) / SECTOR_BYTES - first) & 1) == 0 ? torn[at] : 0;
+        }
+        LogTail tail = new LogTail(torn, offset, ByteBuffer.wrap(whole).getLong(offset));
+        assertEquals(
+            lost == (1 << sectors) - 1 ? LogTail.Kind.EMPTY : LogTail.Kind.TORN,
+            tail.kind(hardState, true),
+            "at %d, sectors %d".formatted(offset, lost));
+      }
+    }
+  }
+
+  @Test
+  void aFileThatEndsInsideItsLastRecordIsTorn() throws IOException {
+    create(1 << 20);
+    appendLastRecord(10);
+    int offset = appendLastRecord(40, 41);
+    byte[] whole = files().get(FIRST);
+    for (int end = offset + 1; end < recordEnds(whole).getLast(); end++) {
+      LogTail tail =
+          new LogTail(
+              Arrays.copyOfRange(whole, offset, end),
+              offset,
+              ByteBuffer.wrap(whole).getLong(offset));
+      assertEquals(LogTail.Kind.TORN, tail.kind(hardState, true), "ends at " + end);
+    }
+  }
+
+  /// Otherwise its remains would fill the missing sectors of the next torn record.
+  @Test
+  void aTornRecordIsErasedAtTheStart() throws IOException {
+    create(12 << 10);
+    int offset = appendLastRecord(3_000);
+    byte[] torn = files().get(FIRST);
+    Arrays.fill(torn, offset, (offset / SECTOR_BYTES + 1) * SECTOR_BYTES, (byte) 0);
+    Path copy = copyOf(Map.of(FIRST, torn));
+    LogFiles.open(copy, settings, MEMBERSHIPS).close();
+    assertArrayEquals(zeroFrom(offset, torn), Files.readAllBytes(copy.resolve("log/" + FIRST)));
   }
 
   @Test
@@ -283,7 +371,98 @@ final class LogFilesTest {
   }
 
   @Test
-  void lossOfAnythingThatWasOnDiskIsRefused() throws IOException {
+  void everyWrongBitOfTheLastRecordIsDamage() throws IOException {
+    create(12 << 10);
+    int offset = appendLastRecord(500, 4);
+    byte[] whole = files().get(FIRST);
+    long tag = ByteBuffer.wrap(whole).getLong(offset);
+    int bits = Byte.SIZE * (recordEnds(whole).getLast() - offset);
+    for (int bit = 0; bit < bits; bit++) {
+      byte[] rest = Arrays.copyOfRange(whole, offset, offset + 2_000);
+      rest[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+      assertEquals(
+          LogTail.Kind.DAMAGED, new LogTail(rest, offset, tag).kind(hardState, true), "bit " + bit);
+    }
+  }
+
+  @Test
+  void aDamagedLastRecordIsKeptAsEvidenceAndTheDoubtLastsUntilItIsEnded() throws IOException {
+    create(12 << 10);
+    int offset = appendLastRecord(100);
+    byte[] first = files().get(FIRST);
+    first[offset + 100] ^= 1;
+    Files.write(temp.resolve("log/" + FIRST), first);
+    reopen();
+    assertEquals(List.of(0L, 1L), List.of(log.last().index(), log.doubtTerm()));
+    assertArrayEquals(
+        Arrays.copyOfRange(first, offset, recordEnds(first).getLast()),
+        Files.readAllBytes(log.evidence().orElseThrow().resolve(FIRST + "-at-" + offset)));
+    HardState later = new HardState(2, Optional.empty());
+    log.replace(new LogSummary(new LogPosition(1, 9)), later, log.cluster(), _ -> List.of());
+    reopen();
+    assertEquals(1, log.storedLog(CONFIGURED, 9).doubtTerm());
+    log.endDoubt();
+    reopen();
+    assertEquals(0, log.doubtTerm());
+    DataDirectory.deleteFolder(log.evidence().orElseThrow());
+    assertEquals(Optional.empty(), log.evidence());
+  }
+
+  @Test
+  void damageToTheLastRecordCostsNoVoteAndNoMembership() throws IOException {
+    create(8 << 10);
+    HardState voted = new HardState(3, Optional.of(new ServerId(2)));
+    for (List<LogEntry> step : List.of(List.<LogEntry>of(), List.of(entry(1, 3, "members 2")))) {
+      log.append(voted, step, 0);
+      byte[] whole = files().get(FIRST);
+      List<Integer> ends = recordEnds(whole).reversed();
+      for (int at = ends.get(1); at < ends.getFirst(); at++) {
+        byte[] damaged = whole.clone();
+        damaged[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        assertEquals(contentOf(log), contentOf(lookWith(damaged)), "byte " + at);
+      }
+    }
+  }
+
+  /// The server may act on the vote after the start, without saving it again.
+  @Test
+  void aVoteWhoseRepeatWasNotWrittenIsRepeatedAtTheStart() throws IOException {
+    create(8 << 10);
+    log.append(new HardState(3, Optional.of(new ServerId(2))), List.of(), 0);
+    byte[] whole = files().get(FIRST);
+    Path copy = copyOf(Map.of(FIRST, zeroFrom(recordEnds(whole).get(1), whole)));
+    LogFiles.open(copy, settings, MEMBERSHIPS).close();
+    assertArrayEquals(whole, Files.readAllBytes(copy.resolve("log/" + FIRST)));
+  }
+
+  @Test
+  void aStrayBitAfterTheLastRecordIsNoRecord() throws IOException {
+    create(8 << 10);
+    appendLastRecord(10);
+    byte[] first = files().get(FIRST);
+    first[recordEnds(first).getLast() + 3] = 4;
+    first[20] = 1;
+    assertEquals(contentOf(log), contentOf(lookWith(first)));
+  }
+
+  /// Version 1.0.0 wrote short records over a long torn one, and left the rest of it.
+  @Test
+  void bytesThatAreNoRecordAreDamageUnlessVersion1BeganTheFile() throws IOException {
+    create(8 << 10);
+    appendLastRecord(10);
+    byte[] first = files().get(FIRST);
+    int end = recordEnds(first).getLast();
+    Arrays.fill(first, end, end + 2 * SECTOR_BYTES, (byte) 'x');
+    assertEquals(1, lookWith(first).doubtTerm());
+    ByteBuffer head = ByteBuffer.wrap(first).slice(LogFile.PAGE_BYTES, LogFile.PAGE_BYTES);
+    ByteBuffer content = head.slice(LogFile.FRAME_BYTES, head.getInt(Long.BYTES));
+    content.put(content.limit() - 1, (byte) 0);
+    head.putInt(LogFile.FRAME_BYTES - Integer.BYTES, LogFile.crc(head.getLong(0), content));
+    assertEquals(contentOf(log), contentOf(lookWith(first)));
+  }
+
+  @Test
+  void aMissingFileAndDamageWithinTheNewestAreRefused() throws IOException {
     create(12 << 10);
     while (files().size() < 5) {
       step();
@@ -298,9 +477,6 @@ final class LogFilesTest {
       assertRefused(disk, name + " is missing");
     }
     Map<String, byte[]> disk = files();
-    disk.get(names.get(2))[20]++;
-    assertRefused(disk, "a seal");
-    disk = files();
     disk.get(newest)[LogFile.PAGE_BYTES + 30]++;
     assertRefused(disk, "the head");
     disk = files();
@@ -312,17 +488,30 @@ final class LogFilesTest {
     assertRefused(Map.of(), "all files");
   }
 
-  @Test
-  void damageInAnOlderFileIsFoundWhenItIsRead() throws IOException {
+  /// In the seal, the head and a step; in older files and in the newest, which has no seal.
+  @ParameterizedTest
+  @CsvSource({"2, 20", "2, 4126", "2, -9", "4, -9"})
+  void aFileThatIsFoundDamagedIsDroppedWithThoseBeforeIt(int number, int at) throws IOException {
     create(8 << 10);
-    while (files().size() < 4) {
+    while (files().size() < 5) {
       step();
     }
-    Map<String, byte[]> disk = files();
-    byte[] first = disk.get("0000000001");
-    first[first.length - 9]++;
-    LogFiles damaged = LogFiles.look(copyOf(disk), MEMBERSHIPS);
-    assertThrows(DiskFailedException.class, damaged::verify);
+    committed = entries.size();
+    log.append(hardState, List.of(), committed);
+    String name = "000000000" + number;
+    byte[] file = files().get(name);
+    file[at > 0 ? at : recordEnds(file).getLast() + at]++;
+    Files.write(temp.resolve("log/" + name), file);
+    assertEquals(OptionalLong.empty(), log.damagedUpTo());
+    assertThrows(DiskFailedException.class, log::verify);
+    assertTrue(log.compact(log.damagedUpTo().orElseThrow(), 0, () -> {}).isPresent());
+    assertEquals(OptionalLong.empty(), log.damagedUpTo());
+    assertFalse(files().containsKey(name));
+    assertTrue(Files.exists(log.evidence().orElseThrow().resolve(name)));
+    step();
+    reopen();
+    log.verify();
+    assertEqualsTheModel();
   }
 
   // ---- rules

@@ -1,0 +1,69 @@
+package holdfast.command;
+
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
+import holdfast.config.ServerConfig;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `accept-loss` command: lets a server vote again whose last log record was damaged.
+@Command(
+    name = "accept-loss",
+    description = "Let server N vote again although the end of its log was damaged.",
+    footer = {
+      "",
+      "Such a server may have lost writes that it acknowledged. It does not vote until it has caught up "
+          + "with a primary that the others elect. Use this command only if `status` suggests it and "
+          + "the others cannot elect one: their disks are gone, or there are no others.",
+      "Exit status: 0 success, 1 cancelled or no answer, 4 refused.",
+      "Example: accept-loss 2"
+    },
+    mixinStandardHelpOptions = true)
+final class AcceptLossCommand extends ConfiguredCommand {
+
+  /// Longer than the server takes to refuse.
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+
+  @Parameters(paramLabel = "N", description = "The server whose log was damaged.")
+  private ServerId server;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws Exception {
+    ServerConfig config = options.load();
+    Member member = config.server(server);
+    if (!yes) {
+      printRisk(config);
+      if (!isConfirmed("give up the damaged record of server " + server)) {
+        return ExitStatus.FAILED;
+      }
+    }
+    try (DirectClient link = OperatorClient.connect(config, member)) {
+      link.ask(new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
+      say("server %s votes again; check its disk".formatted(server));
+      return 0;
+    }
+  }
+
+  private void printRisk(ServerConfig config) throws InterruptedException {
+    say("The last writes before the damage are lost, unless a server that runs now has them.");
+    ClusterStatus status = ClusterStatus.askCluster(config);
+    for (Member member : config.servers()) {
+      if (status.of(member).isEmpty()) {
+        say(
+            "Server %s does not answer. Start it instead if you can: if it has those writes and returns later, it must be replaced."
+                .formatted(member.id()));
+      }
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package holdfast.storage.log;
+
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.MembershipReader;
+import holdfast.storage.log.LogFiles.Cluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens a log at the start of a server, and makes it fit the database if damage has cost entries.
+/// Identity, term and vote are in the newest file and stay. After a crash the next start repeats
+/// the repair.
+public final class LogRepair {
+  private static final Logger log = LoggerFactory.getLogger(LogRepair.class);
+
+  private LogRepair() {}
+
+  /// What the database has applied, durably.
+  public record Applied(Cluster cluster, LogPosition position) {}
+
+  /// Opens the log as `LogFiles.open` does. Verifies the older files that the database still needs.
+  ///
+  /// @param readsAll verifies the other files, too
+  public static LogFiles open(
+      Path directory,
+      LogFiles.Settings settings,
+      MembershipReader memberships,
+      Applied database,
+      boolean readsAll)
+      throws IOException {
+    LogFiles entries = LogFiles.open(directory, settings, memberships);
+    boolean staysOpen = false;
+    try {
+      LogPosition applied = LogPosition.NONE;
+      if (database.position().index() > 0
+          && List.of("", database.cluster().id()).contains(entries.cluster().id())) {
+        applied = database.position();
+        entries.belongsTo(database.cluster());
+      }
+      entries.findDamageAfter(readsAll ? 0 : applied.index());
+      staysOpen = !repair(entries, applied);
+    } finally {
+      if (!staysOpen) {
+        entries.close();
+      }
+    }
+    return staysOpen ? entries : LogFiles.open(directory, settings, memberships);
+  }
+
+  /// Returns whether the log was replaced, so that it must be opened again.
+  private static boolean repair(LogFiles entries, LogPosition applied) throws IOException {
+    LogSummary summary = entries.summary(Long.MAX_VALUE);
+    boolean isKnown = summary.knows(applied);
+    if (entries.doubtTerm() > 0 && applied.index() > entries.commitIndex() && !isKnown) {
+      log.warn(
+          "the database has entries of the damaged record: the log continues after {}", applied);
+      entries.keepFiles(applied.index(), applied.index());
+      entries.restartInDoubt(summary.continuedTo(applied));
+      return true;
+    }
+    OptionalLong damaged = entries.damagedUpTo();
+    if (damaged.isEmpty()) {
+      return false;
+    }
+    long committed = Math.max(entries.commitIndex(), isKnown ? applied.index() : 0);
+    if (damaged.getAsLong() > committed) {
+      log.warn(
+          "the damaged file may have entries after {}, the last that is known to be committed",
+          committed);
+      entries.keepFiles(applied.index(), Long.MAX_VALUE);
+      entries.restartInDoubt(summary.upTo(committed));
+      return true;
+    }
+    if (damaged.getAsLong() > applied.index()) {
+      // The log then begins after the database, which a snapshot must replace.
+      entries.keepFiles(applied.index(), damaged.getAsLong());
+    }
+    var _ = entries.compact(damaged.getAsLong(), 0, () -> {});
+    entries.awaitBackground();
+    return false;
+  }
+}

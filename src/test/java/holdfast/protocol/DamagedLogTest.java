@@ -1,0 +1,173 @@
+package holdfast.protocol;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.command.HoldfastCommand;
+import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.sqlite.DataDirectory;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// Servers with one wrong bit in their log.
+@Timeout(300)
+final class DamagedLogTest {
+  private static final String LAST = "acknowledged last";
+  private static final int HEAD_AT = 4_096;
+  private static final int FRAME_BYTES = 16;
+
+  @TempDir private Path folder;
+  private TestServers servers;
+  private Person alice;
+  private int requests;
+  private final StringWriter said = new StringWriter();
+
+  private void start(int count, String... sets) throws Exception {
+    servers = TestServers.start(folder, count, sets);
+    alice = servers.person("alice");
+  }
+
+  @AfterEach
+  void stop() {
+    servers.close();
+  }
+
+  private Path directory(int number) {
+    return servers.config().directory(new ServerId(number));
+  }
+
+  private void send(String text, int through) throws IOException {
+    String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
+    Asking.Ask ask =
+        Asking.Ask.of(alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
+    assertEquals(
+        List.of("OK"),
+        List.copyOf(Asking.codes(Asking.lastReplies(servers, through, List.of(ask))).values()));
+  }
+
+  private String lastMessage(int number) throws IOException {
+    String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
+    Asking.Ask ask = Asking.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    return Asking.lastReplies(servers, number, List.of(ask))
+        .get(ask.name())
+        .at("/payload/messages/0/text")
+        .asString();
+  }
+
+  private String status(int number, String field) throws IOException {
+    try (RawClient client = servers.client(number)) {
+      return client.ok("STATUS", "{}").path(field).asString("");
+    }
+  }
+
+  private int command(String... words) {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.addAll(List.of("--config", servers.config().file().toString()));
+    CommandLine line = HoldfastCommand.commandLine();
+    line.setOut(new PrintWriter(said, true));
+    line.setErr(new PrintWriter(said, true));
+    return line.execute(all.toArray(String[]::new));
+  }
+
+  /// Leaves the log of a stopped server as a power cut after `LAST` would, but with a wrong bit in
+  /// it.
+  private void damageLastMessage(int number) throws IOException {
+    Path file = directory(number).resolve("log/0000000001");
+    byte[] bytes = Files.readAllBytes(file);
+    int text = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(LAST);
+    int end = HEAD_AT;
+    while (end < text) {
+      end +=
+          FRAME_BYTES
+              + Math.ceilDiv(ByteBuffer.wrap(bytes).getInt(end + Long.BYTES), Long.BYTES)
+                  * Long.BYTES;
+    }
+    bytes[text] ^= 1;
+    Arrays.fill(bytes, end, bytes.length, (byte) 0);
+    Files.write(file, bytes);
+  }
+
+  @Test
+  void aServerWithADamagedLastRecordVotesOnlyAfterTheOthersHaveElectedAPrimary() throws Exception {
+    start(3, "log.keep=1MiB");
+    int primary = servers.primary();
+    int damaged = primary % 3 + 1;
+    int away = damaged % 3 + 1;
+    servers.server(away).close();
+    send(LAST, primary);
+    servers.endAll();
+    damageLastMessage(damaged);
+    DataDirectory.delete(directory(damaged).resolve(DataDirectory.MAIN));
+    servers.restart(damaged);
+    servers.server(damaged).close();
+    servers.restart(damaged);
+    servers.restart(away);
+    await().until(() -> status(away, "warning").contains("accept-loss " + damaged));
+    assertEquals("", status(away, "primary"));
+    servers.restart(primary);
+    await().until(() -> !status(damaged, "warning").contains("accept-loss"));
+    assertEquals(LAST, lastMessage(damaged));
+    servers.endAll();
+    servers.restart(damaged);
+    servers.restart(away);
+    await().until(() -> !status(away, "primary").isEmpty());
+    assertEquals(LAST, lastMessage(away));
+  }
+
+  @Test
+  void aSingleServerKeepsItsDatabaseAndContinuesAtTheOperatorsWord() throws Exception {
+    start(1, "log.keep=1MiB");
+    send(LAST, 1);
+    assertEquals(LAST, lastMessage(1));
+    servers.endAll();
+    damageLastMessage(1);
+    servers.restart(1);
+    await().until(() -> status(1, "why").contains("accept-loss 1"));
+    assertEquals(0, command("accept-loss", "1", "--yes"), said::toString);
+    await().until(() -> !status(1, "primary").isEmpty());
+    assertEquals(LAST, lastMessage(1));
+    servers.endAll();
+    servers.restart(1);
+    send("after the restart", 1);
+    assertTrue(status(1, "warning").contains("log-damaged"));
+    DataDirectory.deleteFolder(directory(1).resolve("log-damaged"));
+    await().until(() -> !status(1, "warning").contains("log-damaged"));
+  }
+
+  @Test
+  void checkFindsADamagedSealAndFailsIfItSkipsAServer() throws Exception {
+    start(2, "log.keep=1MiB");
+    while (!Files.exists(directory(1).resolve("log/0000000003"))) {
+      send("\ud83d\ude00".repeat(8_000), 1);
+    }
+    send(LAST, 1);
+    Path sealed = directory(1).resolve("log/0000000001");
+    byte[] bytes = Files.readAllBytes(sealed);
+    bytes[20] ^= 1;
+    Files.write(sealed, bytes);
+    // `check` skips a server that answers late.
+    await().until(() -> command("check") == 1 && said.toString().contains(sealed.toString()));
+    await().until(() -> status(1, "warning").contains("log-damaged") && !Files.exists(sealed));
+    await().until(() -> command("check") == 0);
+    servers.server(2).close();
+    said.getBuffer().setLength(0);
+    assertEquals(1, command("check"));
+    assertFalse(said.toString().contains("with faults"), said::toString);
+  }
+}
