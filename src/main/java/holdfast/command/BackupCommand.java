@@ -15,6 +15,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
@@ -34,6 +35,9 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,7 +50,7 @@ import picocli.CommandLine.Parameters;
     description = "Download a consistent copy of a running server's database to FILE.",
     footer = {
       "",
-      "The copy is made slowly, to keep the load low, and verified after the download. It contains "
+      "The copy pauses while people write, and is verified after the download. It contains "
           + "password hashes: protect it like the servers. restore creates a new cluster from it.",
       "With --last nothing is written after the backup: use it to move a cluster. People can still read.",
       "Exit status: 0 the file is complete and on disk, 1 failed.",
@@ -257,19 +261,49 @@ final class BackupCommand extends ConfiguredCommand {
   ///
   /// @param progress receives the percentage
   private static StateFile downloadDatabase(DirectClient link, Path target, LongConsumer progress)
-      throws IOException, StoreException {
-    return BackupFile.<IOException>write(
+      throws IOException, InterruptedException, StoreException {
+    return BackupFile.write(
         target.resolveSibling(target.getFileName() + ".part"),
         target,
-        reached -> part(link, Optional.of(reached).filter(text -> !text.isEmpty())).part(),
+        new Download(link),
         (bytes, total) -> progress.accept(Math.min(PERCENT, PERCENT * bytes / Math.max(1, total))));
   }
 
-  private static OkPayload.BackupPart part(DirectClient link, Optional<String> after)
-      throws IOException {
-    return link.ask(
-        new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after),
-        OkPayload.BackupPart.class,
-        PART_MAX);
+  /// Fetches each part while the one before it is stored.
+  private static final class Download implements BackupFile.Parts<InterruptedException> {
+    private final DirectClient link;
+    private Optional<Future<SnapshotPart>> next = Optional.empty();
+
+    Download(DirectClient link) {
+      this.link = link;
+    }
+
+    @Override
+    public SnapshotPart after(String reached) throws IOException, InterruptedException {
+      SnapshotPart part = await(next.orElseGet(() -> fetch(Optional.empty())));
+      next = part.last() ? Optional.empty() : Optional.of(fetch(Optional.of(part.to())));
+      return part;
+    }
+
+    private Future<SnapshotPart> fetch(Optional<String> after) {
+      ServerAdmin request = new ServerAdmin.BackupDatabase(RequestHeader.PLAIN, after);
+      FutureTask<SnapshotPart> part =
+          new FutureTask<>(() -> link.ask(request, OkPayload.BackupPart.class, PART_MAX).part());
+      Thread.startVirtualThread(part);
+      return part;
+    }
+
+    private static SnapshotPart await(Future<SnapshotPart> part)
+        throws IOException, InterruptedException {
+      try {
+        return part.get();
+      } catch (ExecutionException e) {
+        switch (e.getCause()) {
+          case IOException failure -> throw failure;
+          case RuntimeException failure -> throw failure;
+          default -> throw new IllegalStateException("a download failed", e);
+        }
+      }
+    }
   }
 }

@@ -28,7 +28,7 @@ import java.util.Optional;
 public final class RestoreTrial {
   private static final Duration PRIMARY_MAX = Duration.ofMinutes(1);
 
-  /// The check is slow on purpose, so that it does not disturb a server.
+  /// Enough for the largest database on a slow disk.
   private static final Duration CHECK_MAX = Duration.ofHours(6);
 
   private RestoreTrial() {}

@@ -7,22 +7,22 @@ import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.LongRead;
+import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /// Checks the tables of a data directory while its server runs, through connections of its own:
 /// SQLite's integrity check, the checksums of the log, and whether the index agrees with the
 /// messages. Also computes a digest of each table, so that servers can be compared. Tables that are
-/// only appended to are read in small steps with pauses. Needs a platform thread of its own.
+/// only appended to are read in small steps; see `Pacer`. Needs a platform thread of its own.
 public final class DatabaseCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// After each step the thread pauses for this many times the step's duration.
-  private static final int REST_FACTOR = 1;
+  /// While people write, a pause lasts this many times as long as the step before it.
+  private static final int PAUSE_FACTOR = 1;
 
   /// The maximum number of faults reported for one table.
   private static final int FAULTS_MAX = 10;
@@ -59,27 +59,24 @@ public final class DatabaseCheck {
   public Result run(long logIndex) throws InterruptedException {
     try (Sqlite sqlite = Sqlite.openToRead(main, CACHE_KIB);
         LongRead longRead = new LongRead(sqlite, LongRead.LOG_GROWTH_BYTES_MAX)) {
-      soundness(sqlite, longRead);
-      appended(sqlite, "message", logIndex);
+      Pacer pacer = new Pacer(sqlite, PAUSE_FACTOR);
+      soundness(sqlite, longRead, pacer);
+      appended(sqlite, "message", logIndex, pacer);
       for (String table : SnapshotTables.APPENDED) {
-        appended(sqlite, table, logIndex);
+        appended(sqlite, table, logIndex, pacer);
       }
       unlessTooLong(longRead, main + ", accounts and rooms", () -> changed(sqlite));
       unlessTooLong(longRead, main + ", members of rooms", () -> rooms(sqlite));
       unlessTooLong(longRead, main + ", the index", () -> index(sqlite));
       try (Sqlite words = Sqlite.openToRead(search, CACHE_KIB);
           LongRead longWords = new LongRead(words, LongRead.LOG_GROWTH_BYTES_MAX)) {
-        soundness(words, longWords);
+        soundness(words, longWords, pacer);
       }
       logFiles.verify();
     } catch (DiskFailedException e) {
       faults.add(e.getMessage());
     }
     return new Result(tables, faults);
-  }
-
-  private static void rest(long begun) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(REST_FACTOR * (System.nanoTime() - begun));
   }
 
   /// Runs a part that needs one long read transaction.
@@ -92,7 +89,8 @@ public final class DatabaseCheck {
   }
 
   /// Checks table by table, so that no read transaction lasts for the whole file.
-  private void soundness(Sqlite sqlite, LongRead longRead) throws InterruptedException {
+  private void soundness(Sqlite sqlite, LongRead longRead, Pacer pacer)
+      throws InterruptedException {
     List<String> names =
         sqlite
             .prepare("SELECT name FROM sqlite_master WHERE type = 'table' AND rootpage > 0")
@@ -101,7 +99,7 @@ public final class DatabaseCheck {
       long begun = System.nanoTime();
       String table = "%s, table %s".formatted(sqlite.file(), name);
       unlessTooLong(longRead, table, () -> soundness(sqlite, name, table));
-      rest(begun);
+      pacer.afterStep(begun);
     }
   }
 
@@ -124,7 +122,8 @@ public final class DatabaseCheck {
     return new TableDigests(Sqlite.openToRead(main, CACHE_KIB));
   }
 
-  private void appended(Sqlite sqlite, String table, long logIndex) throws InterruptedException {
+  private void appended(Sqlite sqlite, String table, long logIndex, Pacer pacer)
+      throws InterruptedException {
     TableDigests digests = new TableDigests(sqlite);
     Slice all = new Slice(0, "", OptionalLong.of(0));
     while (all.next().isPresent()) {
@@ -134,7 +133,7 @@ public final class DatabaseCheck {
           all.then(
               digests.read(
                   table, from, TableDigests.SLICE_BYTES, id -> EntryId.indexOf(id) > logIndex));
-      rest(begun);
+      pacer.afterStep(begun);
     }
     boolean changes = SnapshotTables.OF_MESSAGES.contains(table);
     long asOf = changes ? Math.max(logIndex, lastChange(sqlite)) : logIndex;

@@ -2,10 +2,11 @@ package holdfast.storage;
 
 import holdfast.chat.model.Digest;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.RawRow;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -23,6 +24,8 @@ public final class TableDigests implements AutoCloseable {
 
   /// What a value counts beyond its length, so that short values bound a slice, too.
   private static final int VALUE_BYTES = 16;
+
+  private static final int PENDING_BYTES = 8 << 10;
 
   private final Sqlite sqlite;
   private final Map<String, PreparedQuery> queries = new HashMap<>();
@@ -67,7 +70,7 @@ public final class TableDigests implements AutoCloseable {
     queries
         .computeIfAbsent(table, this::rowsFrom)
         .with(from)
-        .visit(row -> !isEnd.test(row.getLong(1)) && hasher.add(row));
+        .visit(row -> RawRow.read(row, raw -> !isEnd.test(raw.integer(1)) && hasher.add(raw)));
     return hasher.slice();
   }
 
@@ -95,7 +98,10 @@ public final class TableDigests implements AutoCloseable {
   /// The digest of one slice while it is read.
   private static final class Hasher {
     private final MessageDigest sha = Digest.sha256();
-    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+
+    /// Collects short values, for each of which a call of `sha` would cost more than hashing it.
+    private final ByteBuffer pending = ByteBuffer.allocate(PENDING_BYTES);
+
     private long bytesLeft;
     private long rows;
     private long lastKey;
@@ -106,21 +112,22 @@ public final class TableDigests implements AutoCloseable {
     }
 
     /// Adds a row. Returns false if it belongs to the next slice instead.
-    boolean add(ResultSet row) throws SQLException {
-      long key = row.getLong(1);
+    boolean add(RawRow row) throws SQLException {
+      long key = row.integer(1);
       if (bytesLeft <= 0 && key != lastKey) {
         next = OptionalLong.of(key);
         add(key);
         return false;
       }
-      for (int i = row.getMetaData().getColumnCount(); i > 1; i--) {
-        byte[] value = row.getBytes(i);
-        int length = value == null ? 0 : value.length;
-        add(length);
-        if (length > 0) {
-          sha.update(value);
-        }
-        bytesLeft -= VALUE_BYTES + length;
+      for (int i = row.columns(); i > 1; i--) {
+        // SQLite would write the same digits, but more slowly.
+        byte[] value =
+            row.type(i) == RawRow.Type.INTEGER
+                ? Long.toString(row.integer(i)).getBytes(StandardCharsets.ISO_8859_1)
+                : row.bytes(i);
+        add(value.length);
+        add(value);
+        bytesLeft -= VALUE_BYTES + value.length;
       }
       lastKey = key;
       rows++;
@@ -128,10 +135,28 @@ public final class TableDigests implements AutoCloseable {
     }
 
     private void add(long value) {
-      sha.update(number.putLong(0, value).array());
+      if (pending.remaining() < Long.BYTES) {
+        flush();
+      }
+      pending.putLong(value);
+    }
+
+    private void add(byte[] value) {
+      if (pending.remaining() < value.length) {
+        flush();
+        sha.update(value);
+      } else {
+        pending.put(value);
+      }
+    }
+
+    private void flush() {
+      sha.update(pending.flip());
+      pending.clear();
     }
 
     Slice slice() {
+      flush();
       return new Slice(rows, HexFormat.of().formatHex(sha.digest()), next);
     }
   }

@@ -1,6 +1,7 @@
 package holdfast.wire;
 
 import java.util.Arrays;
+import java.util.Base64;
 
 /// Compact JSON text as it grows, in UTF-8. Not a general writer: names are plain ASCII constants,
 /// and nesting is the caller's business.
@@ -140,6 +141,19 @@ public final class JsonWriter {
         unicodeEscape(c);
       }
     }
+    bytes[size++] = '"';
+    comma = true;
+    return this;
+  }
+
+  /// Appends bytes as a base64 string, in which nothing needs an escape.
+  JsonWriter base64(byte[] value) {
+    byte[] text = Base64.getEncoder().encode(value);
+    separate();
+    room(text.length + 2);
+    bytes[size++] = '"';
+    System.arraycopy(text, 0, bytes, size, text.length);
+    size += text.length;
     bytes[size++] = '"';
     comma = true;
     return this;

@@ -98,7 +98,7 @@ public final class RecordCodec {
       case Registration registration -> json.value(registration.text());
       case Enum<?> constant -> json.value(constant.name());
       case Digest digest -> json.value(CommandFields.text(digest));
-      case byte[] bytes -> json.value(Base64.getEncoder().encodeToString(bytes));
+      case byte[] bytes -> json.base64(bytes);
       case ServerId id -> json.value(id.toString());
       case List<?> items -> {
         json.openList();

@@ -26,10 +26,6 @@ final class SnapshotTransfer implements Workers.Work {
   /// The offer is repeated after this long without a request.
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// After each part the worker pauses for this many times the duration of reading it, to leave
-  /// disk and processor to the server.
-  private static final int REST_FACTOR = 1;
-
   /// Bytes of parts under way on the fastest line, which the receiver has to hold.
   private static final long BYTES_MAX = 4L << 20;
 
@@ -55,7 +51,6 @@ final class SnapshotTransfer implements Workers.Work {
 
   private Optional<SnapshotStore.Source> source = Optional.empty();
   private long offerDueNanos;
-  private long restUntilNanos;
 
   private final SendWindow window = new SendWindow(BYTES_MAX, QUEUE_NANOS);
 
@@ -93,7 +88,6 @@ final class SnapshotTransfer implements Workers.Work {
     this.peers = peers;
     this.nanoTime = nanoTime;
     this.offerDueNanos = nanoTime.getAsLong();
-    this.restUntilNanos = offerDueNanos;
   }
 
   ServerId to() {
@@ -137,8 +131,7 @@ final class SnapshotTransfer implements Workers.Work {
     try {
       long now = nanoTime.getAsLong();
       request.getAndSet(Optional.empty()).ifPresent(asked -> onReached(asked, now));
-      boolean hasRoom = next.isPresent() && window.room() > 0;
-      if (hasRoom && now - restUntilNanos >= 0) {
+      if (next.isPresent() && window.room() > 0) {
         sendNext(next.get());
         return 0;
       }
@@ -146,7 +139,7 @@ final class SnapshotTransfer implements Workers.Work {
         numberAtOffer = lastNumber;
         send(offer);
       }
-      return Math.max(0, (hasRoom ? restUntilNanos : offerDueNanos) - now);
+      return Math.max(0, offerDueNanos - now);
     } catch (DiskFullException e) {
       log.warn("snapshot for server {} dropped: {}", to, e.getMessage());
       failure = Optional.of(e.getMessage());
@@ -182,7 +175,6 @@ final class SnapshotTransfer implements Workers.Work {
     if (source.isEmpty()) {
       source = Optional.of(snapshots.source(offer.term(), withLog));
     }
-    long begun = nanoTime.getAsLong();
     Optional<SnapshotPart> part =
         source.get().next(after.reached(), after.continues(), window.room());
     position = position.or(source.get()::position);
@@ -192,8 +184,6 @@ final class SnapshotTransfer implements Workers.Work {
       window.onSent(lastNumber, read.rows().length, nanoTime.getAsLong());
       send(new PeerFrame.SnapshotRows(offer.term(), read));
     });
-    long now = nanoTime.getAsLong();
-    restUntilNanos = now + REST_FACTOR * (now - begun);
   }
 
   private void send(PeerFrame frame) {

@@ -9,15 +9,10 @@ import holdfast.session.ClientConnection;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.SnapshotStore;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// Sends the parts of a backup, which the operator's program puts together: this server needs no
 /// room for a copy. One backup at a time. Its state belongs to the operator thread.
 final class BackupRequests {
-  /// After each part the operator thread pauses for this many times the duration of reading it, to
-  /// leave disk and processor to the server.
-  private static final int REST_FACTOR = 1;
-
   private final SqliteStore store;
   private final ClusterViews views;
   private final OperatorThread thread;
@@ -47,9 +42,7 @@ final class BackupRequests {
             ErrorCode.BAD_REQUEST,
             "no backup to continue; send BACKUP_DATABASE without `after` first");
       }
-      long begun = System.nanoTime();
       SnapshotPart part = current.orElseThrow().source().next(after.orElse(""), true).orElseThrow();
-      TimeUnit.NANOSECONDS.sleep(REST_FACTOR * (System.nanoTime() - begun));
       return new OkPayload.BackupPart(part);
     });
   }

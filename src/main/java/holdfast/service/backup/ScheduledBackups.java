@@ -290,10 +290,7 @@ public final class ScheduledBackups {
       this.snapshots = snapshots;
     }
 
-    /// Reads a part, and pauses for as long as that took, to leave disk and processor to the
-    /// server.
     SnapshotPart part(String reached) throws InterruptedException {
-      long begun = System.nanoTime();
       if (source.isEmpty()) {
         source = Optional.of(snapshots.source(0, false));
       }
@@ -301,7 +298,9 @@ public final class ScheduledBackups {
       if (part.last()) {
         close();
       }
-      TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begun);
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
       return part;
     }
 

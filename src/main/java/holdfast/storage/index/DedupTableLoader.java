@@ -4,15 +4,14 @@ import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.RawRow;
 import holdfast.storage.sqlite.Sqlite;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Reads the newest remembered requests from their rows: stored messages, and the rows of other
-/// requests. Two million take about four seconds. Both tables are in log order, so SQLite merges
-/// them without sorting.
+/// requests. Both tables are in log order, so SQLite merges them without sorting.
 public final class DedupTableLoader {
   private DedupTableLoader() {}
 
@@ -20,7 +19,9 @@ public final class DedupTableLoader {
   public static long load(Sqlite main, long since, int limit, Consumer<RememberedRequest> into) {
     // Times never decrease with ascending ids, across both tables.
     long recent = Math.max(firstSince(main, "message", since), firstSince(main, "request", since));
-    long from = Math.max(recent, newest(main, recent, Long.MAX_VALUE, limit) + 1);
+    // Counting them would read all rows once more. There are no more requests than ids.
+    boolean allFit = newest(main, recent, Long.MAX_VALUE, 0) - oldest(main, recent) < limit;
+    long from = allFit ? recent : Math.max(recent, newest(main, recent, Long.MAX_VALUE, limit) + 1);
     main.query(
             """
             SELECT id, time, sender, payload_high, payload_low, 1, request_id, 0 FROM message
@@ -32,7 +33,7 @@ public final class DedupTableLoader {
             """)
         .with(from)
         .visit(row -> {
-          into.accept(requestOf(row));
+          into.accept(RawRow.read(row, DedupTableLoader::requestOf));
           return true;
         });
     return newest(main, 0, from - 1, 0);
@@ -55,6 +56,18 @@ public final class DedupTableLoader {
     return from;
   }
 
+  /// The lowest id of a request from `fromId` on; 0 if there is none.
+  private static long oldest(Sqlite main, long fromId) {
+    return main.query(
+            """
+            SELECT id FROM message WHERE id >= ?1 UNION ALL SELECT id FROM request WHERE id >= ?1
+            ORDER BY id LIMIT 1
+            """)
+        .with(fromId)
+        .first(row -> row.getLong(1))
+        .orElse(0L);
+  }
+
   /// The highest id of a request in this range after skipping `skipped`; 0 if there is none.
   private static long newest(Sqlite main, long fromId, long toId, int skipped) {
     return main.query(
@@ -68,18 +81,18 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  private static RememberedRequest requestOf(ResultSet row) throws SQLException {
-    long id = row.getLong(1);
-    long time = row.getLong(2);
-    long principal = row.getLong(3);
-    Digest payload = new Digest(row.getLong(4), row.getLong(5));
-    boolean isMessage = row.getBoolean(6);
+  private static RememberedRequest requestOf(RawRow row) throws SQLException {
+    long id = row.integer(1);
+    long time = row.integer(2);
+    long principal = row.integer(3);
+    Digest payload = new Digest(row.integer(4), row.integer(5));
+    boolean isMessage = row.integer(6) != 0;
     return isMessage
         ? RememberedRequest.of(
             id,
             time,
             new RequestKey(principal, Optional.empty(), RequestIdColumn.read(row, 7), payload))
         : new RememberedRequest(
-            id, time, principal, new Digest(row.getLong(7), row.getLong(8)), payload);
+            id, time, principal, new Digest(row.integer(7), row.integer(8)), payload);
   }
 }

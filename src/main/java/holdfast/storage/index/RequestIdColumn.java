@@ -1,7 +1,9 @@
 package holdfast.storage.index;
 
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.RawRow;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
@@ -20,7 +22,13 @@ public final class RequestIdColumn {
   }
 
   public static String read(ResultSet row, int column) throws SQLException {
-    return row.getObject(column) instanceof byte[] units ? textOf(units) : row.getString(column);
+    return RawRow.read(row, raw -> read(raw, column));
+  }
+
+  static String read(RawRow row, int column) throws SQLException {
+    boolean isUnits = row.type(column) == RawRow.Type.BLOB;
+    byte[] bytes = row.bytes(column);
+    return isUnits ? textOf(bytes) : new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static boolean isText(String requestId) {

@@ -34,7 +34,6 @@ public final class BackupFile {
   public static <E extends Exception> StateFile write(
       Path draft, Path target, Parts<E> parts, Progress progress)
       throws E, IOException, StoreException {
-    DataDirectory.delete(draft);
     try {
       copy(draft, parts, progress);
       StateFile copied = StateFile.verified(draft);
@@ -51,12 +50,18 @@ public final class BackupFile {
   private static <E extends Exception> void copy(Path draft, Parts<E> parts, Progress progress)
       throws E, IOException, StoreException {
     Path folder = draft.toAbsolutePath().getParent();
-    try (SnapshotBuilder copy = new SnapshotBuilder(draft, new SpareRoom(folder))) {
+    try (SnapshotBuilder copy = SnapshotBuilder.disposable(draft, new SpareRoom(folder))) {
       SnapshotPart part;
+      long syncedBytes = 0;
       do {
         part = parts.after(copy.reached());
         copy.add(part);
-        progress.added(Files.size(draft), part.bytes());
+        long bytes = Files.size(draft);
+        if (bytes - syncedBytes >= SnapshotBuilder.SYNC_BYTES) {
+          SnapshotFiles.force(draft);
+          syncedBytes = bytes;
+        }
+        progress.added(bytes, part.bytes());
       } while (!part.last());
       copy.finish();
     }

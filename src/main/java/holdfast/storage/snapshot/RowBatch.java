@@ -1,5 +1,6 @@
 package holdfast.storage.snapshot;
 
+import holdfast.storage.sqlite.RawRow;
 import holdfast.util.Check;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -7,18 +8,21 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
+import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
 /// Changes of a copy, in order: rows to add, and keys of rows to delete. Packed as a checksum and
-/// groups of rows, compressed.
+/// groups of rows, in a zlib stream.
 final class RowBatch {
   /// What is done with the rows of a group.
   enum Action {
@@ -30,9 +34,12 @@ final class RowBatch {
     DELETE_AFTER
   }
 
-  /// Receives the rows of a packed batch.
+  /// Receives the groups of a packed batch.
   interface Reader {
-    void onRow(Action action, String table, List<Object> values);
+    /// Receives one group.
+    ///
+    /// @param values of all rows, one after the other: each a Long, a String or a byte[]
+    void onGroup(Action action, String table, int columns, List<Object> values);
   }
 
   /// @param id the command that the row belongs to
@@ -40,12 +47,23 @@ final class RowBatch {
 
   private record Group(Action action, String table, int columns, List<Row> rows) {}
 
-  private static final int INTEGER = 0;
-  private static final int TEXT = 1;
-  private static final int BLOB = 2;
+  private static final byte INTEGER = 0;
+  private static final byte TEXT = 1;
+  private static final byte BLOB = 2;
+
+  /// A larger batch is always compressed, so that it fits a frame.
+  private static final int UNCOMPRESSED_BYTES_MAX = 256 << 10;
+
+  /// How much is passed to zlib, or taken from it, in one call.
+  private static final int ZLIB_BUFFER_BYTES = 64 << 10;
+
+  private static final int ROW_BYTES_FIRST = 1 << 10;
 
   private final List<Group> groups = new ArrayList<>();
   private long bytes;
+
+  /// The values of the row that is being added.
+  private ByteBuffer values = ByteBuffer.allocate(ROW_BYTES_FIRST);
 
   /// The size of the rows added so far.
   long bytes() {
@@ -54,15 +72,27 @@ final class RowBatch {
 
   /// Adds the current row of a result.
   void add(String table, long id, ResultSet row) throws SQLException {
-    Object[] values = new Object[row.getMetaData().getColumnCount()];
-    for (int i = 0; i < values.length; i++) {
-      values[i] = row.getObject(i + 1);
-    }
-    add(table, id, values);
+    endRow(Action.ADD, table, id, RawRow.read(row, raw -> putValues(table, raw)));
   }
 
-  void add(String table, long id, Object... values) {
-    put(Action.ADD, table, id, values);
+  /// Returns their number.
+  private int putValues(String table, RawRow row) throws SQLException {
+    int columns = row.columns();
+    for (int column = 1; column <= columns; column++) {
+      switch (row.type(column)) {
+        case INTEGER -> putValue(row.integer(column));
+        case TEXT -> putValue(TEXT, row.bytes(column));
+        case BLOB -> putValue(BLOB, row.bytes(column));
+        case REAL, NULL ->
+            throw new SQLException(
+                "a row of table %s has a value of a wrong type".formatted(table));
+      }
+    }
+    return columns;
+  }
+
+  void add(String table, long id, Object... row) {
+    put(Action.ADD, table, id, row);
   }
 
   void delete(String table, long id, long key) {
@@ -73,15 +103,42 @@ final class RowBatch {
     put(Action.DELETE_AFTER, table, 0, key);
   }
 
-  private void put(Action action, String table, long id, Object... values) {
+  private void put(Action action, String table, long id, Object... row) {
+    for (Object value : row) {
+      switch (value) {
+        case Number number -> putValue(number.longValue());
+        case String text -> putValue(TEXT, text.getBytes(StandardCharsets.UTF_8));
+        case byte[] blob -> putValue(BLOB, blob);
+        default -> Check.that(false, "a column has a %s", value.getClass());
+      }
+    }
+    endRow(action, table, id, row.length);
+  }
+
+  private void putValue(long number) {
+    room(1 + Long.BYTES).put(INTEGER).putLong(number);
+  }
+
+  private void putValue(byte type, byte[] content) {
+    room(1 + Integer.BYTES + content.length).put(type).putInt(content.length).put(content);
+  }
+
+  private ByteBuffer room(int more) {
+    if (values.remaining() < more) {
+      values = ByteBuffer.allocate(2 * values.capacity() + more).put(values.flip());
+    }
+    return values;
+  }
+
+  private void endRow(Action action, String table, long id, int columns) {
     if (groups.isEmpty()
         || groups.getLast().action() != action
         || !groups.getLast().table().equals(table)) {
-      groups.add(new Group(action, table, values.length, new ArrayList<>()));
+      groups.add(new Group(action, table, columns, new ArrayList<>()));
     }
-    byte[] row = bytesOf(values);
-    groups.getLast().rows().add(new Row(id, row));
-    bytes += row.length;
+    groups.getLast().rows().add(new Row(id, Arrays.copyOf(values.array(), values.position())));
+    bytes += values.position();
+    values.clear();
   }
 
   /// Removes the changes by commands after `id`.
@@ -89,55 +146,38 @@ final class RowBatch {
     groups.forEach(group -> group.rows().removeIf(row -> row.id() > id));
   }
 
-  private static byte[] bytesOf(Object... values) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
-      for (Object value : values) {
-        switch (value) {
-          case Number number -> {
-            out.writeByte(INTEGER);
-            out.writeLong(number.longValue());
-          }
-          case String text -> write(out, TEXT, text.getBytes(StandardCharsets.UTF_8));
-          case byte[] blob -> write(out, BLOB, blob);
-          default -> Check.that(false, "a column has a %s", value.getClass());
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("memory can be written", e);
-    }
-    return bytes.toByteArray();
-  }
-
-  private static void write(DataOutputStream out, int type, byte[] bytes) throws IOException {
-    out.writeByte(type);
-    out.writeInt(bytes.length);
-    out.write(bytes);
-  }
-
-  byte[] packed() {
-    ByteArrayOutputStream rows = new ByteArrayOutputStream();
+  /// @param compresses whether to spend time on making it small
+  byte[] packed(boolean compresses) {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-    try (DataOutputStream out = new DataOutputStream(rows);
-        DataOutputStream all = new DataOutputStream(new DeflaterOutputStream(packed, deflater))) {
-      for (Group group : groups) {
-        out.writeUTF(group.action().name());
-        out.writeUTF(group.table());
-        out.writeInt(group.columns());
-        out.writeInt(group.rows().size());
-        for (Row row : group.rows()) {
-          out.write(row.values());
-        }
+    try {
+      byte[] rows = encoded();
+      boolean isPlain = !compresses && rows.length <= UNCOMPRESSED_BYTES_MAX;
+      try (Deflater deflater =
+              new Deflater(isPlain ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
+          DataOutputStream out =
+              new DataOutputStream(new DeflaterOutputStream(packed, deflater, ZLIB_BUFFER_BYTES))) {
+        out.writeLong(checksum(rows));
+        out.write(rows);
       }
-      all.writeLong(checksum(rows.toByteArray()));
-      rows.writeTo(all);
     } catch (IOException e) {
       throw new UncheckedIOException("memory can be written", e);
-    } finally {
-      deflater.end();
     }
     return packed.toByteArray();
+  }
+
+  private byte[] encoded() throws IOException {
+    ByteArrayOutputStream encoded = new ByteArrayOutputStream(ZLIB_BUFFER_BYTES);
+    DataOutputStream out = new DataOutputStream(encoded);
+    for (Group group : groups) {
+      out.writeUTF(group.action().name());
+      out.writeUTF(group.table());
+      out.writeInt(group.columns());
+      out.writeInt(group.rows().size());
+      for (Row row : group.rows()) {
+        out.write(row.values());
+      }
+    }
+    return encoded.toByteArray();
   }
 
   private static long checksum(byte[] bytes) {
@@ -146,39 +186,57 @@ final class RowBatch {
     return crc.getValue();
   }
 
-  /// Passes on the rows of a packed batch.
+  /// Passes on the groups of a packed batch.
   ///
   /// @throws IOException if the bytes are damaged; nothing has been passed on then
   static void read(byte[] packed, Reader reader) throws IOException {
-    try (DataInputStream all =
-        new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(packed)))) {
+    ByteBuffer in = ByteBuffer.wrap(unpacked(packed));
+    while (in.hasRemaining()) {
+      // Names are ASCII, which `writeUTF` does not modify.
+      Action action = Action.valueOf(text(in, in.getShort()));
+      String table = text(in, in.getShort());
+      int columns = in.getInt();
+      int count = columns * in.getInt();
+      List<Object> values = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        values.add(value(in));
+      }
+      reader.onGroup(action, table, columns, values);
+    }
+  }
+
+  private static byte[] unpacked(byte[] packed) throws IOException {
+    try (Inflater inflater = new Inflater();
+        DataInputStream all =
+            new DataInputStream(
+                new InflaterInputStream(
+                    new ByteArrayInputStream(packed), inflater, ZLIB_BUFFER_BYTES))) {
       long checksum = all.readLong();
       byte[] rows = all.readAllBytes();
       if (checksum != checksum(rows)) {
         throw new IOException("a part of the copy was damaged on the way");
       }
-      DataInputStream in = new DataInputStream(new ByteArrayInputStream(rows));
-      while (in.available() > 0) {
-        Action action = Action.valueOf(in.readUTF());
-        String table = in.readUTF();
-        int columns = in.readInt();
-        for (int left = in.readInt(); left > 0; left--) {
-          List<Object> values = new ArrayList<>(columns);
-          for (int i = 0; i < columns; i++) {
-            values.add(value(in));
-          }
-          reader.onRow(action, table, values);
-        }
-      }
+      return rows;
     }
   }
 
-  private static Object value(DataInputStream in) throws IOException {
-    return switch (in.readByte()) {
-      case INTEGER -> in.readLong();
-      case TEXT -> new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
-      case BLOB -> in.readNBytes(in.readInt());
+  private static Object value(ByteBuffer in) throws IOException {
+    return switch (in.get()) {
+      case INTEGER -> in.getLong();
+      case TEXT -> text(in, in.getInt());
+      case BLOB -> {
+        byte[] blob = new byte[in.getInt()];
+        in.get(blob);
+        yield blob;
+      }
       default -> throw new IOException("a part of the copy has a value of an unknown type");
     };
+  }
+
+  private static String text(ByteBuffer in, int length) {
+    int at = in.arrayOffset() + in.position();
+    String text = new String(in.array(), at, length, StandardCharsets.UTF_8);
+    in.position(in.position() + length);
+    return text;
   }
 }

@@ -27,14 +27,26 @@ import java.util.Optional;
 public final class SnapshotBuilder implements AutoCloseable {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// The size of the write-ahead log that is copied into the file. Copying much at once would delay
-  /// the syncs of the server's log.
-  private static final int WAL_PAGES = (4 << 20) / Schema.PAGE_BYTES;
+  /// How much of a copy is synced at a time. More would delay the syncs of the server's log.
+  static final int SYNC_BYTES = 4 << 20;
+
+  private static final List<String> CRASH_SAFE =
+      List.of(
+          "journal_mode=WAL",
+          "synchronous=NORMAL",
+          "wal_autocheckpoint=" + SYNC_BYTES / Schema.PAGE_BYTES);
+
+  /// Writes each page once instead of twice.
+  private static final List<String> DISPOSABLE = List.of("journal_mode=MEMORY", "synchronous=OFF");
+
+  /// The rows that one statement inserts. A call of the driver costs as much as a row.
+  private static final int INSERT_ROWS = 32;
 
   private static final String JOB = "a copy of the database";
 
   private final Path file;
   private final SpareRoom room;
+  private final List<String> pragmas;
 
   /// Open while the copy has begun.
   private Optional<Sqlite> sqlite = Optional.empty();
@@ -47,7 +59,19 @@ public final class SnapshotBuilder implements AutoCloseable {
 
   /// Continues the copy in `file`, or begins one there.
   public SnapshotBuilder(Path file, SpareRoom room) throws IOException {
+    this(file, room, CRASH_SAFE);
+  }
+
+  /// Begins a copy that is never continued, because a crash may damage it. The caller syncs `file`
+  /// as it grows.
+  static SnapshotBuilder disposable(Path file, SpareRoom room) throws IOException {
+    DataDirectory.delete(file);
+    return new SnapshotBuilder(file, room, DISPOSABLE);
+  }
+
+  private SnapshotBuilder(Path file, SpareRoom room, List<String> pragmas) throws IOException {
     this.file = file;
+    this.pragmas = pragmas;
     this.room = room;
     if (Files.exists(file)) {
       try {
@@ -63,12 +87,7 @@ public final class SnapshotBuilder implements AutoCloseable {
   }
 
   private Sqlite open() {
-    return Sqlite.open(
-        file,
-        CACHE_KIB,
-        "journal_mode=WAL",
-        "synchronous=NORMAL",
-        "wal_autocheckpoint=" + WAL_PAGES);
+    return Sqlite.open(file, CACHE_KIB, pragmas.toArray(String[]::new));
   }
 
   /// How far the copy has got, for the sender; empty: it has not begun.
@@ -137,10 +156,20 @@ public final class SnapshotBuilder implements AutoCloseable {
     reached = part.to();
   }
 
-  private void change(RowBatch.Action action, String table, List<Object> values) {
-    PreparedQuery statement =
-        statements.computeIfAbsent(
-            action + table, _ -> database().prepare(sql(action, table, values.size())));
+  private void change(RowBatch.Action action, String table, int columns, List<Object> values) {
+    for (int at = 0; at < values.size(); ) {
+      boolean isBulk = action == RowBatch.Action.ADD && values.size() - at >= INSERT_ROWS * columns;
+      int rows = isBulk ? INSERT_ROWS : 1;
+      PreparedQuery statement =
+          statements.computeIfAbsent(
+              action + " " + rows + " " + table,
+              _ -> database().prepare(sql(action, table, columns, rows)));
+      run(statement, values.subList(at, at + rows * columns));
+      at += rows * columns;
+    }
+  }
+
+  private static void run(PreparedQuery statement, List<Object> values) {
     for (int i = 0; i < values.size(); i++) {
       switch (values.get(i)) {
         case Long number -> statement.set(i + 1, number);
@@ -152,7 +181,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     statement.update();
   }
 
-  private String sql(RowBatch.Action action, String table, int columns) {
+  private String sql(RowBatch.Action action, String table, int columns, int rows) {
     // Also checks that there is such a table.
     String key =
         database()
@@ -161,9 +190,12 @@ public final class SnapshotBuilder implements AutoCloseable {
             .first(row -> row.getString(1))
             .orElseThrow(() -> new DiskFailedException(file, "it has no table " + table));
     return switch (action) {
-      case ADD ->
-          "INSERT INTO %s VALUES (%s)"
-              .formatted(table, String.join(", ", Collections.nCopies(columns, "?")));
+      case ADD -> {
+        String row = "(" + String.join(", ", Collections.nCopies(columns, "?")) + ")";
+        // OR FAIL needs no statement journal. After a failure the whole part is rolled back.
+        yield "INSERT OR FAIL INTO %s VALUES %s"
+            .formatted(table, String.join(", ", Collections.nCopies(rows, row)));
+      }
       case DELETE -> "DELETE FROM %s WHERE %s = ?".formatted(table, key);
       case DELETE_AFTER -> "DELETE FROM %s WHERE %s > ?".formatted(table, key);
     };

@@ -7,6 +7,7 @@ import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogSummary;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareRoom;
@@ -39,6 +40,10 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// The size of a chunk of the tail, as a multiple of one table's rows in a part.
   private static final int CHUNK_TABLES = 2;
 
+  /// While people write, a pause lasts this many times as long as the reading before it. Sending
+  /// and storing a part take about as long, perhaps on this machine.
+  private static final int PAUSE_FACTOR = 5;
+
   /// Less than every key.
   private static final long NO_KEY = -1;
 
@@ -53,6 +58,11 @@ final class SnapshotSource implements SnapshotStore.Source {
   private final Map<String, PreparedQuery> appended = new LinkedHashMap<>();
   private final Map<String, PreparedQuery> small = new LinkedHashMap<>();
   private final LogFiles log;
+  private final Pacer pacer;
+  private final CompressionChoice compression = new CompressionChoice();
+
+  /// When the last part was returned.
+  private long returnedNanos = System.nanoTime();
 
   /// The size of one table's rows in the part that is read.
   private long partBytes;
@@ -84,6 +94,11 @@ final class SnapshotSource implements SnapshotStore.Source {
     }
   }
 
+  /// A part that has been read. It is packed after the transaction.
+  private interface Unpacked {
+    SnapshotPart pack(boolean compresses);
+  }
+
   /// What the open transaction sees.
   private record Now(long index, long id, String digest) {}
 
@@ -107,6 +122,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     this.log = log;
     this.term = term;
     sqlite = Sqlite.openToRead(data.main(), CACHE_KIB);
+    pacer = new Pacer(sqlite, PAUSE_FACTOR);
     long pages = sqlite.number("PRAGMA page_count") - sqlite.number("PRAGMA freelist_count");
     bytes = pages * Schema.PAGE_BYTES + (withLog ? log.bytes() : 0);
     Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPENDED.stream())
@@ -135,15 +151,21 @@ final class SnapshotSource implements SnapshotStore.Source {
       return Optional.of(chunk(tail.orElseThrow(), chunk.get(), reached));
     }
     dropTail();
-    sqlite.run("BEGIN");
+    long begunNanos = System.nanoTime();
+    Optional<Unpacked> read = sqlite.inSnapshot(() -> read(reached, cursor));
+    boolean compresses =
+        compression.compresses(begunNanos - returnedNanos, System.nanoTime() - begunNanos);
     try {
-      return read(reached, cursor);
-    } finally {
-      sqlite.run("COMMIT");
+      pacer.afterStep(begunNanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+    Optional<SnapshotPart> part = read.map(unpacked -> unpacked.pack(compresses));
+    returnedNanos = System.nanoTime();
+    return part;
   }
 
-  private Optional<SnapshotPart> read(String reached, SnapshotCursor cursor) {
+  private Optional<Unpacked> read(String reached, SnapshotCursor cursor) {
     Now now =
         sqlite
             .query("SELECT applied_index, applied_id, running_digest FROM state")
@@ -181,14 +203,14 @@ final class SnapshotSource implements SnapshotStore.Source {
             withLog,
             0);
     if (upTo < now.id()) {
-      return Optional.of(part(reached, to, begins, false, rows.packed()));
+      return Optional.of(compresses -> part(reached, to, begins, false, rows.packed(compresses)));
     }
     LogPosition position = SnapshotState.of(sqlite).position();
     SnapshotTail chunks = new SnapshotTail(directory, room);
     Tail made = new Tail(reached, begins, to.atId(cursor.id()), to, position, chunks);
     tail = Optional.of(made);
     addSmallTables(chunks, rows, log.summary(position.index()));
-    return Optional.of(chunk(made, 0, reached));
+    return Optional.of(_ -> chunk(made, 0, reached));
   }
 
   /// Adds rows of whole commands until there are enough. Returns the last command's id, or `upTo`
@@ -281,7 +303,7 @@ final class SnapshotSource implements SnapshotStore.Source {
       query.visit(row -> {
         rows[0].add(table, 0, row);
         if (rows[0].bytes() > CHUNK_TABLES * partBytes) {
-          chunks.add(rows[0].packed());
+          chunks.add(rows[0].packed(true));
           rows[0] = new RowBatch();
         }
         return true;
@@ -289,7 +311,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     });
     rows[0].deleteAfter("copied_summary", NO_KEY);
     rows[0].add("copied_summary", 0, 1, summary.encode());
-    chunks.add(rows[0].packed());
+    chunks.add(rows[0].packed(true));
   }
 
   private SnapshotPart chunk(Tail of, int number, String reached) {

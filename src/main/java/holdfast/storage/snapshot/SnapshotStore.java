@@ -13,7 +13,7 @@ public interface SnapshotStore {
   /// Reads this server's applied state in parts. For one thread at a time.
   interface Source extends AutoCloseable {
     /// The part that follows `reached`, the receiver's answer to the last one. Empty if this server
-    /// has not yet applied everything that the receiver has rows of.
+    /// has not yet applied everything that the receiver has rows of. Pauses while people write.
     ///
     /// @param continues whether the receiver's rows fit this server's history; else the copy begins
     ///   anew

@@ -1,7 +1,6 @@
 package holdfast.storage.sqlite;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
@@ -26,12 +25,11 @@ public final class SpareRoom {
     this.freeBytes = () -> freeBytes(directory);
   }
 
+  /// Unlimited if it cannot be measured. `Files.getFileStore` would read all mounts at each call.
   private static long freeBytes(Path directory) {
-    try {
-      return Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException e) {
-      return Long.MAX_VALUE;
-    }
+    File folder = directory.toFile();
+    long usable = folder.getUsableSpace();
+    return usable == 0 && !folder.exists() ? Long.MAX_VALUE : usable;
   }
 
   /// Measures the free space in another way.

@@ -1,0 +1,61 @@
+package holdfast.storage.sqlite;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import org.sqlite.core.CoreStatement;
+import org.sqlite.core.DB;
+
+/// The current row of a result, read from the driver without JDBC, for jobs that read millions of
+/// rows. JDBC's `getObject` boxes numbers, decodes texts and locks for each value, which takes more
+/// than twice as long. Columns count from 1.
+public final class RawRow {
+  private static final Type[] TYPES = Type.values();
+  private static final byte[] NO_BYTES = {};
+
+  private final DB db;
+  private final long statement;
+
+  /// SQLite's storage classes, in the order of their codes: sqlite.org/c3ref/c_blob.html.
+  public enum Type {
+    INTEGER,
+    REAL,
+    TEXT,
+    BLOB,
+    NULL
+  }
+
+  /// Converts a row. It must not keep the row, which refers to native memory.
+  public interface Reader<T> {
+    T read(RawRow row) throws SQLException;
+  }
+
+  private RawRow(DB db, long statement) {
+    this.db = db;
+    this.statement = statement;
+  }
+
+  /// Passes the current row of `result` to `reader`.
+  public static <T> T read(ResultSet result, Reader<T> reader) throws SQLException {
+    return ((CoreStatement) result.getStatement())
+        .pointer.safeRun((db, statement) -> reader.read(new RawRow(db, statement)));
+  }
+
+  public int columns() throws SQLException {
+    return db.column_count(statement);
+  }
+
+  /// The type of a value. Must be called before the value is read, which may convert it.
+  public Type type(int column) throws SQLException {
+    return TYPES[db.column_type(statement, column - 1) - 1];
+  }
+
+  public long integer(int column) throws SQLException {
+    return db.column_long(statement, column - 1);
+  }
+
+  /// A blob, or any other value as UTF-8 text. NULL is empty.
+  public byte[] bytes(int column) throws SQLException {
+    byte[] bytes = db.column_blob(statement, column - 1);
+    return bytes == null ? NO_BYTES : bytes;
+  }
+}

@@ -1,0 +1,58 @@
+package holdfast.storage.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// When a job that reads the whole database pauses.
+final class PacerTest {
+  private static final int FACTOR = 3;
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private long commits;
+  private long nowNanos;
+  private final Pacer pacer = new Pacer(() -> commits, FACTOR, 0);
+
+  private long pauseAfter(long workNanos) {
+    nowNanos += workNanos;
+    return pacer.pauseNanos(nowNanos - workNanos, nowNanos);
+  }
+
+  @Test
+  void itPausesFromTheFirstWriteUntilTheServerIsQuietAgain() {
+    assertEquals(0, pauseAfter(STEP_NANOS));
+    commits++;
+    assertEquals(FACTOR * STEP_NANOS, pauseAfter(STEP_NANOS));
+    assertEquals(FACTOR * STEP_NANOS, pauseAfter(STEP_NANOS));
+    nowNanos += Pacer.QUIET_NANOS;
+    assertEquals(0, pauseAfter(STEP_NANOS));
+  }
+
+  @Test
+  void shortStepsAreAddedUpAndPausesAreBounded() {
+    commits++;
+    assertEquals(0, pauseAfter(Pacer.WORK_NANOS_MIN / 2));
+    assertEquals(FACTOR * Pacer.WORK_NANOS_MIN, pauseAfter(Pacer.WORK_NANOS_MIN / 2));
+    commits++;
+    assertEquals(Pacer.PAUSE_NANOS_MAX, pauseAfter(TimeUnit.MINUTES.toNanos(1)));
+  }
+
+  @Test
+  void itNoticesACommitOfAnotherConnectionAndAnInterrupt(@TempDir Path folder) {
+    Path file = folder.resolve("paced.db");
+    try (Sqlite writer = Sqlite.open(file, 64, "journal_mode=WAL");
+        Sqlite reader = Sqlite.openToRead(file, 64)) {
+      Pacer real = new Pacer(reader, FACTOR);
+      long begun = System.nanoTime();
+      assertEquals(0, real.pauseNanos(begun, begun + STEP_NANOS));
+      writer.run("CREATE TABLE written(id INTEGER)");
+      assertEquals(FACTOR * STEP_NANOS, real.pauseNanos(begun, begun + STEP_NANOS));
+      Thread.currentThread().interrupt();
+      assertThrows(InterruptedException.class, () -> real.afterStep(System.nanoTime()));
+    }
+  }
+}
