@@ -535,6 +535,26 @@ public sealed interface OkPayload {
       List<String> faults)
       implements OkPayload {}
 
+  /// The answer to ACCEPT_DATABASE.
+  ///
+  /// @param damaged the database of the server asked counts as damaged, and will be replaced
+  record DatabaseAccepted(boolean damaged) implements OkPayload {}
+
+  /// A range of a table's rows, as of the applied index `logIndex`.
+  ///
+  /// @param digest SHA-256 over all rows of the slice, hex
+  /// @param next the key at which the next slice begins; absent at the end of the table
+  /// @param more the slice has further rows after `rows`
+  record TableSlice(
+      long logIndex, String digest, Optional<String> next, List<TableRow> rows, boolean more)
+      implements OkPayload {}
+
+  /// A row of a table.
+  ///
+  /// @param key the values of its primary key
+  /// @param values by column: `12`, `'text'`, `x'00ff'` or `NULL`
+  record TableRow(List<String> key, Map<String, String> values) {}
+
   /// What could not be brought into the present timeline, a page of it.
   ///
   /// @param waiting how many commands are yet to be brought in

@@ -85,6 +85,31 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Tells the server asked that the operator has chosen the database of `serverId`.
+  record AcceptDatabase(RequestHeader header, ServerId serverId) implements ServerAdmin {}
+
+  /// Asks for the digest of the slice of `table` that begins at the key `from`.
+  ///
+  /// @param from a decimal number of 64 bits; absent: the table's first key
+  /// @param skip asks for the slice's rows, too, after this many
+  /// @param logIndex the server first applies its log up to here
+  record ReadSlice(
+      RequestHeader header,
+      String table,
+      Optional<String> from,
+      Optional<Long> skip,
+      @As(UNLESS_ZERO) long logIndex)
+      implements ServerAdmin {
+    public ReadSlice {
+      Rules.count("skip", skip);
+      try {
+        from = from.map(key -> Long.toString(Long.parseLong(key)));
+      } catch (NumberFormatException e) {
+        throw new InvalidRequestException("`from` must be a decimal number of 64 bits");
+      }
+    }
+  }
+
   /// Without `logIndex`: up to what the server has applied.
   record Check(RequestHeader header, Optional<Long> logIndex) implements ServerAdmin {
     public Check {

@@ -13,7 +13,6 @@ import holdfast.session.Clients;
 import holdfast.storage.DatabaseFile;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
-import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;
@@ -21,7 +20,6 @@ import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,11 +44,9 @@ public final class Node {
   private final ReadConsistency consistency;
   private final Scrubber scrubber;
 
-  /// @param directory the data directory of `store`
   public Node(
       NodeSettings settings,
       Scrubber.Settings scrub,
-      Path directory,
       SqliteStore store,
       Peers peers,
       Clients clients,
@@ -68,7 +64,7 @@ public final class Node {
                 store.check()::digests,
                 executor.loop()::commitStore,
                 executor::postFromPeer,
-                new SnapshotInstall.UnverifiedMark(directory)));
+                store.trust()));
   }
 
   /// The id of this server.
@@ -106,7 +102,7 @@ public final class Node {
 
   // ---- for operators
 
-  /// The servers whose rows may be wrong, as of the last round of the scrubber.
+  /// The servers whose databases are damaged, or less likely to be right than others.
   public List<ServerId> suspects() {
     return driver.snapshots().suspects();
   }

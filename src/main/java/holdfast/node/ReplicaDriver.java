@@ -197,7 +197,7 @@ public final class ReplicaDriver {
 
   /// What this server reports about itself to the primary.
   PeerFrame.Report report() {
-    return views.report(replica, applier, clock.wallMs(), store.syncMs(), rescueReplayer.counts());
+    return views.report(replica, applier, clock.wallMs(), store.syncMs(), rescueReplayer.counts(), snapshots.doubt());
   }
 
   // ---- for tasks of other threads
@@ -240,6 +240,11 @@ public final class ReplicaDriver {
   /// Begins the next comparison of all rows soon.
   public void hurryScrubber() {
     scrubber.ifPresent(Scrubber::hurry);
+  }
+
+  /// See `Scrubber.yieldTo`. A server without a database needs a copy anyway.
+  public boolean yieldDatabaseTo(ServerId chosen) {
+    return scrubber.map(one -> one.yieldTo(chosen)).orElse(true);
   }
 
   /// Transfers the primary role, if this server has it.
@@ -581,7 +586,7 @@ public final class ReplicaDriver {
     }
     statusTable.onAck(from, ack.message(), ack.report(), nanoTime.getAsLong());
     if (replica.role() == Role.PRIMARY) {
-      snapshots.compare(from, ack.report());
+      snapshots.onReport(from, ack.report());
     }
   }
 

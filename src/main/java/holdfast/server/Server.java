@@ -132,7 +132,7 @@ public final class Server implements AutoCloseable {
     host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
 
     NodeSettings settings = NodeSettings.of(config, self, configured, limits, VERSION, putAside);
-    node = new Node(settings, surroundings.scrub(), directory, store, peers, clients, host);
+    node = new Node(settings, surroundings.scrub(), store, peers, clients, host);
 
     ServerKeys keys =
         new ServerKeys(secret, config.clusterName(), host.ownSalt(), views()::keySalt);

@@ -3,6 +3,7 @@ package holdfast.storage;
 import holdfast.chat.RunningDigest;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogRepair;
+import holdfast.storage.snapshot.DatabaseTrust;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -169,6 +170,7 @@ public final class DatabaseFile {
     }
     DataDirectory.delete(data.main());
     DataDirectory.delete(data.search());
+    new DatabaseTrust(data).clearDamage();
     DataDirectory.create(data.main());
     data.sync();
   }

@@ -17,6 +17,7 @@ import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogRepair;
+import holdfast.storage.snapshot.DatabaseTrust;
 import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.snapshot.Snapshots;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /// - `holdfast.db` has what is the same on all servers, up to its applied index.
 /// - `search.db` has the full-text index. It may be deleted.
 ///
-/// All methods but `reads`, `check` and `syncTimes` belong to the replica thread.
+/// All methods but `reads`, `check`, `trust` and `syncTimes` belong to the replica thread.
 public final class SqliteStore implements Store, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SqliteStore.class);
   private static final int MAIN_CACHE_KIB = 16 * 1024;
@@ -68,6 +69,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final Checkpointer checkpointer;
   private final Reads reads;
   private final Snapshots snapshots;
+  private final DatabaseTrust trust;
   private final DiskCondition disk;
   private final long commitDelayNanos;
 
@@ -186,6 +188,12 @@ public final class SqliteStore implements Store, AutoCloseable {
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
     snapshots = new Snapshots(data, room, logFiles);
+    trust = new DatabaseTrust(data);
+  }
+
+  /// Whether the database is confirmed by other servers, or known to be damaged.
+  public DatabaseTrust trust() {
+    return trust;
   }
 
   /// Repairs the log if it is damaged, installs a snapshot that waits, and opens the log.

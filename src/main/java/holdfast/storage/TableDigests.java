@@ -74,13 +74,26 @@ public final class TableDigests implements AutoCloseable {
     return hasher.slice();
   }
 
-  /// Selects the key, then all columns but the text of refusals, which versions word differently.
+  /// Selects the first column of the key, then the hashed columns.
   private PreparedQuery rowsFrom(String table) {
-    List<String> key = columns(table, "pk > 0 ORDER BY pk");
-    List<String> all = columns(table, "NOT (?1 = 'request' AND name = 'message') ORDER BY cid");
+    List<String> key = keyColumns(table);
+    List<String> all = hashedColumns(table);
     return sqlite.prepare(
         "SELECT %1$s, %2$s FROM %3$s WHERE %1$s >= ? ORDER BY %4$s"
             .formatted(key.getFirst(), String.join(", ", all), table, String.join(", ", key)));
+  }
+
+  Sqlite sqlite() {
+    return sqlite;
+  }
+
+  List<String> keyColumns(String table) {
+    return columns(table, "pk > 0 ORDER BY pk");
+  }
+
+  /// All columns but the text of refusals, which versions word differently.
+  List<String> hashedColumns(String table) {
+    return columns(table, "NOT (?1 = 'request' AND name = 'message') ORDER BY cid");
   }
 
   private List<String> columns(String table, String condition) {

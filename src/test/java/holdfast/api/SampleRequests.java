@@ -223,6 +223,8 @@ public final class SampleRequests {
         new ServerAdmin.Unreplayable(header, none(0), none(0)),
         new ServerAdmin.Unreplayable(header, Optional.of(7L), Optional.of(9L)),
         new ServerAdmin.FoundCluster(header),
-        new ServerAdmin.AcceptLoss(header));
+        new ServerAdmin.AcceptLoss(header),
+        new ServerAdmin.AcceptDatabase(header, new ServerId(2)),
+        new ServerAdmin.ReadSlice(header, "message", Optional.of("-5"), Optional.of(0L), 12));
   }
 }

@@ -502,6 +502,14 @@ public final class ErrorTable {
       ACCEPT_LOSS | alice | {} | FORBIDDEN
       ACCEPT_LOSS | operator | {} | BAD_REQUEST
 
+      READ_SLICE | alice | {'table':'message'} | FORBIDDEN
+      READ_SLICE | operator | {'table':'sqlite_master'} | BAD_REQUEST
+      READ_SLICE | operator | {'table':'message','from':'first'} | BAD_REQUEST
+      READ_SLICE | operator | {'table':'message','log_index':9007199254740991} | BEHIND
+
+      ACCEPT_DATABASE | alice | {'server_id':'1'} | FORBIDDEN
+      ACCEPT_DATABASE | operator | {'server_id':'9'} | BAD_REQUEST
+
       SURVIVE | alice | {} | FORBIDDEN
       SURVIVE | operator | {} | BAD_REQUEST
 

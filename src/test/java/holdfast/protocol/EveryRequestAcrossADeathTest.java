@@ -53,6 +53,8 @@ final class EveryRequestAcrossADeathTest {
           "BACKUP_DATABASE",
           "BACKUP_FILE",
           "CHECK",
+          "READ_SLICE",
+          "ACCEPT_DATABASE",
           "FOUND_CLUSTER",
           "ACCEPT_LOSS",
           "SURVIVE",

@@ -96,7 +96,7 @@ final class LostDatabaseTest {
     assertEquals(Server.RESTART, servers.server(1).awaitExit());
     servers.server(1).close();
     servers.restart(1);
-    assertFalse(hasPutAside(1));
+    assertTrue(hasPutAside(1), "no majority has confirmed the copy");
     assertHasAllMessages(1);
     assertHasAllMessages(3);
   }

@@ -5,13 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.command.HoldfastCommand;
+import holdfast.node.log.Applier;
 import holdfast.node.repair.Scrubber;
 import holdfast.operate.Poll;
+import holdfast.protocol.TestServers.Door;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.RandomAccessFile;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,7 +25,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -28,10 +37,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /// Rows that change on a disk are found and repaired from the majority, and nothing else is.
 @Timeout(300)
@@ -131,21 +146,173 @@ final class ScrubTest {
     assertEquals(1, texts(MESSAGES).stream().filter("forged"::equals).count());
   }
 
+  /// What is the matter with the third server while another one is damaged.
+  enum Third {
+    AWAY,
+    BEHIND,
+    WITHOUT_DATABASE,
+    REPLACED
+  }
+
   @Test
-  void aDamagedPrimarySendsNoCopyThatWouldMakeItTheMajority() throws Exception {
-    start(ON_CHECK, "log.keep=1MiB");
+  void doubtAboutThePrimaryNeitherStopsWritesNorCostsTheRightRows() throws Exception {
+    damageBeside(Door.PRIMARY, Third.BEHIND);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({
+    "PRIMARY, AWAY",
+    "PRIMARY, WITHOUT_DATABASE",
+    "PRIMARY, REPLACED",
+    "BACKUP, AWAY",
+    "BACKUP, BEHIND",
+    "BACKUP, WITHOUT_DATABASE",
+    "BACKUP, REPLACED"
+  })
+  void oneIsDamagedAndOneIsMissing(Door damaged, Third third) throws Exception {
+    damageBeside(damaged, third);
+  }
+
+  private void damageBeside(Door door, Third state) throws Exception {
+    start(OFTEN, "log.keep=1MiB");
     int primary = servers.primary();
-    // Not server 1: `servers.primary()` asks it, and without a database it names none.
-    int lost = primary == 3 ? 2 : 3;
-    Path first = database(lost).resolveSibling("log/0000000001");
-    await("a compaction", () -> !Files.exists(first));
-    forge(primary, 1);
-    servers.server(lost).close();
+    int backup = primary % 3 + 1;
+    int damaged = door == Door.PRIMARY ? primary : backup;
+    int intact = primary + backup - damaged;
+    int third = 6 - primary - backup;
+    leave(third, state);
+    forge(damaged, 1);
+    await("the warning", () -> warning().contains("no majority shows"));
+    if (state == Third.REPLACED) {
+      servers.replace(third);
+      third = 4;
+    } else {
+      servers.restart(third);
+    }
+    if (state != Third.AWAY) {
+      install(third, exit(third));
+      assertEquals(state == Third.BEHIND, Files.exists(beside(third, "behind.db")));
+      await("a third voter in sync", () -> status().path("failures_tolerated").asInt() == 1);
+      long rounds = rounds(Scrubber.Counts::differing);
+      await("rounds with the copy", () -> rounds(Scrubber.Counts::differing) > rounds + 2);
+      assertTrue(warning().contains("no majority shows"), "a copy is no witness");
+      choose(intact, damaged);
+    }
+    List<Integer> members = List.of(damaged, intact, third);
+    repairUntil(
+        members,
+        () -> members.stream().noneMatch(n -> Files.exists(beside(n, "snapshot.unverified"))));
+    assertFalse(Files.exists(beside(third, "behind.db")));
+    assertTrue(Files.exists(beside(damaged, "replaced.db")));
+    assertFalse(Files.exists(beside(intact, "replaced.db")));
+  }
+
+  /// Stops a server. Unless it is only away, the log will not bring it up to date.
+  private void leave(int number, Third state) throws Exception {
+    await("a compaction", () -> !Files.exists(beside(number, "log/0000000001")));
+    assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
+    servers.server(number).close();
+    if (state == Third.WITHOUT_DATABASE) {
+      Files.delete(database(number));
+    }
+    if (state == Third.BEHIND) {
+      Path newest;
+      try (Stream<Path> files = Files.list(beside(servers.primary(), "log"))) {
+        newest = files.max(Comparator.naturalOrder()).orElseThrow();
+      }
+      try (RawClient client = servers.as(alice, servers.primary())) {
+        for (int i = 0; i < MESSAGES; i++) {
+          client.ok("SEND", "{'to':'@%s','text':'%s'}".formatted(alice.name(), FILLER));
+          client.forgetEvents();
+        }
+      }
+      await("a compaction", () -> !Files.exists(newest));
+    }
+  }
+
+  /// Does what the warning says.
+  private void choose(int intact, int damaged) throws Exception {
+    String row = "table message, row " + value(intact, "SELECT id FROM message WHERE seq = 1");
+    String named = run(1, "check");
+    assertTrue(named.contains(row) && !named.contains("forged"), named);
+    String shown = run(1, "check", "--show");
+    assertTrue(shown.matches("(?s).*%d[ and\\d]*: text = 'forged'.*".formatted(damaged)), shown);
+    assertTrue(shown.matches("(?s).*%d[ and\\d]*: text = 'original'.*".formatted(intact)), shown);
+    run(0, "check", "--accept=" + intact, "--yes");
+  }
+
+  /// Restarts the servers that get snapshots until all have the right row and `isDone`.
+  private void repairUntil(List<Integer> members, Callable<Boolean> isDone) throws Exception {
+    Map<Integer, CompletableFuture<Integer>> exits = new HashMap<>();
+    await(
+        "the repair",
+        () -> {
+          boolean areRight = true;
+          for (int number : members) {
+            if (exits.computeIfAbsent(number, this::exit).isDone()) {
+              install(number, exits.remove(number));
+            }
+            areRight &= value(number, "SELECT text FROM message WHERE seq = 1").equals("original");
+          }
+          return areRight && isDone.call();
+        });
+  }
+
+  @Test
+  void theLastDatabaseIsCopiedOnlyAtTheOperatorsWordIfItIsKnownToBeDamaged() throws Exception {
+    start(OFTEN, "log.keep=1MiB");
+    int damaged = servers.backup();
+    int lost = damaged % 3 + 1;
+    await("a compaction", () -> !Files.exists(beside(lost, "log/0000000001")));
+    assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
+    forge(damaged, 1);
+    await("the mark", () -> Files.exists(beside(damaged, "holdfast.db-untrusted")));
+    servers.endAll();
+    // The others are gone before the snapshot is complete.
+    Files.deleteIfExists(beside(damaged, "snapshot-ready.db"));
     Files.delete(database(lost));
+    servers.restart(damaged);
     servers.restart(lost);
     CompletableFuture<Integer> exit = exit(lost);
-    await("the warning", () -> warning().contains("no majority shows"));
+    try (RawClient operator = servers.operator(damaged)) {
+      await(
+          "the advice",
+          () -> operator.ok("STATUS", "{}").toString().contains("`check --accept " + damaged));
+    }
+    try (RawClient client = servers.as(alice, damaged)) {
+      client.ok("SEND", "{'to':'@%s','text':'writes go on'}".formatted(alice.name()));
+    }
     assertFalse(exit.isDone());
+    run(0, "check", "--accept=" + damaged, "--yes");
+    install(lost, exit);
+    assertEquals("forged", value(lost, "SELECT text FROM message WHERE seq = 1"));
+  }
+
+  @Test
+  void anotherRunningDigestLeadsToARound() throws Exception {
+    start(ON_CHECK);
+    int backup = servers.backup();
+    servers.server(backup).close();
+    try (Connection connection = connect(backup);
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE state SET running_digest = zeroblob(32)");
+    }
+    servers.restart(backup);
+    CompletableFuture<Integer> exit = exit(backup);
+    try (RawClient client = servers.as(alice, servers.primary())) {
+      for (int sent = 0; sent < Applier.DIGEST_EVERY; sent += MESSAGES) {
+        List<String> requests = new ArrayList<>();
+        for (int i = 0; i < MESSAGES; i++) {
+          requests.add(client.send("SEND", "{'to':'@%s','text':'a'}".formatted(alice.name())));
+        }
+        for (String request : requests) {
+          assertEquals("OK", client.reply(request).path("type").asString());
+        }
+        client.forgetEvents();
+      }
+    }
+    install(backup, exit);
   }
 
   @Test
@@ -206,7 +373,7 @@ final class ScrubTest {
   // ---- the servers
 
   private long rounds(ToLongFunction<Scrubber.Counts> result) {
-    return IntStream.rangeClosed(1, 3)
+    return IntStream.rangeClosed(1, servers.size())
         .mapToLong(number -> result.applyAsLong(servers.server(number).scrubs()))
         .sum();
   }
@@ -223,10 +390,26 @@ final class ScrubTest {
         });
   }
 
-  private String warning() throws Exception {
+  private JsonNode status() throws Exception {
     try (RawClient client = servers.operator(servers.primary())) {
-      return client.ok("STATUS", "{}").path("warning").asString("");
+      return client.ok("STATUS", "{}");
     }
+  }
+
+  private String warning() throws Exception {
+    return status().path("warning").asString("");
+  }
+
+  /// Runs a command that must end with `status`, and returns what it printed.
+  private String run(int status, String... arguments) {
+    StringWriter printed = new StringWriter();
+    CommandLine line = HoldfastCommand.commandLine();
+    line.setOut(new PrintWriter(printed, true));
+    line.setErr(new PrintWriter(printed, true));
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.add("--config=" + servers.config().file());
+    assertEquals(status, line.execute(all.toArray(String[]::new)), printed::toString);
+    return printed.toString();
   }
 
   private CompletableFuture<Integer> exit(int number) {
@@ -256,6 +439,10 @@ final class ScrubTest {
 
   private Path database(int number) {
     return servers.config().directory(new ServerId(number)).resolve("holdfast.db");
+  }
+
+  private Path beside(int number, String name) {
+    return database(number).resolveSibling(name);
   }
 
   private Connection connect(int number) throws SQLException {

@@ -227,6 +227,27 @@ public final class TestServers implements AutoCloseable {
                 "127.0.0.1:" + config.server(new ServerId(seed)).peerPort())));
   }
 
+  /// Replaces server `number`, which has ended, by a new one with the next number.
+  void replace(int number) throws Exception {
+    List<Integer> ports = FreePorts.take(2);
+    int next = servers.size() + 1;
+    try (RawClient operator = operator(primary())) {
+      operator.ok(
+          "REPLACE_SERVER",
+          "{'server_id':'%d','successor':'%d','host':'127.0.0.1','client_port':%d,'peer_port':%d}"
+              .formatted(number, next, ports.get(0), ports.get(1)));
+    }
+    Files.writeString(
+        config.file(),
+        Files.readString(config.file())
+            .replaceFirst(
+                "server\\.%d=.*".formatted(number),
+                "server.%d=127.0.0.1:%d:%d".formatted(next, ports.get(0), ports.get(1))));
+    reload();
+    clientPorts.add(ports.get(0));
+    servers.add(Server.start(config, new ServerId(next), surroundings.getFirst()));
+  }
+
   /// Reads the configuration again, for the next restarts.
   void reload() throws ConfigException {
     config = ServerConfig.load(config.file(), Map.of(), sets);

@@ -88,6 +88,8 @@ final class ProtocolPageTest {
           Map.entry("CHECK", Set.of(OkPayload.Checked.class)),
           Map.entry("FOUND_CLUSTER", Set.of(OkPayload.Empty.class)),
           Map.entry("ACCEPT_LOSS", Set.of(OkPayload.Empty.class)),
+          Map.entry("READ_SLICE", Set.of(OkPayload.TableSlice.class)),
+          Map.entry("ACCEPT_DATABASE", Set.of(OkPayload.DatabaseAccepted.class)),
           Map.entry("SURVIVE", Set.of(OkPayload.PrimaryMoved.class)),
           Map.entry("UNREPLAYABLE", Set.of(OkPayload.Unreplayables.class)),
           Map.entry("TYPING", Set.of(OkPayload.Empty.class)),

@@ -254,7 +254,14 @@ class ClientCodecTest {
             1_000,
             Optional.of("ab"),
             List.of(new OkPayload.TableCheck("message", 12, 5, "cd")),
-            List.of()));
+            List.of()),
+        new OkPayload.DatabaseAccepted(true),
+        new OkPayload.TableSlice(
+            12,
+            "cd",
+            Optional.of("-5"),
+            List.of(new OkPayload.TableRow(List.of("7"), Map.of("text", "'a'"))),
+            true));
   }
 
   @ParameterizedTest
@@ -470,6 +477,8 @@ class ClientCodecTest {
             "BACKUP_DATABASE",
             "BACKUP_FILE",
             "CHECK",
+            "READ_SLICE",
+            "ACCEPT_DATABASE",
             "FOUND_CLUSTER",
             "ACCEPT_LOSS",
             "SURVIVE",

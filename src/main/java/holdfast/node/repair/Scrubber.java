@@ -11,7 +11,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.TableDigests;
-import holdfast.storage.snapshot.SnapshotInstall.UnverifiedMark;
+import holdfast.storage.snapshot.DatabaseTrust;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -41,8 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds silent corruption: in a round, the primary compares all replicated rows of the members,
-/// slice by slice. `DigestComparison` decides by the result which server is wrong. Nothing is
-/// written. Owned by the replica thread; the thread `scrub` hashes.
+/// slice by slice. Each member then judges its own database by the result (`DigestComparison`), and
+/// marks it as confirmed or damaged (`DatabaseTrust`). Owned by the replica thread; the thread
+/// `scrub` hashes.
 ///
 /// Answers must be as of the same state, also under constant writes. So the primary asks for a
 /// slice as of its last log index, which no member can have passed. A member stops applying at that
@@ -75,6 +76,12 @@ public final class Scrubber {
   /// The question that waits for the applier to reach its index.
   private Optional<Question> waiting = Optional.empty();
 
+  /// The last question that this process has begun to answer.
+  private Optional<ScrubAsk> answered = Optional.empty();
+
+  /// This server's `DatabaseTrust.openRequest` when the last round began.
+  private long coveredRequest;
+
   /// The term in which this server was primary last; the following fields belong to it.
   private long primaryTerm = -1;
 
@@ -86,6 +93,12 @@ public final class Scrubber {
 
   /// The number of the last question.
   private long number;
+
+  /// The number of the last question of the last whole round; 0: there was none in this term.
+  private long resultNumber;
+
+  /// The last `PeerFrame.Doubt.request` of each member.
+  private final Map<ServerId, Long> requests = new HashMap<>();
 
   /// The result that all linked members were sent.
   private Optional<ScrubResult> told = Optional.empty();
@@ -107,7 +120,7 @@ public final class Scrubber {
   /// @param open opens a connection to the database
   /// @param commit commits what is applied; called between two steps
   public record Database(
-      Supplier<TableDigests> open, Runnable commit, Executor replicaThread, UnverifiedMark mark) {}
+      Supplier<TableDigests> open, Runnable commit, Executor replicaThread, DatabaseTrust trust) {}
 
   /// The rounds that this server has completed as primary, by result.
   public record Counts(long equal, long differing) {}
@@ -140,16 +153,33 @@ public final class Scrubber {
     } else {
       round = Optional.empty();
     }
-    digests.setRoundSplit(round.isPresent() && round.get().isSplit);
     if (waiting.isPresent() && applier.appliedIndex() >= waiting.get().ask().index()) {
       Question question = waiting.get();
       waiting = Optional.empty();
       applier.stopAt(Long.MAX_VALUE);
       // In another term the index may belong to another timeline.
       if (question.ask().term() == replica.term()) {
-        reader.begin(question);
+        answer(question);
       }
     }
+  }
+
+  private void answer(Question question) {
+    ScrubAsk ask = question.ask();
+    answered = Optional.of(ask);
+    if (ask.table().equals(SnapshotTables.ALL.getFirst())
+        && Long.parseLong(ask.from()) == Long.MIN_VALUE) {
+      coveredRequest = trust().openRequest();
+    }
+    if (trust().damage().isPresent()) {
+      send(question.from(), damagedReply(ask));
+    } else {
+      reader.begin(question);
+    }
+  }
+
+  private static ScrubReply damagedReply(ScrubAsk ask) {
+    return new ScrubReply(ask.term(), ask.number(), Optional.empty(), Optional.empty(), 0, false);
   }
 
   public void onFrame(ServerId from, PeerFrame.ScrubFrame frame) {
@@ -170,17 +200,48 @@ public final class Scrubber {
       case ScrubResult result -> {
         if (result.term() >= replica.term()
             && Timeline.of(result.term()).equals(Timeline.of(replica.term()))) {
-          onResult(result.index(), result.groups());
+          onResult(result);
         }
       }
     }
   }
 
-  private void onResult(long index, List<ScrubGroup> result) {
-    digests.onScrubbed(index, result);
-    // A result from before this start may be about another database.
-    if (reader.connection.isPresent() && digests.isSelfConfirmed()) {
-      reader.database.mark().clear();
+  /// Judges the own database, once, if this process has answered the round's last question. Any
+  /// other result may be about an earlier database.
+  private void onResult(ScrubResult result) {
+    boolean tookPart =
+        answered
+            .filter(ask -> ask.term() == result.term() && ask.number() == result.number())
+            .isPresent();
+    if (!digests.onScrubbed(result.index(), result.groups()) || !tookPart) {
+      return;
+    }
+    answered = Optional.empty();
+    if (digests.outvoted().contains(self)) {
+      trust().markDamaged("its rows differ from the majority's");
+    } else if (digests.isSelfConfirmed() && trust().damage().isEmpty()) {
+      reader.confirm(coveredRequest);
+    }
+  }
+
+  /// An operator has chosen the database of another server. Marks this server's as damaged if it
+  /// differs from that one and no majority decides. Returns whether it is damaged now.
+  public boolean yieldTo(ServerId chosen) {
+    if (digests.disputes(chosen)) {
+      trust().markDamaged("an operator chose the rows of server " + chosen);
+    }
+    return trust().damage().isPresent();
+  }
+
+  DatabaseTrust trust() {
+    return reader.database.trust();
+  }
+
+  /// On the primary: begins a round if `request` is a new one of `server`.
+  void onRequest(ServerId server, long request) {
+    Long before = requests.put(server, request);
+    if (request != 0 && (before == null || before != request)) {
+      hurry();
     }
   }
 
@@ -189,6 +250,10 @@ public final class Scrubber {
     told = Optional.empty();
     if (!bootId.equals(bootIds.put(peer, bootId))) {
       round.ifPresent(current -> current.groups.remove(peer));
+      requests.remove(peer);
+      dueWithin(settings.delay());
+    } else if (digests.isUndecided()) {
+      // It may be the missing witness.
       dueWithin(settings.delay());
     }
   }
@@ -228,8 +293,11 @@ public final class Scrubber {
       primaryTerm = replica.term();
       round = Optional.empty();
       told = Optional.empty();
+      resultNumber = 0;
+      requests.clear();
       dueNanos = nowNanos + settings.delay().toNanos();
     }
+    onRequest(self, trust().openRequest());
     if (round.isEmpty() && (isWanted || nowNanos - dueNanos >= 0)) {
       round = Optional.of(new Round(nowNanos));
       isWanted = false;
@@ -246,12 +314,13 @@ public final class Scrubber {
 
   /// Sends the result to all members, so that the next primary knows it at once.
   private void tellResult() {
-    Optional<ScrubResult> result = digests.scrubResult(primaryTerm);
-    if (result.isPresent() && !result.equals(told)) {
-      told = result;
+    ScrubResult result = digests.scrubResult(primaryTerm, resultNumber);
+    boolean isKnown = result.index() > 0 || !result.groups().isEmpty();
+    if (isKnown && !told.equals(Optional.of(result))) {
+      told = Optional.of(result);
       for (Member member : replica.membership().members()) {
         if (!member.id().equals(self)) {
-          send(member.id(), result.get());
+          send(member.id(), result);
         }
       }
     }
@@ -279,8 +348,8 @@ public final class Scrubber {
     private final long begunNanos;
     private boolean isHurried = isWanted;
 
-    /// Whether any slice has differed.
-    private boolean isSplit;
+    /// The number of different databases found so far, without the damaged ones.
+    private int versions = 1;
 
     /// The present slice: the table's position in `SnapshotTables.ALL`, and the first key.
     private int table;
@@ -312,7 +381,7 @@ public final class Scrubber {
       }
       // They cannot reach the index that is asked for.
       replica.lacking().forEach(groups::remove);
-      groups.keySet().removeIf(replica::lacksState);
+      groups.keySet().removeIf(server -> replica.lacksState(server) || isDown(server));
       if (!hasEnoughServers()) {
         return false;
       }
@@ -331,6 +400,10 @@ public final class Scrubber {
         ask(nowNanos);
       }
       return true;
+    }
+
+    private boolean isDown(ServerId server) {
+      return !server.equals(self) && !replica.isUp(server) && !statusTable.isLinked(server);
     }
 
     private boolean hasEnoughServers() {
@@ -358,12 +431,11 @@ public final class Scrubber {
 
     /// Separates the servers whose answers differ.
     private void split() {
-      Map<ServerId, Integer> before = Map.copyOf(groups);
       List<String> kinds = new ArrayList<>();
       groups.replaceAll((server, group) -> {
         Optional<String> digest = replies.get(server).digest();
-        if (group == ScrubGroup.UNREADABLE || digest.isEmpty()) {
-          return ScrubGroup.UNREADABLE;
+        if (group == ScrubGroup.DAMAGED || digest.isEmpty()) {
+          return ScrubGroup.DAMAGED;
         }
         String kind = group + " " + digest.get();
         if (!kinds.contains(kind)) {
@@ -371,8 +443,8 @@ public final class Scrubber {
         }
         return kinds.indexOf(kind) + 1;
       });
-      if (Set.copyOf(groups.values()).size() > Set.copyOf(before.values()).size()) {
-        isSplit = true;
+      if (kinds.size() > versions) {
+        versions = kinds.size();
         log.warn(
             "scrub: the rows of table {} differ between servers; comparing the remaining rows before any repair",
             SnapshotTables.ALL.get(table));
@@ -396,7 +468,7 @@ public final class Scrubber {
     private long restNanos(List<ScrubReply> answers) {
       long tookUs = answers.stream().mapToLong(ScrubReply::tookUs).max().orElse(0);
       int factor =
-          isHurried || isSplit ? Math.min(1, settings.restFactor()) : settings.restFactor();
+          isHurried || versions > 1 ? Math.min(1, settings.restFactor()) : settings.restFactor();
       return factor * Math.min(ANSWER_NANOS_MAX, TimeUnit.MICROSECONDS.toNanos(tookUs));
     }
 
@@ -404,7 +476,11 @@ public final class Scrubber {
       List<ScrubGroup> result = new ArrayList<>();
       groups.forEach((server, group) ->
           result.add(new ScrubGroup(server, group, replies.get(server).unverified())));
-      onResult(firstIndex, result);
+      resultNumber = number;
+      onResult(new ScrubResult(primaryTerm, firstIndex, result, number));
+      for (ServerId server : digests.outvoted()) {
+        log.warn("scrub: the database of server {} differs from the majority", server);
+      }
       if (Set.copyOf(groups.values()).equals(Set.of(1))) {
         counts = new Counts(counts.equal() + 1, counts.differing());
         log.info(
@@ -424,6 +500,10 @@ public final class Scrubber {
   private final class Reader implements Workers.Work {
     private final Database database;
     private final AtomicReference<Question> begun = new AtomicReference<>();
+
+    /// The argument of a `DatabaseTrust.confirm` that the worker has yet to call.
+    private final AtomicReference<Long> confirmed = new AtomicReference<>();
+
     private Optional<TableDigests> connection = Optional.empty();
     private Optional<Workers.Worker> worker = Optional.empty();
     private boolean isBusy;
@@ -456,8 +536,15 @@ public final class Scrubber {
       }
     }
 
+    /// Replica thread: has the worker record a confirmation, which may delete large files.
+    void confirm(long request) {
+      confirmed.set(request);
+      worker.ifPresent(Workers.Worker::wake);
+    }
+
     @Override
     public long step() {
+      Optional.ofNullable(confirmed.getAndSet(null)).ifPresent(database.trust()::confirm);
       Question question = begun.getAndSet(null);
       if (question == null) {
         return IDLE;
@@ -485,7 +572,7 @@ public final class Scrubber {
                 Optional.of(slice.digest()),
                 slice.next().stream().mapToObj(Long::toString).findFirst(),
                 TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos),
-                database.mark().isSet()));
+                database.trust().isUnconfirmed()));
       } catch (DiskFailedException | DiskFullException e) {
         return onFailure(ask, e);
       }
@@ -494,11 +581,11 @@ public final class Scrubber {
     /// Only damage is an answer. Any other failure says nothing about the rows.
     private Optional<ScrubReply> onFailure(ScrubAsk ask, RuntimeException cause) {
       log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
-      return cause instanceof DiskFailedException failed && failed.damagedFile().isPresent()
-          ? Optional.of(
-              new ScrubReply(
-                  ask.term(), ask.number(), Optional.empty(), Optional.empty(), 0, false))
-          : Optional.empty();
+      if (cause instanceof DiskFailedException failed && failed.damagedFile().isPresent()) {
+        database.trust().markDamaged("table %s cannot be read".formatted(ask.table()));
+        return Optional.of(damagedReply(ask));
+      }
+      return Optional.empty();
     }
 
     private void endTransaction() {

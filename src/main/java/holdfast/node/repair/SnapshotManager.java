@@ -143,9 +143,17 @@ public final class SnapshotManager {
     return scrubber.get();
   }
 
-  /// Any thread: the servers whose rows may be wrong, as of the last round of the scrubber.
+  /// Any thread: the servers whose databases are damaged, or less likely to be right than others.
   public List<ServerId> suspects() {
     return suspects;
+  }
+
+  /// What this server reports of its own database.
+  public PeerFrame.Doubt doubt() {
+    return scrubber
+        .map(Scrubber::trust)
+        .map(trust -> new PeerFrame.Doubt(trust.damage().isPresent(), trust.openRequest()))
+        .orElse(PeerFrame.Doubt.NONE);
   }
 
   /// Deletes old log files, if that is due.
@@ -160,9 +168,14 @@ public final class SnapshotManager {
 
   // ---- the primary
 
-  /// Compares a backup's digest with this primary's.
-  public void compare(ServerId from, PeerFrame.Report report) {
-    digests.compare(from, report, applier::digestAt, replica.membership());
+  /// Takes what a backup reports of its database.
+  public void onReport(ServerId from, PeerFrame.Report report) {
+    PeerFrame.Doubt doubt = report.doubt().orElse(PeerFrame.Doubt.NONE);
+    digests.onDamageReported(from, doubt.damaged());
+    scrubber.ifPresent(one -> one.onRequest(from, doubt.request()));
+    if (digests.compare(from, report, applier::digestAt)) {
+      scrubber.ifPresent(Scrubber::hurry);
+    }
   }
 
   /// Any thread: on the primary, the number of servers whose databases differ from its own.
@@ -180,8 +193,9 @@ public final class SnapshotManager {
     compaction.onTime(nowNanos, replica);
     // What was wrong with a server is over once it has been removed or replaced.
     digests.onMembership(replica.membership());
+    digests.onDamageReported(self, doubt().damaged());
     suspects = digests.suspects();
-    differing = replica.role() == Role.PRIMARY ? digests.differing() : 0;
+    differing = replica.role() == Role.PRIMARY ? digests.differingCount() : 0;
     if (replica.role() != Role.PRIMARY) {
       endSending();
       backoff.clear();
@@ -189,7 +203,7 @@ public final class SnapshotManager {
       standstill = Optional.empty();
       comparingNanos = Optional.empty();
       failure = Optional.empty();
-      digests.clear();
+      digests.clearDigests();
       compaction.pin(Long.MAX_VALUE);
       return Optional.empty();
     }
@@ -205,39 +219,33 @@ public final class SnapshotManager {
         Math.min(
             sending.map(Sending::pin).orElse(Long.MAX_VALUE),
             catchingUp.map(f -> replica.matchIndex(f.peer())).orElse(Long.MAX_VALUE)));
-    // A primary with wrong tables must not send them to others (DESIGN, rule 19).
-    return digests.isSelfDivergent() && !replica.handingOver()
-        ? Optional.of(new Event.TakeOverRequested(successor()))
-        : Optional.empty();
+    return betterSource()
+        .filter(_ -> !replica.handingOver())
+        .map(successor -> new Event.TakeOverRequested(Optional.of(successor)));
   }
 
-  /// A voter that agrees with the majority; empty: the core chooses.
-  private Optional<ServerId> successor() {
-    return digests.agreeing().stream()
-        .filter(server -> !server.equals(self))
-        .filter(server -> replica.membership().isVoter(server) && replica.isInSync(server))
-        .findFirst();
+  /// The voter that should be primary instead, because its rows are more likely to be right:
+  /// snapshots spread the primary's (DESIGN, rule 19).
+  private Optional<ServerId> betterSource() {
+    return digests.betterSource(
+        replica.membership().voters().stream().filter(replica::isInSync).toList());
   }
 
-  /// The members that should get a snapshot. A database that differs is replaced only after the
-  /// previous receiver has caught up, and only between equal versions: otherwise the difference may
-  /// be theirs.
+  /// Only known damage stops snapshots. Doubt does not: a quorum may need the receiver.
+  private boolean maySend() {
+    return store.hasState() && !doubt().damaged() && betterSource().isEmpty();
+  }
+
+  /// The members that should get a snapshot. A damaged database still serves its clients, so it is
+  /// replaced last, and only after the previous receiver has caught up.
   private List<ServerId> candidates() {
-    if (!digests.mayCopy()) {
-      return List.of();
-    }
+    List<ServerId> members = replica.membership().members().stream().map(Member::id).toList();
     List<ServerId> wanting = new ArrayList<>(replica.lacking());
+    members.stream().filter(replica::lacksState).forEach(wanting::add);
     if (catchingUp.isEmpty()) {
-      digests.divergent().stream()
-          .filter(peer -> !wanting.contains(peer) && statusTable.runsOwnVersion(peer))
-          .forEach(wanting::add);
+      members.stream().filter(digests::isDamaged).forEach(wanting::add);
     }
-    replica.membership().members().stream()
-        .map(Member::id)
-        .filter(peer -> replica.lacksState(peer) && !wanting.contains(peer))
-        .forEach(wanting::add);
-    wanting.removeIf(peer -> !store.hasState() || !isReachable(peer));
-    return wanting;
+    return wanting.stream().distinct().filter(peer -> maySend() && isReachable(peer)).toList();
   }
 
   /// A server of another timeline acknowledges no heartbeats, so it is never up.
@@ -245,10 +253,10 @@ public final class SnapshotManager {
     return replica.isUp(peer) || (replica.strayed(peer) && statusTable.isLinked(peer));
   }
 
-  /// Has this server's rows compared with the others' first: a copy of damaged rows would make them
-  /// the majority. Returns false while that is under way.
+  /// Has this server's rows compared with the others' first, so that damage is found before it is
+  /// copied. Returns false while that is under way.
   private boolean isCompared(ServerId peer, long nowNanos) {
-    if (scrubber.isEmpty() || digests.divergent().contains(peer)) {
+    if (scrubber.isEmpty() || digests.isDamaged(peer)) {
       return true;
     }
     if (comparingNanos.isEmpty()) {
@@ -265,7 +273,7 @@ public final class SnapshotManager {
     long logIndex =
         replica.strayed(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
-            : replaces ? digests.differsAt(peer) : replica.compacted().index();
+            : replaces ? 0 : replica.compacted().index();
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), replica.compacted().term(), logIndex, replaces);
     SnapshotTransfer transfer =
@@ -289,8 +297,7 @@ public final class SnapshotManager {
     }
     return installed
         || silent
-        || digests.isRowsInDoubt()
-        || digests.isSelfDivergent()
+        || !maySend()
         || transfer.failure().isPresent()
         || transfer.term() != replica.term()
         || replica.membership().member(transfer.to()).isEmpty();
@@ -319,7 +326,7 @@ public final class SnapshotManager {
         .members()
         .forEach(member -> {
           if (replica.isUp(member.id()) && replica.matchIndex(member.id()) >= commitIndexBefore) {
-            if (digests.isConsistent(member.id()) && !replica.lacksState(member.id())) {
+            if (!digests.isDamaged(member.id()) && !replica.lacksState(member.id())) {
               backoff.caughtUp(member.id());
             }
             catchingUp = catchingUp.filter(f -> !f.peer().equals(member.id()));
@@ -374,15 +381,23 @@ public final class SnapshotManager {
         .filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STANDSTILL_NANOS_MAX)
         .isEmpty()) {
       boolean continues =
-          cursor.canBeContinuedBy(store.memberKey(), replica.term(), applier::digestAt);
+          cursor.canBeContinuedBy(store.memberKey(), replica.term(), applier::digestAt)
+              && !isFromDamagedServer(cursor);
       current.transfer().onRequest(reached, continues);
       current.worker().wake();
     }
   }
 
+  private boolean isFromDamagedServer(SnapshotCursor cursor) {
+    return replica.membership().members().stream()
+        .filter(member -> member.key().equals(Optional.of(cursor.sender())))
+        .anyMatch(member -> digests.isDamaged(member.id()));
+  }
+
   /// The warnings for STATUS and the log.
   public List<Condition> warnings() {
     List<Condition> warnings = new ArrayList<>();
+    scrubber.flatMap(one -> one.trust().damage()).map(this::damaged).ifPresent(warnings::add);
     sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
       digests.warning().ifPresent(warnings::add);
@@ -403,8 +418,14 @@ public final class SnapshotManager {
     return warnings;
   }
 
+  private Condition damaged(String reason) {
+    boolean isLast =
+        replica.role() == Role.PRIMARY && digests.isDamaged(self) && betterSource().isEmpty();
+    return new Condition.DatabaseDamaged(self, reason, isLast);
+  }
+
   private Condition progress(SnapshotTransfer transfer) {
-    Cause replaced = replica.lacksState(transfer.to()) ? Cause.NO_DATABASE : Cause.DIFFERS;
+    Cause replaced = replica.lacksState(transfer.to()) ? Cause.NO_DATABASE : Cause.DAMAGED;
     Cause cause = transfer.replaces() ? replaced : Cause.TOO_FAR_BEHIND;
     return new Condition.SnapshotNeeded(
         transfer.to(),
@@ -455,7 +476,7 @@ public final class SnapshotManager {
       return true;
     }
     return offer.replaces()
-        ? store.snapshots().installed() < offer.logIndex()
+        ? doubt().damaged() || store.snapshots().installed() < offer.logIndex()
         : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));
   }
 

@@ -1,3 +1,4 @@
-/// Keeps the members' databases complete and equal. [Scrubber] and [DigestComparison] find one that
-/// differs, and [SnapshotManager] sends a copy to a member that needs one.
+/// Keeps the members' databases complete and equal. [Scrubber] and [DigestComparison] tell each
+/// server whether its own is damaged, and [SnapshotManager] sends a copy to a member that needs
+/// one.
 package holdfast.node.repair;

@@ -301,7 +301,12 @@ public final class ClusterViews {
 
   /// The report that this server sends to the primary with each heartbeat ack.
   public PeerFrame.Report report(
-      Replica replica, Applier applier, long wallMs, long syncMs, PeerFrame.Rescue rescue) {
+      Replica replica,
+      Applier applier,
+      long wallMs,
+      long syncMs,
+      PeerFrame.Rescue rescue,
+      PeerFrame.Doubt doubt) {
     return new PeerFrame.Report(
         lagMs(replica, applier),
         wallMs,
@@ -311,7 +316,8 @@ public final class ClusterViews {
         version,
         Optional.of(host.stats()),
         syncMs,
-        rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue));
+        rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue),
+        doubt.equals(PeerFrame.Doubt.NONE) ? Optional.empty() : Optional.of(doubt));
   }
 
   /// A server's id as clients see it.

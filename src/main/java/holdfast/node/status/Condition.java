@@ -37,7 +37,7 @@ public sealed interface Condition {
     return switch (this) {
       case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
           Level.ERROR;
-      case SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
+      case DatabaseDamaged _, SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
       case LogInDoubt _ -> Level.ERROR;
       case CatchingUp _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ -> Level.INFO;
       case Condition _ -> Level.WARN;
@@ -115,23 +115,36 @@ public sealed interface Condition {
     }
   }
 
-  /// The databases of other servers differ from that of the primary `server`.
+  /// The server knows that its database is damaged.
   ///
-  /// @param indexes the log index at which each one differs
-  /// @param isDecided a majority of the voters agrees, and `indexes` has those outside it
-  record DatabaseDiffers(ServerId server, SortedMap<ServerId, Long> indexes, boolean isDecided)
+  /// @param isLast it is primary, and no voter in sync has a better database
+  record DatabaseDamaged(ServerId server, String reason, boolean isLast) implements Condition {
+    @Override
+    public String text() {
+      return "the database of server %s is damaged (%s): %s"
+          .formatted(
+              server,
+              reason,
+              isLast
+                  ? "no voter in sync has an intact one, so no server gets a copy. Start those that are down, restore a backup, or keep this database as it is: `check --accept %s`"
+                      .formatted(server)
+                  : "it gets a copy from a server with an intact one; check its disk");
+    }
+  }
+
+  /// Databases differ, as the primary `server` sees it.
+  ///
+  /// @param isDecided a majority of the voters agrees, and `differing` are those outside it.
+  ///   Otherwise they are those not known to have the primary's rows
+  record DatabaseDiffers(ServerId server, List<ServerId> differing, boolean isDecided)
       implements SeenByPrimary {
     @Override
     public String text() {
-      String servers =
-          indexes.entrySet().stream()
-              .map(one -> "%s (at log index %d)".formatted(one.getKey(), one.getValue()))
-              .collect(Collectors.joining(", "));
       return isDecided
-          ? "the database of server %s differs from the majority: it is being replaced by a snapshot; check its disk"
-              .formatted(servers)
-          : "the databases of the primary and of server %s differ, and no majority shows which one is right, so no server gets a snapshot: find the server with the damaged disk, stop it and replace it"
-              .formatted(servers);
+          ? "the database of %s differs from the majority, and will be replaced by a copy"
+              .formatted(names(differing, " and "))
+          : "the databases of the primary and of %s differ, and no majority shows which one is right, so none is replaced. Start any server that is down, or choose one: `check` names the rows that differ, `check --accept N` keeps those of server N"
+              .formatted(names(differing, " and "));
     }
   }
 
@@ -246,7 +259,7 @@ public sealed interface Condition {
       TOO_FAR_BEHIND,
       EARLIER_TIMELINE,
       NO_DATABASE,
-      DIFFERS
+      DAMAGED
     }
 
     @Override
@@ -258,12 +271,12 @@ public sealed interface Condition {
                 case NO_DATABASE -> "without its database";
                 case TOO_FAR_BEHIND -> "too far behind for the log";
                 case EARLIER_TIMELINE -> "in an earlier timeline";
-                case DIFFERS -> "different from the others";
+                case DAMAGED -> "damaged";
               },
               percent
                   .map(done -> "is being sent a snapshot (%d %% received)".formatted(done))
                   .orElse("waits for a snapshot"),
-              cause == Cause.DIFFERS
+              cause == Cause.DAMAGED
                   ? ""
                   : "; until it has caught up it is not in sync: it acknowledges no writes and stands in for no other server");
     }

@@ -64,6 +64,7 @@ public final class AdminHandler {
   private final OperatorThread operatorThread = new OperatorThread();
   private final Semaphore checkSlot = new Semaphore(1);
   private final BackupRequests backups;
+  private final DifferenceRequests differences;
   private final FileService files;
 
   /// @param isShared whether servers on other machines may have the cluster's secret
@@ -84,6 +85,8 @@ public final class AdminHandler {
     this.views = node.views();
     this.members = new MemberRequests(node::changeMembers, isShared);
     this.backups = new BackupRequests(store, views, operatorThread);
+    this.differences =
+        new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
     this.users =
         new UserRequests(
@@ -125,6 +128,8 @@ public final class AdminHandler {
       case ServerAdmin.TransferPrimary transfer -> transfer(transfer.serverId());
       case ServerAdmin.BackupDatabase backup -> backups.part(connection, backup.after());
       case ServerAdmin.Check check -> check(check);
+      case ServerAdmin.ReadSlice slice -> differences.slice(slice);
+      case ServerAdmin.AcceptDatabase accept -> differences.accept(accept.serverId());
       case ServerAdmin.FoundCluster _ ->
           members.found(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
       case ServerAdmin.AcceptLoss _ -> acceptLoss();

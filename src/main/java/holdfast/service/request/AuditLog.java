@@ -105,6 +105,10 @@ public final class AuditLog {
           r.after().isPresent() ? Optional.empty() : Optional.of("back up the database");
       case ServerAdmin.BackupFile _ -> Optional.empty();
       case ServerAdmin.Check _ -> Optional.of("check the database");
+      case ServerAdmin.AcceptDatabase r ->
+          Optional.of("accept the database of server " + r.serverId());
+      case ServerAdmin.ReadSlice r ->
+          r.skip().filter(skip -> skip == 0).map(_ -> "read rows of table " + r.table());
       case ServerAdmin.FoundCluster _ -> Optional.of("found a cluster");
       case ServerAdmin.AcceptLoss _ -> Optional.of("accept the loss of damaged log entries");
       case ServerAdmin.Survive _ -> Optional.of("let this server continue alone");

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A log that has the snapshot's position is kept, because this server may have acknowledged later
 /// entries. The entries of any other log can never be committed, and it is replaced. If they are of
-/// an earlier timeline, clients' writes among them are rescued first (`TimelineMove`).
+/// an earlier timeline, clients' writes among them are rescued first (`TimelineMove`). The old
+/// database is put aside: see `DatabaseTrust`.
 public final class SnapshotInstall {
   /// The tables in which a copy carries its part of the sender's log: a `LogSummary`, and entries.
   static final List<String> COPIED_LOG =
@@ -39,34 +40,10 @@ public final class SnapshotInstall {
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotInstall.class);
 
-  /// The last database that was replaced although it was not behind: it differed from the others,
-  /// and may yet prove to be the right one.
-  private static final String REPLACED = "replaced.db";
-
   private static final int CACHE_KIB = 8 * 1024;
 
   /// Copied entries are appended to the log in steps of this size.
   private static final int STEP_BYTES = 64 << 10;
-
-  /// A file that exists from the install of a snapshot until other servers confirm its rows.
-  public record UnverifiedMark(Path directory) {
-    private Path file() {
-      return directory.resolve("snapshot.unverified");
-    }
-
-    public boolean isSet() {
-      return Files.exists(file());
-    }
-
-    /// A failure leaves the mark, and the next confirmation tries again.
-    public void clear() {
-      try {
-        Files.deleteIfExists(file());
-      } catch (IOException e) {
-        log.warn("cannot delete {}: {}", file(), e.getMessage());
-      }
-    }
-  }
 
   private SnapshotInstall() {}
 
@@ -89,28 +66,29 @@ public final class SnapshotInstall {
     }
     try {
       LogPosition position;
+      DatabaseTrust trust = new DatabaseTrust(data);
       boolean differs;
       try (LogFiles own = LogFiles.open(data.directory(), settings, memberships);
           Sqlite copy = Sqlite.open(ready, CACHE_KIB, "synchronous=FULL")) {
-        differs = own.has(SnapshotState.of(copy).position()) && hasRows(data.main());
+        differs = trust.damage().isPresent() || own.has(SnapshotState.of(copy).position());
         position = fitLog(own, copy, data, writes);
       }
+      boolean hasRows = hasRows(data.main());
       for (String companion : List.of("-wal", "-shm", "-journal")) {
         if (Files.exists(DataDirectory.besides(data.main(), companion))) {
           throw new IOException("another program has %s open".formatted(data.main()));
         }
       }
       files.noteInstalled(position.index());
-      DataDirectory.create(new UnverifiedMark(data.directory()).file());
       DataDirectory.delete(data.search());
-      if (differs) {
-        files.rename(data.main(), data.file(REPLACED));
+      Path aside = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
+      // An unconfirmed copy is worth less than the database that it has replaced.
+      if (hasRows && !(trust.isUnconfirmed() && Files.exists(aside))) {
+        files.rename(data.main(), aside);
       }
+      trust.markUnconfirmed();
+      trust.clearDamage();
       files.rename(ready, data.main());
-      // After a split, a damaged database may have messages that no other server has.
-      if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
-        files.deleteAll(DataDirectory.DAMAGED);
-      }
       log.info("installed the snapshot of {}", position);
     } catch (DiskFullException | DiskFailedException | StoreException e) {
       if (e instanceof DiskFailedException failure

@@ -70,6 +70,7 @@ public sealed interface PeerFrame {
   /// @param digest running digest up to there, hex
   /// @param syncMs how long its disk takes for a sync, ms; 0: less than 1
   /// @param rescue absent: there is nothing of an earlier timeline
+  /// @param doubt absent: there is none
   record Report(
       long lagMs,
       long time,
@@ -79,7 +80,16 @@ public sealed interface PeerFrame {
       String version,
       @As(FLAT) Optional<ServerStats> vitals,
       @As(UNLESS_ZERO) long syncMs,
-      @As(FLAT) Optional<Rescue> rescue) {}
+      @As(FLAT) Optional<Rescue> rescue,
+      Optional<Doubt> doubt) {}
+
+  /// What a backup suspects or knows of its own database.
+  ///
+  /// @param damaged it needs a snapshot
+  /// @param request it asks for a comparison of all rows, once for each number; 0: for none
+  record Doubt(@As(UNLESS_ZERO) boolean damaged, @As(UNLESS_ZERO) long request) {
+    public static final Doubt NONE = new Doubt(false, 0);
+  }
 
   /// How many writes of an earlier timeline a server has that are to be logged again (`waiting`),
   /// and how many could not be.
@@ -115,8 +125,8 @@ public sealed interface PeerFrame {
   ///
   /// @param logTerm with `logIndex`: a member that has this entry needs no snapshot. For a member
   ///   of an earlier timeline, `logIndex` is the last one before this timeline
-  /// @param replaces the member's tables differ, as of `logIndex`: it needs a snapshot although its
-  ///   log lacks nothing, unless it has installed a later one since
+  /// @param replaces the member's log lacks nothing, but its database is lost or damaged. Version
+  ///   1.0.0 decides that for the member, as of `logIndex`; later ones send 0
   record SnapshotOffer(long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
 
@@ -200,7 +210,7 @@ public sealed interface PeerFrame {
 
   /// The reply to SCRUB_ASK.
   ///
-  /// @param digest absent: SQLite reports the slice as corrupt
+  /// @param digest absent: the sender's database is damaged
   /// @param next the key at which the next slice begins; absent at the end of the table
   /// @param tookUs how long hashing took
   /// @param unverified see `ScrubGroup`
@@ -218,14 +228,17 @@ public sealed interface PeerFrame {
   }
 
   /// The result of the last whole round, which began at the log index `index`.
-  record ScrubResult(long term, long index, List<ScrubGroup> groups) implements ScrubFrame {}
+  ///
+  /// @param number of the round's last question; 0: the round was in an earlier term
+  record ScrubResult(long term, long index, List<ScrubGroup> groups, @As(UNLESS_ZERO) long number)
+      implements ScrubFrame {}
 
-  /// Servers with the same `group` have equal rows, unless it is `UNREADABLE`.
+  /// Servers with the same `group` have equal rows, unless it is `DAMAGED`.
   ///
   /// @param unverified its rows came from a snapshot that no round has confirmed. They would repeat
   ///   the sender's damage, so they do not count towards a majority
   record ScrubGroup(ServerId serverId, int group, @As(UNLESS_ZERO) boolean unverified) {
-    public static final int UNREADABLE = 0;
+    public static final int DAMAGED = 0;
   }
 
   /// A frame about the files of messages. Files never change, so these frames need no term and hold

@@ -4,16 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.node.status.Condition;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerFrame.ScrubGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// This is server 1, and its digest at every index is "01".
+/// This is server 1, and its running digest at every index is "01".
+///
+/// A round has one character for each member. Servers with the same letter have equal rows. A
+/// capital is a confirmed database, a small letter an unconfirmed copy. `!` knows that it is
+/// damaged, and `-` is away or has no database. A `'` after a character makes it a learner.
 final class DigestComparisonTest {
   private final DigestComparison digests = new DigestComparison(id(1));
 
@@ -21,138 +30,153 @@ final class DigestComparisonTest {
     return new ServerId(number);
   }
 
-  private static Membership members(int voters) {
+  private static List<ServerId> ids(String digits) {
+    return digits.chars().mapToObj(digit -> id(digit - '0')).toList();
+  }
+
+  private static Membership members(String round) {
     List<Member> members = new ArrayList<>();
-    for (int i = 1; i <= voters; i++) {
-      members.add(new Member(id(i), "localhost", i, i, true, Optional.empty()));
+    for (String one : round.split("(?!')")) {
+      int i = members.size() + 1;
+      members.add(new Member(id(i), "localhost", i, i, one.length() == 1, Optional.empty()));
     }
     return new Membership(1, members);
   }
 
-  private void report(int server, int voters, long index, String digest) {
-    digests.compare(
+  private void scrubbed(String round) {
+    digests.onMembership(members(round));
+    String servers = round.replace("'", "");
+    digests.onScrubbed(
+        500,
+        IntStream.range(0, servers.length())
+            .filter(i -> servers.charAt(i) != '-')
+            .mapToObj(i -> group(id(i + 1), servers.charAt(i)))
+            .toList());
+  }
+
+  private static ScrubGroup group(ServerId server, char kind) {
+    int group = kind == '!' ? ScrubGroup.DAMAGED : Character.toUpperCase(kind);
+    return new ScrubGroup(server, group, Character.isLowerCase(kind));
+  }
+
+  private boolean report(int server, long index, String digest) {
+    return digests.compare(
         id(server),
-        new PeerFrame.Report(0, 0, index, digest, 0, "1", Optional.empty(), 0, Optional.empty()),
-        at -> at == 0 ? Optional.empty() : Optional.of(new byte[] {1}),
-        members(voters));
+        new PeerFrame.Report(
+            0, 0, index, digest, 0, "1", Optional.empty(), 0, Optional.empty(), Optional.empty()),
+        at -> at == 0 ? Optional.empty() : Optional.of(new byte[] {1}));
   }
 
-  /// The result of a round: the groups of the servers from 1 on. Further voters did not answer.
-  private void scrubbed(int voters, int... groups) {
-    digests.onMembership(members(voters));
-    List<PeerFrame.ScrubGroup> result = new ArrayList<>();
-    for (int i = 0; i < groups.length; i++) {
-      result.add(new PeerFrame.ScrubGroup(id(i + 1), groups[i], false));
-    }
-    digests.onScrubbed(500, result);
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          # round | outvoted | undecided | confirmed | hands over to
+          AAA     | ""       | false     | true      | ""
+          AAB     | 3        | false     | true      | ""
+          ABB     | 1        | false     | false     | 2
+          ABC     | ""       | true      | false     | ""
+          AB      | ""       | true      | false     | ""
+          # One is damaged and does not know it, and one is away, new, or has been replaced.
+          AB-     | ""       | true      | false     | ""
+          ABa     | ""       | true      | false     | ""
+          ABb     | ""       | true      | false     | ""
+          aAB     | ""       | true      | false     | ""
+          ABa'    | ""       | true      | false     | ""
+          ABB'    | ""       | true      | false     | ""
+          AAB-'   | 3        | false     | true      | ""
+          ABBa'   | 14       | false     | false     | 2
+          aBa     | ""       | true      | false     | 2
+          # The same if it knows.
+          A!-     | ""       | false     | false     | ""
+          !A-     | ""       | false     | false     | 2
+          A!a     | ""       | false     | false     | ""
+          !aA     | ""       | false     | false     | 3
+          !a-     | ""       | false     | false     | 2
+          A!A     | ""       | false     | true      | ""
+          A!B     | ""       | true      | false     | ""
+          A!!     | ""       | false     | false     | ""
+          !!-     | ""       | false     | false     | ""
+          # Copies are confirmed by a majority of witnesses, or by all voters.
+          aAA     | ""       | false     | true      | ""
+          aAa     | ""       | false     | true      | ""
+          aA-     | ""       | false     | false     | ""
+          bAA     | 1        | false     | false     | 2
+          # Five voters.
+          AAB--   | ""       | true      | false     | ""
+          AABA-   | 3        | false     | true      | ""
+          ABB--   | ""       | true      | false     | 2
+          AaaBB   | ""       | true      | false     | 4
+          """)
+  void onlyWitnessesDecide(
+      String round, String outvoted, boolean isUndecided, boolean isConfirmed, String successor) {
+    scrubbed(round);
+    assertEquals(ids(outvoted), digests.outvoted());
+    assertEquals(isUndecided, digests.isUndecided());
+    assertEquals(isConfirmed, digests.isSelfConfirmed());
+    List<ServerId> up =
+        IntStream.range(0, round.replace("'", "").length())
+            .filter(i -> round.replace("'", "").charAt(i) != '-')
+            .mapToObj(i -> id(i + 1))
+            .filter(members(round)::isVoter)
+            .toList();
+    assertEquals(ids(successor), digests.betterSource(up).stream().toList());
+    assertEquals(isUndecided || !outvoted.isEmpty(), digests.warning().isPresent());
   }
 
   @Test
-  void rowsAreReplacedOnlyIfAMajorityOfAllVotersAgrees() {
-    scrubbed(5, 1, 1, 2);
-    assertEquals(List.of(), digests.divergent(), "two of five");
-    assertFalse(digests.mayCopy());
-    scrubbed(5, 1, 1, 2, 1);
-    assertEquals(List.of(id(3)), digests.divergent());
-    assertEquals(500, digests.differsAt(id(3)));
-    assertTrue(digests.mayCopy());
+  void aServerThatReportsDamageEndsTheDoubtAboutTheOthers() {
+    scrubbed("AB-");
+    digests.onDamageReported(id(2), true);
+    assertEquals(Optional.empty(), digests.warning());
+    assertEquals(List.of(id(2)), digests.suspects());
+    assertEquals(1, digests.differingCount());
+    digests.onDamageReported(id(2), false);
+    assertEquals(List.of(), digests.suspects());
+  }
+
+  @Test
+  void anOperatorsChoiceCountsOnlyWhereNoMajorityDecides() {
+    scrubbed("ABa");
+    assertTrue(digests.disputes(id(2)));
+    assertFalse(digests.disputes(id(3)), "equal");
+    scrubbed("AB-");
+    assertFalse(digests.disputes(id(3)), "never compared");
+    scrubbed("ABA");
+    assertFalse(digests.disputes(id(2)), "outvoted");
+  }
+
+  @Test
+  void anotherRunningDigestIsAWarningAndAsksForOneRound() {
+    digests.onMembership(members("---"));
+    assertFalse(report(2, 1_000, "01"));
+    assertEquals(Optional.empty(), digests.warning());
+    assertTrue(report(3, 1_000, "02"));
+    assertFalse(report(3, 2_000, "02"));
+    assertEquals(List.of(), digests.outvoted(), "server 2 may be a copy of this one");
+    assertEquals(
+        Optional.of(new Condition.DatabaseDiffers(id(1), ids("3"), false)), digests.warning());
     digests.forget(id(3));
     assertEquals(Optional.empty(), digests.warning());
   }
 
   @Test
-  void primaryWithOtherRowsThanTheMajoritySendsNoCopies() {
-    scrubbed(3, 1, 2, 2);
-    assertTrue(digests.isSelfDivergent());
-    assertFalse(digests.mayCopy());
-    assertEquals(List.of(id(2), id(3)), digests.agreeing());
-    assertEquals(List.of(), digests.divergent());
-  }
-
-  @Test
-  void noCopyBeginsWhileARoundHasFoundADifferenceButNoResult() {
-    scrubbed(3, 1, 1, 1);
-    assertTrue(digests.mayCopy());
-    digests.setRoundSplit(true);
-    assertFalse(digests.mayCopy());
-  }
-
-  @Test
-  void unreadableDatabasesAreNoMajority() {
-    scrubbed(3, 1, PeerFrame.ScrubGroup.UNREADABLE, PeerFrame.ScrubGroup.UNREADABLE);
-    assertFalse(digests.isSelfDivergent());
-    assertEquals(List.of(), digests.divergent());
-    assertTrue(digests.warning().isPresent());
-    digests.onMembership(members(1));
-    assertTrue(digests.mayCopy(), "the others are removed");
-  }
-
-  @Test
-  void equalDigestsGiveNoWarning() {
-    report(2, 3, 1_000, "01");
-    report(3, 3, 2_000, "01");
-    assertEquals(List.of(), digests.divergent());
-    assertFalse(digests.isSelfDivergent());
+  void warningEndsWhenTheServerIsRemoved() {
+    scrubbed("A-B");
+    report(3, 1_000, "02");
+    digests.onMembership(members("--"));
     assertEquals(Optional.empty(), digests.warning());
-  }
-
-  @Test
-  void serverThatDiffersFromTheMajorityIsDivergent() {
-    report(3, 3, 2_000, "02");
-    assertEquals(List.of(), digests.divergent(), "one against one");
-    assertFalse(digests.mayCopy());
-    assertTrue(digests.warning().isPresent());
-    report(2, 3, 1_000, "01");
-    assertEquals(List.of(), digests.divergent(), "equality at 1,000 proves nothing about 2,000");
-    report(2, 3, 3_000, "01");
-    assertEquals(List.of(id(3)), digests.divergent());
-    assertFalse(digests.isSelfDivergent());
-    assertFalse(digests.isConsistent(id(3)));
-  }
-
-  @Test
-  void twoServersHaveNoMajorityToDecideWhichIsRight() {
-    report(2, 2, 1_000, "02");
-    assertEquals(List.of(), digests.divergent());
-    assertFalse(digests.isSelfDivergent());
-  }
-
-  @Test
-  void primaryThatDiffersFromAMajorityIsDivergentItself() {
-    report(2, 3, 1_000, "02");
-    report(3, 3, 1_000, "03");
-    assertFalse(digests.isSelfDivergent(), "servers 2 and 3 differ from each other, too");
-    report(3, 3, 1_000, "02");
-    assertTrue(digests.isSelfDivergent());
-    assertEquals(List.of(), digests.divergent());
-  }
-
-  @Test
-  void afterASnapshotAServerIsConsistentOnceItsDigestIsEqual() {
-    report(2, 3, 1_000, "01");
-    report(3, 3, 1_000, "02");
-    digests.forget(id(3));
-    assertEquals(List.of(), digests.divergent());
-    assertFalse(digests.isConsistent(id(3)), "not verified yet");
-    report(3, 3, 2_000, "01");
-    assertTrue(digests.isConsistent(id(3)));
-  }
-
-  @Test
-  void warningEndsWhenTheDamagedServerIsRemoved() {
-    report(3, 3, 1_000, "02");
-    digests.onMembership(members(3));
-    assertTrue(digests.warning().isPresent());
-    digests.onMembership(members(2));
-    assertEquals(Optional.empty(), digests.warning());
-    report(3, 2, 2_000, "02");
-    assertEquals(Optional.empty(), digests.warning(), "its last report was still on the way");
-    assertEquals(0, digests.differing());
+    report(3, 2_000, "02");
+    digests.onDamageReported(id(3), true);
+    assertEquals(0, digests.differingCount(), "its last report was still on the way");
   }
 
   @Test
   void digestAtAForgottenIndexIsIgnored() {
-    report(2, 3, 0, "");
+    digests.onMembership(members("---"));
+    assertFalse(report(2, 0, ""));
     assertEquals(Optional.empty(), digests.warning());
   }
 }

@@ -76,7 +76,7 @@ public class PeerCodecTest {
       Optional<ServerStats> vitals, Optional<PeerFrame.Rescue> rescue) {
     long syncMs = vitals.isPresent() ? 200 : 0;
     return new PeerFrame.Report(
-        0, 1_790_000_000_000L, 1_000, "00ff", 3, "0.1.0", vitals, syncMs, rescue);
+        0, 1_790_000_000_000L, 1_000, "00ff", 3, "0.1.0", vitals, syncMs, rescue, Optional.empty());
   }
 
   private static final PeerMessage.Heartbeat HEARTBEAT =
@@ -172,12 +172,26 @@ public class PeerCodecTest {
         new PeerFrame.ScrubReply(7, 3, Optional.of("ab"), Optional.of("-5"), 900, false),
         new PeerFrame.ScrubReply(7, 3, Optional.empty(), Optional.empty(), 0, false),
         new PeerFrame.ScrubResult(
-            7, 77, List.of(new PeerFrame.ScrubGroup(new ServerId(1), 2, false))),
+            7, 77, List.of(new PeerFrame.ScrubGroup(new ServerId(1), 2, false)), 0),
         new PeerFrame.FileOffer(FILE),
         new PeerFrame.FileHeld(FILE),
         new PeerFrame.FileAsk(FILE, 4, 4_096),
         new PeerFrame.FileQuery(),
-        new PeerFrame.FileReport(77, 2));
+        new PeerFrame.FileReport(77, 2),
+        new PeerFrame.ScrubResult(7, 77, List.of(), 3),
+        new PeerFrame.HeartbeatAck(
+            new PeerMessage.HeartbeatAck(7, 100, 43, 42, false),
+            new PeerFrame.Report(
+                0,
+                0,
+                0,
+                "",
+                0,
+                "1.1.0",
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.of(new PeerFrame.Doubt(true, 2)))));
   }
 
   @ParameterizedTest

@@ -1,0 +1,84 @@
+package holdfast.service.admin;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerAdmin;
+import holdfast.api.service.RequestRefused;
+import holdfast.node.Node;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.SqliteStore;
+import holdfast.storage.TableDigests;
+import holdfast.storage.TableRows;
+import holdfast.storage.snapshot.SnapshotTables;
+import holdfast.util.FileOwner;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/// The requests with which an operator decides between databases that differ: READ_SLICE shows the
+/// rows, and ACCEPT_DATABASE chooses. Thread-safe; blocks the calling (virtual) thread.
+final class DifferenceRequests {
+  /// Time for this server to apply the log up to the index asked for.
+  private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
+
+  private final Node node;
+  private final SqliteStore store;
+  private final OperatorThread operatorThread;
+
+  DifferenceRequests(Node node, SqliteStore store, OperatorThread operatorThread) {
+    this.node = node;
+    this.store = store;
+    this.operatorThread = operatorThread;
+  }
+
+  OkPayload slice(ServerAdmin.ReadSlice request) throws RequestRefused, InterruptedException {
+    if (!SnapshotTables.ALL.contains(request.table())) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST, "`table` must be one of " + String.join(", ", SnapshotTables.ALL));
+    }
+    node.consistency().awaitIndex(request.logIndex(), APPLIED_MAX);
+    return operatorThread.run(() -> read(request));
+  }
+
+  private OkPayload read(ServerAdmin.ReadSlice request) {
+    store.reads().awaitAnnounced();
+    long from = request.from().map(Long::parseLong).orElse(Long.MIN_VALUE);
+    try (TableDigests tables = store.check().digests()) {
+      long logIndex = tables.begin();
+      TableDigests.Slice slice = tables.read(request.table(), from);
+      long skip = request.skip().orElse(slice.rows());
+      List<TableRows.Row> rows =
+          new TableRows(tables).page(request.table(), from, skip, slice.rows());
+      return new OkPayload.TableSlice(
+          logIndex,
+          slice.digest(),
+          slice.next().stream().mapToObj(Long::toString).findFirst(),
+          rows.stream().map(row -> new OkPayload.TableRow(row.key(), row.values())).toList(),
+          skip + rows.size() < slice.rows());
+    }
+  }
+
+  /// The chosen server stops treating its database as damaged. Any other one begins to, if it
+  /// differs from the chosen one and no majority decides.
+  OkPayload accept(ServerId chosen) throws RequestRefused, InterruptedException {
+    if (node.views().current().membership().member(chosen).isEmpty()) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST, "server %s is not a member of this cluster".formatted(chosen));
+    }
+    if (chosen.equals(node.self())) {
+      clearDamage();
+      return new OkPayload.DatabaseAccepted(false);
+    }
+    return new OkPayload.DatabaseAccepted(
+        node.executor().call(
+            (driver, _) -> driver.yieldDatabaseTo(chosen)));
+  }
+
+  private void clearDamage() throws RequestRefused {
+    try {
+      store.trust().clearDamage();
+    } catch (IOException e) {
+      throw new RequestRefused(ErrorCode.INTERNAL, "not done: " + FileOwner.sentence(e));
+    }
+  }
+}
