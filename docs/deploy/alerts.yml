@@ -21,7 +21,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The next server that fails stops all writes. Run `status`, and start the servers that are down.
+          summary: The next server that fails stops all writes, or loses files. Run `status`, and start the servers that are down.
           runbook: docs/OPERATING.md#when-something-is-wrong
 
       - alert: HoldfastMemberDown

@@ -67,7 +67,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, severity: warning}
             exp_annotations:
-              summary: The next server that fails stops all writes. Run `status`, and start the servers that are down.
+              summary: The next server that fails stops all writes, or loses files. Run `status`, and start the servers that are down.
               runbook: docs/OPERATING.md#when-something-is-wrong
       - {alertname: HoldfastMemberDown, eval_time: 6m, exp_alerts: []}
       - alertname: HoldfastMemberDown

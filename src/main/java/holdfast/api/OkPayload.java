@@ -69,6 +69,9 @@ public sealed interface OkPayload {
   /// `why` is left out when there is a primary, `warning` (for an operator) when there is nothing
   /// to warn of.
   ///
+  /// @param failuresTolerated how many more voters may fail without stopping writes or losing a
+  ///   file
+  /// @param failuresAwaitingFiles how many further ones would stop no writes, but could lose a file
   /// @param avoided the server sends its clients to others, as `warning` says
   record Status(
       List<ServerStatus> servers,
@@ -79,7 +82,8 @@ public sealed interface OkPayload {
       boolean solo,
       Optional<String> why,
       Optional<String> warning,
-      @As(UNLESS_ZERO) boolean avoided)
+      @As(UNLESS_ZERO) boolean avoided,
+      @As(UNLESS_ZERO) int failuresAwaitingFiles)
       implements OkPayload {
     /// The status of a server that does not send its clients away.
     public Status(
@@ -91,7 +95,13 @@ public sealed interface OkPayload {
         boolean solo,
         Optional<String> why,
         Optional<String> warning) {
-      this(servers, primary, term, quorum, failuresTolerated, solo, why, warning, false);
+      this(servers, primary, term, quorum, failuresTolerated, solo, why, warning, false, 0);
+    }
+
+    /// How many more voters may stop for a while, as for a restart. Their files come back with
+    /// them.
+    public int stopsTolerated() {
+      return failuresTolerated + failuresAwaitingFiles;
     }
 
     /// The row of a server, if there is one.

@@ -78,7 +78,7 @@ public final class RestartOrder {
       return Optional.of("server %s is down or lacks data".formatted(restarted.id()));
     }
     long voters = view.servers().stream().filter(ServerStatus::voter).count();
-    return voters > ALONE_MAX && view.failuresTolerated() == 0
+    return voters > ALONE_MAX && view.stopsTolerated() == 0
         ? Optional.of("the cluster cannot lose another server: " + reason(status))
         : Optional.empty();
   }
@@ -99,7 +99,7 @@ public final class RestartOrder {
     OkPayload.Status view = primary.status();
     boolean isSmall = view.servers().stream().filter(ServerStatus::voter).count() <= ALONE_MAX;
     boolean may =
-        view.failuresTolerated() > 0
+        view.stopsTolerated() > 0
             || (isSmall && view.servers().stream().allMatch(ServerStatus::up));
     ServerId last = primary.member().id();
     return may

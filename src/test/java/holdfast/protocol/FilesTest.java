@@ -15,7 +15,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ChatLimits;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.RestartOrder;
 import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
@@ -241,6 +244,68 @@ final class FilesTest {
       await(() -> copyAt(cluster, 3, id).isPresent());
       cluster.server(2).close();
       assertArrayEquals(photo, download(cluster, 3, path));
+    }
+  }
+
+  @Test
+  void onlyFailuresThatCostNoFileAreTolerated(@TempDir Path own) throws Exception {
+    try (TestServers cluster = TestServers.start(own, 3)) {
+      Person alice = cluster.person("alice");
+      String id;
+      try (RawClient client = cluster.as(alice, 1)) {
+        id = send(client, "@" + alice.name(), picture(1_000));
+      }
+      List<Path> copies = new ArrayList<>();
+      for (int number : List.of(1, 2, 3)) {
+        await(() -> copyAt(cluster, number, id).isPresent());
+        cluster.as(alice, number).close();
+        copies.add(copyAt(cluster, number, id).orElseThrow());
+      }
+      cluster.endAll();
+      for (Path copy : copies.subList(1, 3)) {
+        // A file in place of its folder keeps the server from fetching it.
+        Files.delete(copy);
+        Files.delete(copy.getParent());
+        Files.createFile(copy.getParent());
+      }
+      restartAll(cluster);
+      for (int number : List.of(1, 2, 3)) {
+        awaitStatus(cluster, number, "servers 2 and 3 have fetched", 0, 1);
+      }
+      List<Member> members = cluster.config().servers();
+      await(() ->
+          RestartOrder.next(members, members, ClusterStatus.askCluster(cluster.config()))
+              .isPresent());
+
+      Files.delete(copies.get(1).getParent());
+      awaitStatus(cluster, 1, "", 1, 0);
+      assertTrue(Files.exists(copies.get(1)));
+
+      cluster.endAll();
+      Files.delete(copies.get(0));
+      Files.delete(copies.get(1));
+      Files.delete(copies.get(2).getParent());
+      restartAll(cluster);
+      awaitStatus(cluster, 1, "1 lost file", 1, 0);
+    }
+  }
+
+  private static void restartAll(TestServers cluster) throws Exception {
+    for (int number = 1; number <= cluster.size(); number++) {
+      cluster.restart(number);
+    }
+  }
+
+  private static void awaitStatus(
+      TestServers cluster, int number, String warning, int tolerated, int awaitingFiles)
+      throws Exception {
+    try (RawClient operator = cluster.operator(number)) {
+      await(() -> {
+        JsonNode status = operator.ok("STATUS", "{}");
+        return status.path("warning").asString("").contains(warning)
+            && status.path("failures_tolerated").asInt() == tolerated
+            && status.path("failures_awaiting_files").asInt(0) == awaitingFiles;
+      });
     }
   }
 

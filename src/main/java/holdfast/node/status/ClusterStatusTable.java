@@ -352,12 +352,32 @@ public final class ClusterStatusTable {
         Optional.empty());
   }
 
-  /// How many more voters may fail, as the primary sees it. 0 without a primary.
+  /// On the primary: the `FileCoverage.heldIndex` of each member that is up. One that does not say,
+  /// because it runs version 1.0.0, is taken to have all files.
+  SortedMap<ServerId, Long> filesIndexes(Replica replica, long own) {
+    SortedMap<ServerId, Long> indexes = new TreeMap<>(Map.of(self, own));
+    lastAcks.forEach((server, last) -> {
+      if (replica.membership().member(server).isPresent() && replica.isUp(server)) {
+        indexes.put(server, last.report().filesIndex().orElse(Long.MAX_VALUE));
+      }
+    });
+    return indexes;
+  }
+
+  /// On a backup: how many of the tolerated failures could lose a file.
+  int reportedAwaitingFiles() {
+    return report.failuresAwaitingFiles();
+  }
+
+  /// How many more voters may fail without stopping writes, as the primary sees it. 0 without a
+  /// primary.
   int failuresTolerated(Replica replica) {
     if (replica.role() == Role.PRIMARY) {
       return replica.failuresTolerated();
     }
-    return replica.primary().isPresent() ? report.failuresTolerated() : 0;
+    return replica.primary().isPresent()
+        ? report.failuresTolerated() + report.failuresAwaitingFiles()
+        : 0;
   }
 
   /// Whether some server still has to log writes of a lost timeline again. Until then they are on

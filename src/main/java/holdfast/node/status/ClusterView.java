@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 /// @param views the memberships whose majorities a commit needs; `membership` is the latest of them
 /// @param retired the servers removed for good by a committed change
 /// @param clusterId empty until this server has applied the entry that founds the cluster
+/// @param failuresTolerated how many more voters may fail without stopping writes
+/// @param failuresAwaitingFiles how many of these failures could lose a file
 /// @param solo this server continues alone: acknowledged writes are on its disk only
 /// @param why the reason for having no primary
 /// @param avoided clients should use another server
@@ -35,6 +37,7 @@ public record ClusterView(
     Optional<String> clusterId,
     List<ServerStatus> servers,
     int failuresTolerated,
+    int failuresAwaitingFiles,
     boolean solo,
     Optional<String> why,
     boolean avoided,
@@ -64,6 +67,7 @@ public record ClusterView(
         clusterId,
         servers.stream().map(ServerStatus::asNotUp).toList(),
         0,
+        0,
         solo,
         Optional.of(
             "the replica thread of this server has been blocked for %d s; check its disk"
@@ -83,11 +87,12 @@ public record ClusterView(
         ClusterViews.name(primary),
         term,
         membership.quorum(),
-        failuresTolerated,
+        failuresTolerated - failuresAwaitingFiles,
         solo,
         why,
         joined(all),
-        avoided);
+        avoided,
+        failuresAwaitingFiles);
   }
 
   private static Optional<String> joined(List<String> warnings) {

@@ -46,6 +46,7 @@ public final class ClusterViews {
   private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
   private final LongSupplier nanoTime;
   private final ElectionHistory elections;
+  private final FileCoverage files;
   private final WarningLog warningLog = new WarningLog();
   private long caughtUpNanos;
 
@@ -72,6 +73,7 @@ public final class ClusterViews {
     this.heartbeat = new ReplicaHeartbeat(nanoTime);
     this.elections = new ElectionHistory(host.wallClock());
     this.caughtUpNanos = nanoTime.getAsLong();
+    this.files = new FileCoverage(replica.commitIndex(), nanoTime.getAsLong());
     this.tokenKey = store.tokenKey();
     this.keySalt = store.keySalt();
     this.time = new ClusterTime(store.chat().time(), nanoTime);
@@ -87,6 +89,7 @@ public final class ClusterViews {
             replica.appliedMembership().retired(),
             store.clusterId(),
             List.of(),
+            0,
             0,
             false,
             Optional.empty(),
@@ -106,6 +109,11 @@ public final class ClusterViews {
 
   public ReplicaHeartbeat heartbeat() {
     return heartbeat;
+  }
+
+  /// Where this server reports which files it has.
+  public FileCoverage files() {
+    return files;
   }
 
   /// The last changes of the primary.
@@ -147,7 +155,11 @@ public final class ClusterViews {
   /// What this server tells the backups with its heartbeats while it is primary.
   public PeerFrame.ClusterReport clusterReport() {
     return new PeerFrame.ClusterReport(
-        current.servers(), current.failuresTolerated(), time(), pushProgress);
+        current.servers(),
+        current.failuresTolerated() - current.failuresAwaitingFiles(),
+        current.failuresAwaitingFiles(),
+        time(),
+        pushProgress);
   }
 
   /// The versions of commands that this server can read, from the one that its cluster uses.
@@ -202,7 +214,11 @@ public final class ClusterViews {
       commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
     }
     countPrimary(replica);
-    List<String> texts = warnings.stream().map(Condition::text).toList();
+    int tolerated =
+        statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica);
+    List<Condition> all = new ArrayList<>(warnings);
+    int awaitingFiles = awaitingFiles(replica, tolerated, all);
+    List<String> texts = all.stream().map(Condition::text).toList();
     Optional<Condition> why =
         waiting.or(
             () -> statusTable.why(replica).map(reason -> new Condition.NoPrimary(reason, advice)));
@@ -218,7 +234,8 @@ public final class ClusterViews {
             replica.appliedMembership().retired(),
             store.clusterId(),
             rows,
-            statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica),
+            tolerated,
+            awaitingFiles,
             replica.solo(),
             why.map(Condition::text),
             avoided,
@@ -227,8 +244,26 @@ public final class ClusterViews {
                     statusTable.conditions().warnings(nanoTime.getAsLong()).stream())
                 .toList(),
             web(current.web(), replica.membership(), rows));
-    log(new ArrayList<>(warnings), why);
+    log(all, why);
     return texts;
+  }
+
+  /// Returns how many of the `tolerated` failures could lose a file. If any could, the primary adds
+  /// the reason to `warnings`.
+  private int awaitingFiles(Replica replica, int tolerated, List<Condition> warnings) {
+    files.onTime(replica.commitIndex(), nanoTime.getAsLong());
+    if (replica.role() != Role.PRIMARY) {
+      return Math.min(tolerated, statusTable.reportedAwaitingFiles());
+    }
+    long since = replica.membership().index();
+    Map<ServerId, Long> held = statusTable.filesIndexes(replica, files.heldIndex());
+    int withheld = files.withheld(tolerated, held.values(), since);
+    held.values().removeIf(index -> files.isComplete(index, since));
+    if (withheld > 0 && !held.isEmpty()) {
+      warnings.add(
+          new Condition.FilesAwaited(replica.primary().orElseThrow(), List.copyOf(held.keySet())));
+    }
+    return withheld;
   }
 
   /// The web addresses of all members, also of those that are down: as the configuration has them,
@@ -317,7 +352,8 @@ public final class ClusterViews {
         Optional.of(host.stats()),
         syncMs,
         rescue.equals(PeerFrame.Rescue.NONE) ? Optional.empty() : Optional.of(rescue),
-        doubt.equals(PeerFrame.Doubt.NONE) ? Optional.empty() : Optional.of(doubt));
+        doubt.equals(PeerFrame.Doubt.NONE) ? Optional.empty() : Optional.of(doubt),
+        Optional.of(files.heldIndex()));
   }
 
   /// A server's id as clients see it.

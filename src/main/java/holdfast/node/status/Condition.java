@@ -39,7 +39,8 @@ public sealed interface Condition {
           Level.ERROR;
       case DatabaseDamaged _, SnapshotRefused _, SnapshotFailed _, Alone _ -> Level.ERROR;
       case LogInDoubt _ -> Level.ERROR;
-      case CatchingUp _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ -> Level.INFO;
+      case CatchingUp _, FilesAwaited _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ ->
+          Level.INFO;
       case Condition _ -> Level.WARN;
     };
   }
@@ -247,6 +248,15 @@ public sealed interface Condition {
     public String text() {
       return "server %s catches up from the log: %d %% done, %d entries left%s"
           .formatted(server, percent, entries, fullLineBits > 0 ? fullLine(fullLineBits) : "");
+    }
+  }
+
+  /// Fewer failures are tolerated, because the members `incomplete` may lack files.
+  record FilesAwaited(ServerId server, List<ServerId> incomplete) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "fewer servers may fail until %s fetched all files of messages"
+          .formatted(have(incomplete));
     }
   }
 

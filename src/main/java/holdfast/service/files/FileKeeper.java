@@ -2,6 +2,7 @@ package holdfast.service.files;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.EntryId;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.ReadConsistency;
 import holdfast.node.host.Workers;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -34,6 +36,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,6 +121,9 @@ final class FileKeeper implements Workers.Work {
   /// Lacking files that no linked server had when last asked.
   private final List<Lacking> unavailable = new ArrayList<>();
 
+  /// Lacking files of which no other member had an intact copy when all of them last answered.
+  private final Set<StoredFile> lost = new HashSet<>();
+
   private final Map<StoredFile, Fetch> fetches = new HashMap<>();
 
   /// Files on disk that the database contradicts.
@@ -168,6 +175,7 @@ final class FileKeeper implements Workers.Work {
       leases.unlock();
     }
     dirty.add(FileDirectory.shardOf(file.id()));
+    views.files().onFileSeen();
     // The thread or the process that renamed the file may not have synced the directory.
     directory.sync(file);
     return true;
@@ -275,6 +283,7 @@ final class FileKeeper implements Workers.Work {
       toScrub.addAll(directory.list(HexFormat.of().toHexDigits((byte) (slot % SHARDS))));
     }
     publishReport();
+    publishCoverage();
     warnings = presentWarnings();
   }
 
@@ -303,10 +312,33 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
+  /// Tells `FileCoverage` up to where this server has all files. Lost ones do not count: no failure
+  /// can cost them any more.
+  private void publishCoverage() {
+    if (!dirty.isEmpty()) {
+      views.files().onFileSeen();
+      return;
+    }
+    lost.retainAll(allLacking().map(Lacking::file).collect(Collectors.toSet()));
+    views
+        .files()
+        .onHeld(
+            allLacking()
+                .filter(one -> !lost.contains(one.file()))
+                .mapToLong(one -> EntryId.indexOf(one.message()) - 1)
+                .reduce(EntryId.indexOf(followedId), Math::min));
+  }
+
+  private Stream<Lacking> allLacking() {
+    return Stream.concat(lacking.stream(), unavailable.stream());
+  }
+
   private List<String> presentWarnings() {
     List<String> found = new ArrayList<>();
-    List<Lacking> all = new ArrayList<>(lacking);
-    all.addAll(unavailable);
+    List<Lacking> all = allLacking().filter(one -> !lost.contains(one.file())).toList();
+    if (views.current().isPrimary() && !lost.isEmpty()) {
+      found.add(lostWarning());
+    }
     boolean hasRoom = hasRoom(StoredFile.BYTES_MAX);
     if (all.isEmpty()) {
       completeNanos = System.nanoTime();
@@ -319,7 +351,7 @@ final class FileKeeper implements Workers.Work {
               all.size(),
               all.size() == 1 ? "" : "s",
               all.stream().mapToLong(one -> one.file().size()).sum() / 1e6,
-              unavailable.isEmpty() && hasRoom
+              unavailable.stream().allMatch(one -> lost.contains(one.file())) && hasRoom
                   ? "and is fetching them"
                   : "and cannot fetch them now"));
     }
@@ -341,6 +373,12 @@ final class FileKeeper implements Workers.Work {
     return List.copyOf(found);
   }
 
+  private String lostWarning() {
+    Path example = directory.path(Collections.min(lost, Comparator.comparing(StoredFile::id)));
+    return "server %s reports %d lost file%s, such as %s: no member has an intact copy. Copy the files of a backup into that folder, or delete their messages"
+        .formatted(settings.self(), lost.size(), lost.size() == 1 ? "" : "s", example);
+  }
+
   // ---- comparing with the database
 
   private boolean compareNext() throws IOException {
@@ -356,6 +394,7 @@ final class FileKeeper implements Workers.Work {
       throw e;
     }
     publishReport();
+    publishCoverage();
     return true;
   }
 
@@ -524,7 +563,11 @@ final class FileKeeper implements Workers.Work {
   private boolean fetchPiece(StoredFile file, Optional<ServerId> offeredBy)
       throws IOException, InterruptedException {
     if (!fetches.containsKey(file)) {
-      if (directory.has(file) || !hasRoom(file.size()) || peers.linked().isEmpty()) {
+      if (directory.has(file) || !hasRoom(file.size())) {
+        return false;
+      }
+      if (peers.linked().isEmpty()) {
+        markIfLost(file, Set.of());
         return false;
       }
       fetches.put(file, new Fetch(file, offeredBy.or(() -> lastSource)));
@@ -532,8 +575,18 @@ final class FileKeeper implements Workers.Work {
     if (fetches.get(file).advance()) {
       return true;
     }
-    fetches.remove(file).draft.discard();
+    Fetch ended = fetches.remove(file);
+    ended.draft.discard();
+    markIfLost(file, ended.without);
     return false;
+  }
+
+  /// @param without the members that have just said that they have no intact copy
+  private void markIfLost(StoredFile file, Set<ServerId> without) {
+    // A file that is only offered belongs to no message yet.
+    if (without.containsAll(peers.others()) && !urgent.containsKey(file)) {
+      lost.add(file);
+    }
   }
 
   /// Ends the fetches of files whose messages were deleted meanwhile.
@@ -550,6 +603,10 @@ final class FileKeeper implements Workers.Work {
   private final class Fetch {
     private final StoredFile file;
     private final Deque<ServerId> sources = new ArrayDeque<>(peers.linked());
+
+    /// The sources that have no intact copy.
+    private final Set<ServerId> without = new HashSet<>();
+
     private FileDirectory.Draft draft = directory.draft();
     private int pieceBytes = PIECE_BYTES_MIN;
     private long fastestNanos = Long.MAX_VALUE;
@@ -567,6 +624,10 @@ final class FileKeeper implements Workers.Work {
       long begun = System.nanoTime();
       Optional<byte[]> piece = peers.piece(sources.element(), file, draft.length(), pieceBytes);
       if (piece.isEmpty()) {
+        return nextSource();
+      }
+      if (piece.get().length == 0) {
+        without.add(sources.element());
         return nextSource();
       }
       adaptPieceSize(System.nanoTime() - begun);

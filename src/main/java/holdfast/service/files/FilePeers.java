@@ -53,12 +53,17 @@ final class FilePeers {
     this.links = links;
   }
 
-  /// The other members that can be asked now.
-  List<ServerId> linked() {
+  /// The other members.
+  List<ServerId> others() {
     return views.current().views().members().stream()
         .map(Member::id)
-        .filter(id -> !id.equals(self) && links.isLinked(id))
+        .filter(id -> !id.equals(self))
         .toList();
+  }
+
+  /// The other members that can be asked now.
+  List<ServerId> linked() {
+    return others().stream().filter(links::isLinked).toList();
   }
 
   void send(ServerId to, PeerFrame.FileFrame frame) {
@@ -118,8 +123,8 @@ final class FilePeers {
 
   // ---- pieces
 
-  /// Fetches up to `length` bytes. Empty if `source` has no intact copy or does not answer. For one
-  /// thread.
+  /// Fetches up to `length` bytes. Empty if `source` does not answer; no bytes if it has no intact
+  /// copy. For one thread.
   Optional<byte[]> piece(ServerId source, StoredFile file, long at, int length)
       throws InterruptedException {
     synchronized (this) {
@@ -127,7 +132,7 @@ final class FilePeers {
     }
     links.sendNow(source, new PeerFrame.FileAsk(file, at, length));
     await(() -> arrived(source, file, at).isPresent(), PIECE_TIMEOUT.toNanos());
-    return arrived(source, file, at).filter(bytes -> bytes.length > 0);
+    return arrived(source, file, at);
   }
 
   private synchronized Optional<byte[]> arrived(ServerId source, StoredFile file, long at) {

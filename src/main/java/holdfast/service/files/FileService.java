@@ -138,6 +138,9 @@ public final class FileService {
   /// Starts the keeper's thread. Call it before clients can connect.
   public void start() throws IOException {
     directory.deleteDrafts();
+    if (!directory.shards().isEmpty()) {
+      views.files().onFileSeen();
+    }
     worker = Optional.of(WorkerThread.start("files", keeper));
   }
 

@@ -32,16 +32,18 @@ public sealed interface PeerFrame {
   ///
   /// @param servers the table that STATUS shows
   /// @param failuresTolerated how many more voters may fail
+  /// @param failuresAwaitingFiles see `OkPayload.Status`
   /// @param time the cluster's, ms since the epoch
   /// @param push absent: the primary does not know yet
   record ClusterReport(
       List<ServerStatus> servers,
       @As(UNLESS_ZERO) int failuresTolerated,
+      @As(UNLESS_ZERO) int failuresAwaitingFiles,
       long time,
       Optional<PushProgress> push) {
     /// The report of a primary that does not know the progress of push notifications yet.
     public ClusterReport(List<ServerStatus> servers, int failuresTolerated, long time) {
-      this(servers, failuresTolerated, time, Optional.empty());
+      this(servers, failuresTolerated, 0, time, Optional.empty());
     }
   }
 
@@ -71,6 +73,8 @@ public sealed interface PeerFrame {
   /// @param syncMs how long its disk takes for a sync, ms; 0: less than 1
   /// @param rescue absent: there is nothing of an earlier timeline
   /// @param doubt absent: there is none
+  /// @param filesIndex it has the files of all commands up to this log index, except for lost ones.
+  ///   Version 1.0.0 does not say
   record Report(
       long lagMs,
       long time,
@@ -81,7 +85,8 @@ public sealed interface PeerFrame {
       @As(FLAT) Optional<ServerStats> vitals,
       @As(UNLESS_ZERO) long syncMs,
       @As(FLAT) Optional<Rescue> rescue,
-      Optional<Doubt> doubt) {}
+      Optional<Doubt> doubt,
+      Optional<Long> filesIndex) {}
 
   /// What a backup suspects or knows of its own database.
   ///

@@ -36,7 +36,7 @@ final class DigestComparisonTest {
 
   private static Membership members(String round) {
     List<Member> members = new ArrayList<>();
-    for (String one : round.split("(?!')")) {
+    for (String one : round.split("(?!')", 0)) {
       int i = members.size() + 1;
       members.add(new Member(id(i), "localhost", i, i, one.length() == 1, Optional.empty()));
     }
@@ -63,7 +63,17 @@ final class DigestComparisonTest {
     return digests.compare(
         id(server),
         new PeerFrame.Report(
-            0, 0, index, digest, 0, "1", Optional.empty(), 0, Optional.empty(), Optional.empty()),
+            0,
+            0,
+            index,
+            digest,
+            0,
+            "1",
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         at -> at == 0 ? Optional.empty() : Optional.of(new byte[] {1}));
   }
 

@@ -152,7 +152,17 @@ final class ClusterStatusTableTest {
         TWO,
         new PeerMessage.HeartbeatAck(core.replica.term(), 1, 0, 0),
         new PeerFrame.Report(
-            5, 0, 0, "", 0, "1", Optional.empty(), 0, Optional.empty(), Optional.empty()),
+            5,
+            0,
+            0,
+            "",
+            0,
+            "1",
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         TimeUnit.SECONDS.toNanos(10));
     core.step(new Event.PeerDied(TWO));
     ClusterStatusTable.Own own =

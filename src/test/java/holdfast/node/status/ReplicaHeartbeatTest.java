@@ -64,6 +64,7 @@ final class ReplicaHeartbeatTest {
             Optional.of("c"),
             List.of(own),
             2,
+            0,
             false,
             Optional.empty(),
             false,

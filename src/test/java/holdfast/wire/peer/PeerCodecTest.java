@@ -76,7 +76,17 @@ public class PeerCodecTest {
       Optional<ServerStats> vitals, Optional<PeerFrame.Rescue> rescue) {
     long syncMs = vitals.isPresent() ? 200 : 0;
     return new PeerFrame.Report(
-        0, 1_790_000_000_000L, 1_000, "00ff", 3, "0.1.0", vitals, syncMs, rescue, Optional.empty());
+        0,
+        1_790_000_000_000L,
+        1_000,
+        "00ff",
+        3,
+        "0.1.0",
+        vitals,
+        syncMs,
+        rescue,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static final PeerMessage.Heartbeat HEARTBEAT =
@@ -165,6 +175,7 @@ public class PeerCodecTest {
                     List.of(),
                     1,
                     0,
+                    0,
                     Optional.of(
                         new PeerFrame.PushProgress(
                             BIG, List.of(new PeerFrame.PushBacklog(4, 17))))))),
@@ -191,7 +202,8 @@ public class PeerCodecTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.of(new PeerFrame.Doubt(true, 2)))));
+                Optional.of(new PeerFrame.Doubt(true, 2)),
+                Optional.of(40L))));
   }
 
   @ParameterizedTest
