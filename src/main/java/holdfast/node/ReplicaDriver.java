@@ -197,7 +197,13 @@ public final class ReplicaDriver {
 
   /// What this server reports about itself to the primary.
   PeerFrame.Report report() {
-    return views.report(replica, applier, clock.wallMs(), store.syncMs(), rescueReplayer.counts(), snapshots.doubt());
+    return views.report(
+        replica,
+        applier,
+        clock.wallMs(),
+        store.syncMs(),
+        rescueReplayer.counts(),
+        snapshots.doubt());
   }
 
   // ---- for tasks of other threads

@@ -85,8 +85,7 @@ public final class AdminHandler {
     this.views = node.views();
     this.members = new MemberRequests(node::changeMembers, isShared);
     this.backups = new BackupRequests(store, views, operatorThread);
-    this.differences =
-        new DifferenceRequests(node, store, operatorThread);
+    this.differences = new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
     this.users =
         new UserRequests(

@@ -70,8 +70,7 @@ final class DifferenceRequests {
       return new OkPayload.DatabaseAccepted(false);
     }
     return new OkPayload.DatabaseAccepted(
-        node.executor().call(
-            (driver, _) -> driver.yieldDatabaseTo(chosen)));
+        node.executor().call((driver, _) -> driver.yieldDatabaseTo(chosen)));
   }
 
   private void clearDamage() throws RequestRefused {

@@ -103,7 +103,8 @@ final class DigestComparisonTest {
           A!-     | ""       | false     | false     | ""
           !A-     | ""       | false     | false     | 2
           A!a     | ""       | false     | false     | ""
-          !aA     | ""       | false     | false     | 3
+          !aA     | ""       | false     | false     | 2
+          !bA     | ""       | true      | false     | 3
           !a-     | ""       | false     | false     | 2
           A!A     | ""       | false     | true      | ""
           A!B     | ""       | true      | false     | ""
