@@ -120,17 +120,7 @@ public final class ReplicaDriver {
     views =
         new ClusterViews(
             statusTable, settings.version(), settings.commandVersion(), host, store, replica);
-    snapshots =
-        new SnapshotManager(
-            self,
-            replica,
-            store,
-            applier,
-            peers,
-            host,
-            statusTable,
-            settings.logKeepBytes(),
-            survives());
+    snapshots = new SnapshotManager(settings, replica, store, applier, peers, host, statusTable);
     members = newMembershipManager();
     founding = newFounding();
     takeover =

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Who this server is, as it tells other servers. Thread-safe; never blocks.
-public final class OwnIdentity implements Supplier<PeerIdentity> {
+final class OwnIdentity implements Supplier<PeerIdentity> {
   private static final int BOOT_ID_BYTES = 8;
 
   private final PeerIdentity.Address address;
@@ -41,7 +41,7 @@ public final class OwnIdentity implements Supplier<PeerIdentity> {
   }
 
   /// The identity of a server that does not run yet.
-  public static PeerIdentity stored(DirectorySummary summary, String bootId) {
+  static PeerIdentity stored(DirectorySummary summary, String bootId) {
     return new PeerIdentity(
         Optional.of(summary.clusterId()),
         summary.memberKey(),

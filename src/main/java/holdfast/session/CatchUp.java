@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Sends missed events from the database to a connection that resumes from far back. Runs on a
 /// virtual thread per connection, at the pace at which the client reads. Then the replica thread
 /// makes the connection live.
-public final class CatchUp {
+final class CatchUp {
   /// Events read from the database at once.
   private static final int PAGE = 256;
 
@@ -39,11 +39,11 @@ public final class CatchUp {
   private final Done done;
 
   /// Called on any thread when every event up to a position has been sent.
-  public interface Done {
+  interface Done {
     void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position);
   }
 
-  public CatchUp(Reads reads, NameCache nameCache, Done done) {
+  CatchUp(Reads reads, NameCache nameCache, Done done) {
     this.reads = reads;
     this.encoder =
         new EventEncoder(

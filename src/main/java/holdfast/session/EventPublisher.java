@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 /// Pushes events to the logged-in connections of this server, each event once and in log order. A
 /// connection that resumes first gets its missed events, from memory or from the database
 /// (`CatchUp`), and then goes live. Owned by the replica thread.
-public final class EventPublisher {
+final class EventPublisher {
   /// Stands for no account: the event is the same for all receivers.
   private static final long NOBODY = 0;
 
@@ -46,8 +46,7 @@ public final class EventPublisher {
   private final Set<ClientConnection> watching = new LinkedHashSet<>();
 
   /// @param clusterId see `EventEncoder`
-  public EventPublisher(
-      ChatState state, NameCache nameCache, long appliedId, Supplier<String> clusterId) {
+  EventPublisher(ChatState state, NameCache nameCache, long appliedId, Supplier<String> clusterId) {
     this.state = state;
     this.nameCache = nameCache;
     this.recent = new RecentEvents(appliedId);

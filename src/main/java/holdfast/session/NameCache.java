@@ -28,7 +28,7 @@ public final class NameCache {
   /// The guests as of the last applied command, at most `ChatLimits.GUESTS_MAX`.
   private final Set<Long> guests = ConcurrentHashMap.newKeySet();
 
-  public NameCache(Reads reads) {
+  NameCache(Reads reads) {
     this.reads = reads;
   }
 

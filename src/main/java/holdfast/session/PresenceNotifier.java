@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// goes offline or changes its profile. Best effort: under load, notifications are dropped. An
 /// account that returns within two seconds, as after a server failure, counts as online throughout.
 /// Owned by the replica thread, except for the search for contacts.
-public final class PresenceNotifier {
+final class PresenceNotifier {
   private static final Logger log = LoggerFactory.getLogger(PresenceNotifier.class);
 
   /// An account must be offline for this long before its contacts are notified.
@@ -55,11 +55,10 @@ public final class PresenceNotifier {
   private record PendingChange(boolean wasOnline, long dueNanos) {}
 
   /// An event about an account, and its contacts.
-  public record Notification(
-      SharedEvent event, long account, String username, List<Long> contacts) {}
+  record Notification(SharedEvent event, long account, String username, List<Long> contacts) {}
 
   /// @param tell delivers the notifications on the replica thread; called on any thread
-  public PresenceNotifier(
+  PresenceNotifier(
       Reads reads, NameCache nameCache, Presence presence, Consumer<List<Notification>> tell) {
     this.reads = reads;
     this.nameCache = nameCache;

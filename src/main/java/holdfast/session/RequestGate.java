@@ -12,7 +12,7 @@ public final class RequestGate {
   private final boolean hasDatabase;
 
   /// @param hasDatabase without one, only requests about the server itself are answered
-  public RequestGate(boolean hasDatabase) {
+  RequestGate(boolean hasDatabase) {
     this.hasDatabase = hasDatabase;
   }
 

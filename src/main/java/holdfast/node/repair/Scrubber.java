@@ -129,7 +129,6 @@ public final class Scrubber {
 
   Scrubber(
       Settings settings,
-      ServerId self,
       Replica replica,
       Applier applier,
       DigestComparison digests,
@@ -137,7 +136,7 @@ public final class Scrubber {
       Peers peers,
       Database database) {
     this.settings = settings;
-    this.self = self;
+    this.self = replica.self();
     this.replica = replica;
     this.applier = applier;
     this.digests = digests;

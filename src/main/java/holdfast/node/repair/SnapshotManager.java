@@ -2,6 +2,7 @@ package holdfast.node.repair;
 
 import holdfast.chat.model.EntryId;
 import holdfast.node.host.Host;
+import holdfast.node.host.NodeSettings;
 import holdfast.node.host.Workers;
 import holdfast.node.log.Applier;
 import holdfast.node.log.LogCompaction;
@@ -55,7 +56,11 @@ public final class SnapshotManager {
   private final Workers workers;
   private final LongSupplier nanoTime;
   private final ClusterStatusTable statusTable;
+
+  /// Whether `survivor.takeover` is on: then snapshots include the log, so that a server that moves
+  /// to a later timeline can find the writes that only it has.
   private final boolean survives;
+
   private final LogCompaction compaction;
   private final DigestComparison digests;
   private final SnapshotBackoff backoff = new SnapshotBackoff();
@@ -103,19 +108,15 @@ public final class SnapshotManager {
 
   private record CatchingUp(ServerId peer, long matchIndex, long movedNanos) {}
 
-  /// @param survives whether `survivor.takeover` is on: then snapshots include the log, so that a
-  ///   server that moves to a later timeline can find the writes that only it has
   public SnapshotManager(
-      ServerId self,
+      NodeSettings settings,
       Replica replica,
       Store store,
       Applier applier,
       Peers peers,
       Host host,
-      ClusterStatusTable statusTable,
-      long logKeepBytes,
-      boolean survives) {
-    this.self = self;
+      ClusterStatusTable statusTable) {
+    this.self = settings.self();
     this.replica = replica;
     this.store = store;
     this.applier = applier;
@@ -123,11 +124,11 @@ public final class SnapshotManager {
     this.workers = host;
     this.nanoTime = host.nanoTime();
     this.statusTable = statusTable;
-    this.survives = survives;
+    this.survives = settings.survivorTakeover().isPresent();
     this.compaction =
         new LogCompaction(
             store,
-            logKeepBytes,
+            settings.logKeepBytes(),
             () -> statusTable.appliedByAll(replica),
             () -> statusTable.heldByVoters(replica),
             nanoTime);
@@ -139,7 +140,7 @@ public final class SnapshotManager {
   public Scrubber newScrubber(Scrubber.Settings settings, Scrubber.Database database) {
     scrubber =
         Optional.of(
-            new Scrubber(settings, self, replica, applier, digests, statusTable, peers, database));
+            new Scrubber(settings, replica, applier, digests, statusTable, peers, database));
     return scrubber.get();
   }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A password counts before it is compared: while as many are being compared as may still be wrong,
 /// the next one waits for their results.
-public final class LoginThrottle {
+final class LoginThrottle {
   /// Wrong passwords for one account from one address within the window; then refused.
   private static final int FAILURES_MAX = 5;
 

@@ -19,7 +19,7 @@ public final class PasswordVerifier {
   private final PasswordHasher hasher;
   private final LoginThrottle throttle;
 
-  public PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle) {
+  PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle) {
     this.reads = reads;
     this.hasher = hasher;
     this.throttle = throttle;
