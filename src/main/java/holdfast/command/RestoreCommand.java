@@ -12,10 +12,15 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.snapshot.OfflineDirectory;
+import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +47,7 @@ import picocli.CommandLine.Parameters;
           + "restored data; those of other machines start with empty data directories and copy it.",
       "First it says what would be lost. Existing data is renamed, never deleted. The new cluster has a "
           + "new id: servers of the old one cannot join it, and people log in again with their passwords.",
+      "Of a damaged database it saves what can be read, and lists what is missing before it asks you.",
       "If too many disks are lost for a majority ever to run again, give the data directories of all "
           + "surviving servers, copied from other machines if necessary. The most advanced one is used.",
       "Exit status: 0 ready to start, 1 cancelled or failed, 2 the directories do not belong together, "
@@ -50,10 +56,13 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class RestoreCommand extends ConfiguredCommand {
+  /// The file in `data.dir` that holds the rows of a damaged database while they are restored.
+  private static final String SALVAGED = "salvaged.db";
+
   @Parameters(
       paramLabel = "FILE|DIR",
       arity = "1..*",
-      description = "A backup; or surviving data directories (server-N).")
+      description = "A backup or a damaged database; or surviving data directories (server-N).")
   private List<Path> sources = new ArrayList<>();
 
   @Option(
@@ -71,19 +80,61 @@ final class RestoreCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
       return sources.size() == 1 && !Files.isDirectory(sources.getFirst())
-          ? fromBackup(config, sources.getFirst())
+          ? fromFile(config, sources.getFirst())
           : fromDirectories(config);
     }
   }
 
-  private int fromBackup(ServerConfig config, Path file) throws Exception {
-    StateFile backup = StateFile.verified(file);
+  /// Restores a backup, or what can be read of a damaged database.
+  private int fromFile(ServerConfig config, Path file) throws Exception {
+    if (file.endsWith(DataDirectory.MAIN)) {
+      DirectorySeeder.checkAtRest(file.toAbsolutePath().getParent());
+    }
+    if (!Salvage.isNeeded(file)) {
+      return fromBackup(config, StateFile.verified(file), false);
+    }
+    say("%s is damaged: saving what can be read. The file itself is not changed".formatted(file));
+    Path saved = config.dataDir().resolve(SALVAGED);
+    try {
+      List<String> losses = new ArrayList<>(Salvage.run(file, saved));
+      StateFile state = StateFile.verified(saved);
+      laterEntries(file.toAbsolutePath().getParent(), state).ifPresent(losses::add);
+      losses.forEach(loss -> say("missing: " + loss));
+      if (losses.isEmpty()) {
+        say("every row could be read");
+      }
+      return fromBackup(config, state, true);
+    } finally {
+      DataDirectory.delete(saved);
+    }
+  }
+
+  /// Says how far the log in `directory`, if it has one, goes beyond a state.
+  private static Optional<String> laterEntries(Path directory, StateFile state) throws IOException {
+    if (!LogFiles.existsIn(directory)) {
+      return Optional.empty();
+    }
+    try {
+      long later =
+          LogFiles.look(directory, _ -> Optional.empty()).last().index() - state.position().index();
+      return Optional.of(
+              "the last %d entries of the log, which the database had not applied".formatted(later))
+          .filter(_ -> later > 0);
+    } catch (DiskFailedException e) {
+      return Optional.of("entries of the log that the database had not applied, if there are any");
+    }
+  }
+
+  private int fromBackup(ServerConfig config, StateFile backup, boolean isSalvaged)
+      throws Exception {
     say(summary(backup));
     if (backup.time() > System.currentTimeMillis()) {
       say("its last entries are later than now: they get the present time");
     }
     List<Member> here = LocalAddresses.here(config, List.of());
-    if (sayLosses(config, here, backup) && !yes && !isConfirmed("replace this data")) {
+    if ((sayLosses(config, here, backup) || isSalvaged)
+        && !yes
+        && !isConfirmed("replace this data")) {
       return ExitStatus.FAILED;
     }
     BackgroundProcess.stop(config, here, this::say);

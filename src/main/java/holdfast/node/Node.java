@@ -4,7 +4,9 @@ import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.EntryId;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
+import holdfast.node.host.Workers;
 import holdfast.node.members.ChangeResult;
+import holdfast.node.repair.IndexRepair;
 import holdfast.node.repair.Scrubber;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.ServerId;
@@ -22,6 +24,7 @@ import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -43,6 +46,8 @@ public final class Node {
   private final ReplicaDriver driver;
   private final ReadConsistency consistency;
   private final Scrubber scrubber;
+  private final IndexRepair indexRepair;
+  private volatile Optional<Workers.Worker> repairWorker = Optional.empty();
 
   public Node(
       NodeSettings settings,
@@ -57,6 +62,7 @@ public final class Node {
     this.executor = new ReplicaExecutor(settings, store, peers, clients, host);
     this.driver = executor.loop().driver();
     this.consistency = new ReadConsistency(executor, store.reads());
+    this.indexRepair = new IndexRepair(self, store, scrub.delay(), this::restartIfSpare);
     this.scrubber =
         driver.addScrubber(
             scrub,
@@ -112,6 +118,11 @@ public final class Node {
     return scrubber.counts();
   }
 
+  /// Warnings about damage to this server's indexes, for STATUS.
+  public List<String> warnings() {
+    return indexRepair.warnings(views().current().membership().members().size() == 1);
+  }
+
   /// The measurements of the replica thread.
   public NodeMetrics metrics() {
     return new NodeMetrics(executor.loop(), store);
@@ -141,6 +152,13 @@ public final class Node {
     executor.start();
     awaitRecovery(committed);
     store.reads().onFailure(this::onReadFailure);
+    repairWorker = Optional.of(host.start("index-repair", indexRepair));
+  }
+
+  private void restartIfSpare() {
+    if (views().current().failuresTolerated() > 0) {
+      host.restart();
+    }
   }
 
   /// Gives up a damaged database if the cluster can spare this server. Otherwise the rest of it is
@@ -190,5 +208,6 @@ public final class Node {
   public void close(Duration atMost) {
     driver.snapshots().close(atMost);
     scrubber.close(atMost);
+    repairWorker.ifPresent(worker -> worker.close(atMost));
   }
 }

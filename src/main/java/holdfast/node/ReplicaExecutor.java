@@ -175,8 +175,9 @@ public final class ReplicaExecutor {
   private void runUntilDamage(SqliteStore store, Host host) {
     try {
       runLoop(store.reads());
-    } catch (DiskFailedException e) {
-      if (!store.discardDamaged(e)) {
+    } catch (RuntimeException e) {
+      boolean isDiscarded = e instanceof DiskFailedException failed && store.discardDamaged(failed);
+      if (!isDiscarded && !store.discardSuspected(e)) {
         throw e;
       }
       tasks.close();

@@ -134,7 +134,7 @@ final class ProcessHost implements Host {
   public void onDatabaseLost() {
     if (exit.complete(Server.REMOVED)) {
       log.error(
-          "this server must stop: it has lost its database, and no other server has one that fits the log. Put the newest backup{} in the place of holdfast.db in {}; if you just did, it is older than the log: run `restore` with it",
+          "this server must stop: it has lost its database, and no other server has one that fits the log. Put the newest backup{} in the place of holdfast.db in {}; if you just did, it is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db there, to save what can be read",
           config.backups().map(schedule -> " in " + schedule.folder()).orElse(""),
           config.directory(self));
     }

@@ -290,6 +290,7 @@ public final class Server implements AutoCloseable {
             encryption.warnings(),
             acmeOrders.flatMap(orders -> orders.warning()).stream().toList(),
             backups.warnings(views().current()),
+            node.warnings(),
             services.warnings(),
             gateways.warnings())
         .flatMap(List::stream)

@@ -2,6 +2,10 @@ package holdfast.storage;
 
 import holdfast.chat.model.EntryId;
 import holdfast.storage.TableDigests.Slice;
+import holdfast.storage.index.IndexCheck;
+import holdfast.storage.index.IndexDamage;
+import holdfast.storage.index.SearchCheck;
+import holdfast.storage.index.SearchFile;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
@@ -9,15 +13,18 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.LongRead;
 import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.Sqlite;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// Checks the tables of a data directory while its server runs, through connections of its own:
-/// SQLite's integrity check, the checksums of the log, and whether the index agrees with the
-/// messages. Also computes a digest of each table, so that servers can be compared. Tables that are
-/// only appended to are read in small steps; see `Pacer`. Needs a platform thread of its own.
+/// SQLite's integrity check, the checksums of the log, and whether the indexes agree with the rows.
+/// Damage to an index is reported to those who rebuild it. Also computes a digest of each table, so
+/// that servers can be compared. Tables that are only appended to are read in small steps; see
+/// `Pacer`. Needs a platform thread of its own.
 public final class DatabaseCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
@@ -28,12 +35,14 @@ public final class DatabaseCheck {
   private static final int FAULTS_MAX = 10;
 
   private final Path main;
+  private final IndexDamage damage;
   private final LogFiles logFiles;
   private final Path search;
   private final List<String> faults = new ArrayList<>();
   private final List<Table> tables = new ArrayList<>();
 
-  DatabaseCheck(DataDirectory data, LogFiles logFiles) {
+  DatabaseCheck(DataDirectory data, IndexDamage damage, LogFiles logFiles) {
+    this.damage = damage;
     this.logFiles = logFiles;
     main = data.main();
     search = data.search();
@@ -67,16 +76,35 @@ public final class DatabaseCheck {
       }
       unlessTooLong(longRead, main + ", accounts and rooms", () -> changed(sqlite));
       unlessTooLong(longRead, main + ", members of rooms", () -> rooms(sqlite));
-      unlessTooLong(longRead, main + ", the index", () -> index(sqlite));
-      try (Sqlite words = Sqlite.openToRead(search, CACHE_KIB);
-          LongRead longWords = new LongRead(words, LongRead.LOG_GROWTH_BYTES_MAX)) {
-        soundness(words, longWords, pacer);
-      }
+      unlessTooLong(longRead, main + ", the indexes", () -> indexes(sqlite));
+      searchIndex(sqlite, pacer);
       logFiles.verify();
     } catch (DiskFailedException e) {
-      faults.add(e.getMessage());
+      onFailure(e);
     }
     return new Result(tables, faults);
+  }
+
+  private void onFailure(DiskFailedException failure) {
+    faults.add(failure.getMessage());
+    SearchFile.condemnIfDamaged(search, failure);
+    if (failure.damagedFile().equals(Optional.of(main))) {
+      damage.report(failure.getMessage());
+    }
+  }
+
+  private void searchIndex(Sqlite sqlite, Pacer pacer) throws InterruptedException {
+    if (Files.notExists(search)) {
+      faults.add(search + " was damaged: the next start rebuilds it");
+      return;
+    }
+    try (Sqlite words = Sqlite.openToRead(search, CACHE_KIB);
+        LongRead longWords = new LongRead(words, LongRead.LOG_GROWTH_BYTES_MAX)) {
+      soundness(words, longWords, pacer);
+    }
+    if (Files.exists(search)) {
+      SearchCheck.run(sqlite, search);
+    }
   }
 
   /// Runs a part that needs one long read transaction.
@@ -98,18 +126,20 @@ public final class DatabaseCheck {
     for (String name : names) {
       long begun = System.nanoTime();
       String table = "%s, table %s".formatted(sqlite.file(), name);
-      unlessTooLong(longRead, table, () -> soundness(sqlite, name, table));
+      unlessTooLong(longRead, table, () -> soundness(sqlite, name));
       pacer.afterStep(begun);
     }
   }
 
-  private void soundness(Sqlite sqlite, String name, String table) {
+  private void soundness(Sqlite sqlite, String name) {
     sqlite
         .prepare("SELECT * FROM pragma_quick_check(?) LIMIT " + FAULTS_MAX)
         .set(1, name)
         .visit(row -> {
           if (!row.getString(1).equals("ok")) {
-            faults.add("%s: %s".formatted(table, row.getString(1)));
+            onFailure(
+                new DiskFailedException(
+                    sqlite.file(), "table %s: %s".formatted(name, row.getString(1))));
           }
           return true;
         });
@@ -173,28 +203,10 @@ public final class DatabaseCheck {
                     .formatted(main, row.getString(1), row.getLong(2), row.getLong(3))));
   }
 
-  /// Checks that the index has no gap in the numbers of a conversation's messages, and as many
-  /// messages as are stored up to the merge point. It may have more: purged ones, and later ones.
-  private void index(Sqlite sqlite) {
-    sqlite.run("BEGIN");
-    sqlite
-        .query(
-            """
-            SELECT low, high, before FROM (SELECT low, high, last_seq - length(ids) / 8 AS follows,
-              lag(last_seq) OVER (PARTITION BY low, high ORDER BY last_seq) AS before
-              FROM message_index) WHERE follows <> before LIMIT ?
-            """)
-        .with(FAULTS_MAX)
-        .visit(row ->
-            faults.add(
-                "%s: the index of conversation (%d, %d) does not continue after message %d"
-                    .formatted(main, row.getLong(1), row.getLong(2), row.getLong(3))));
-    long indexed = sqlite.number("SELECT coalesce(sum(length(ids)), 0) / 8 FROM message_index");
-    long stored =
-        sqlite.number("SELECT count(*) FROM message WHERE id <= (SELECT id FROM merge_point)");
-    sqlite.run("COMMIT");
-    if (stored > indexed) {
-      faults.add("%s: the index has %d messages instead of %d".formatted(main, indexed, stored));
+  private void indexes(Sqlite sqlite) {
+    for (String fault : IndexCheck.faults(sqlite)) {
+      faults.add("%s: %s".formatted(main, fault));
+      damage.report(fault);
     }
   }
 }

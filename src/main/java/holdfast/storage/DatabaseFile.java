@@ -1,9 +1,14 @@
 package holdfast.storage;
 
 import holdfast.chat.RunningDigest;
+import holdfast.chat.model.EntryId;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.IndexCheck;
+import holdfast.storage.index.IndexDamage;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogRepair;
 import holdfast.storage.snapshot.DatabaseTrust;
+import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -15,20 +20,22 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks `holdfast.db` at the start. A database that is missing, damaged or older than the log is
-/// replaced by an empty one: the log fills it again if it has all entries, or else a snapshot does.
+/// Checks `holdfast.db` at the start. If only pages of derived data are damaged, it is rebuilt from
+/// its rows. A database that is missing, otherwise damaged or older than the log is replaced by an
+/// empty one: the log fills it again if it has all entries, or else a snapshot does.
 public final class DatabaseFile {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFile.class);
   private static final int CACHE_KIB = 1024;
 
-  /// A database up to this size is read completely at each start. Damage in a larger one is found
-  /// in the background.
-  private static final long CHECKED_BYTES_MAX = 32L << 20;
+  /// A database that was rebuilt completely, and is about to take the place of the damaged one.
+  private static final String REBUILT = "rebuilt.db";
 
   /// A file with this suffix says that a running server found its database damaged.
   private static final String CONDEMNED = "-damaged";
@@ -75,24 +82,107 @@ public final class DatabaseFile {
   /// Leaves a readable database of the present version, without a write-ahead log.
   static void prepare(DataDirectory data) throws IOException, StoreException {
     Path condemned = DataDirectory.besides(data.main(), CONDEMNED);
-    if (Files.exists(condemned)) {
-      replace(data, "is damaged (%s)".formatted(Files.readString(condemned)));
-      Files.delete(condemned);
+    if (Files.exists(data.file(REBUILT))) {
+      installRebuilt(data, "is damaged");
     } else if (!Files.exists(data.main())) {
       replace(data, "is missing");
+    } else if (Files.exists(condemned) || new IndexDamage(data.main()).isSuspected()) {
+      Optional<String> fault = faultOf(data, true);
+      if (!(fault.isPresent() && rebuild(data, fault.get())) && Files.exists(condemned)) {
+        replace(data, "is damaged (%s)".formatted(Files.readString(condemned)));
+      }
     }
+    Files.deleteIfExists(condemned);
+    Optional<String> fault = faultOf(data, false);
+    if (fault.isPresent()) {
+      if (!rebuild(data, fault.get())) {
+        replace(data, fault.get());
+      }
+      createOrCheck(data, false);
+    }
+  }
+
+  /// Says how the structure of the database is damaged, if it is.
+  private static Optional<String> faultOf(DataDirectory data, boolean readsAll)
+      throws IOException, StoreException {
     try {
-      createOrCheck(data);
+      createOrCheck(data, readsAll);
+      return Optional.empty();
     } catch (DiskFailedException e) {
       if (e.damagedFile().isEmpty()) {
         throw e;
       }
-      replace(data, "is damaged (%s)".formatted(e.getMessage().replace(data.main() + ": ", "")));
-      createOrCheck(data);
+      return Optional.of(
+          "is damaged (%s)".formatted(e.getMessage().replace(data.main() + ": ", "")));
     }
   }
 
-  private static void createOrCheck(DataDirectory data) throws IOException, StoreException {
+  /// Replaces a damaged database by a copy of its rows, if all are intact. Returns whether they
+  /// are.
+  private static boolean rebuild(DataDirectory data, String reason) throws IOException {
+    Path draft = data.file(REBUILT + ".draft");
+    try {
+      List<String> losses = Salvage.run(data.main(), draft);
+      if (!losses.isEmpty()) {
+        log.warn("{} cannot be rebuilt from its rows: {}", data.main(), losses.getFirst());
+        return false;
+      }
+      Files.move(draft, data.file(REBUILT), StandardCopyOption.ATOMIC_MOVE);
+    } catch (StoreException e) {
+      log.warn("{} cannot be rebuilt from its rows: {}", data.main(), e.getMessage());
+      return false;
+    } finally {
+      DataDirectory.delete(draft);
+    }
+    installRebuilt(data, reason);
+    return true;
+  }
+
+  private static void installRebuilt(DataDirectory data, String reason) throws IOException {
+    data.sync();
+    putAside(data, reason);
+    Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
+    data.sync();
+    log.warn("{}: only derived data was damaged, and is rebuilt; check the disk", data.main());
+  }
+
+  /// Opens the index of conversations. First rebuilds all indexes if that is due; afterwards
+  /// compares them with the rows if the database is small or suspected.
+  static ConversationIndex openIndex(Sqlite main, int weightMax) throws IOException {
+    IndexDamage marks = new IndexDamage(main.file());
+    boolean isChecked =
+        marks.isSuspected()
+            || marks.isReindexDue()
+            || Files.size(main.file()) <= Sqlite.CHECKED_BYTES_MAX;
+    if (marks.isReindexDue()) {
+      log.info("{}: rebuilding the indexes", main.file());
+      main.run("REINDEX");
+      ConversationIndex.build(main, () -> {});
+    }
+    ConversationIndex index = ConversationIndex.open(main, weightMax);
+    if (isChecked) {
+      Optional<String> fault = indexFault(main);
+      marks.clearMarks();
+      fault.ifPresent(index.damage()::report);
+    }
+    return index;
+  }
+
+  /// A large database with an unreadable page is still better than none.
+  private static Optional<String> indexFault(Sqlite main) {
+    try {
+      return IndexCheck.faults(main).stream().findFirst();
+    } catch (DiskFailedException e) {
+      if (e.damagedFile().isEmpty()) {
+        throw e;
+      }
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  /// @param readsAll whether to read all pages of a large database, too
+  private static void createOrCheck(DataDirectory data, boolean readsAll)
+      throws IOException, StoreException {
     checkHeader(data.main());
     try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
       if (Schema.isEmpty(main)) {
@@ -105,10 +195,14 @@ public final class DatabaseFile {
         });
       }
       Schema.MAIN.upgrade(main, data.main());
-      if (Files.size(data.main()) <= CHECKED_BYTES_MAX) {
+      Schema.MAIN.checkDefinitions(main);
+      if (readsAll || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
         main.checkPages();
       }
-      SnapshotState _ = SnapshotState.of(main);
+      SnapshotState state = SnapshotState.of(main);
+      if (EntryId.indexOf(state.appliedId()) != state.position().index()) {
+        throw new DiskFailedException(data.main(), "its applied index is invalid");
+      }
       main.run("PRAGMA journal_mode=WAL");
     }
   }
@@ -155,11 +249,10 @@ public final class DatabaseFile {
     } else {
       return;
     }
-    createOrCheck(data);
+    createOrCheck(data, false);
   }
 
-  /// Puts what is left of the database aside, and creates an empty file.
-  private static void replace(DataDirectory data, String reason) throws IOException {
+  private static void putAside(DataDirectory data, String reason) throws IOException {
     Path aside = data.file(DataDirectory.DAMAGED + System.currentTimeMillis() + ".db");
     for (String suffix : List.of("-wal", "-journal", "")) {
       Path file = DataDirectory.besides(data.main(), suffix);
@@ -169,6 +262,12 @@ public final class DatabaseFile {
       }
     }
     DataDirectory.delete(data.main());
+    new IndexDamage(data.main()).clearMarks();
+  }
+
+  /// Puts what is left of the database aside, and creates an empty file.
+  private static void replace(DataDirectory data, String reason) throws IOException {
+    putAside(data, reason);
     DataDirectory.delete(data.search());
     new DatabaseTrust(data).clearDamage();
     DataDirectory.create(data.main());

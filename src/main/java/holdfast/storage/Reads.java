@@ -141,6 +141,9 @@ public final class Reads {
     try {
       return pool.read(work);
     } catch (DiskFailedException e) {
+      if (e.damagedFile().filter(file -> file.endsWith(DataDirectory.MAIN)).isPresent()) {
+        index.damage().report(e.getMessage());
+      }
       onFailure.accept(e);
       throw e;
     }

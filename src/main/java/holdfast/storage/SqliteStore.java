@@ -13,6 +13,7 @@ import holdfast.storage.Reads.Connections;
 import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.SqliteChatState;
 import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.IndexDamage;
 import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogFiles;
@@ -34,6 +35,7 @@ import holdfast.storage.sqlite.SyncedFile;
 import holdfast.util.Check;
 import holdfast.util.LatencyHistogram;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -170,7 +172,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     hasState = state.appliedIndex() >= logFiles.start().index();
     recordCluster();
     rescuedWrites = closedLater(new SqliteRescuedWrites(data, state::timelines, writes));
-    index = ConversationIndex.open(main, settings.indexTailMax());
+    index = DatabaseFile.openIndex(main, settings.indexTailMax());
     chat = new SqliteChatState(main, state, index);
     SearchFile words = closedLater(SearchFile.open(data.search(), memberKey(), appliedId()));
     Sqlite searched = closedLater(Sqlite.openToRead(data.main(), SEARCH_CACHE_KIB));
@@ -310,6 +312,18 @@ public final class SqliteStore implements Store, AutoCloseable {
     }
     var _ = compact(Math.min(damaged.getAsLong(), committedIndex()), 0);
     return true;
+  }
+
+  /// Discards the database if an index is known to disagree with its rows: then a broken invariant
+  /// or a violated constraint is the result of that, and would return after each start. Returns
+  /// whether it did.
+  public boolean discardSuspected(RuntimeException failure) {
+    boolean isOfDisk = failure instanceof DiskFailedException && !Sqlite.isViolation(failure);
+    if (isOfDisk || index.damage().fault().isEmpty()) {
+      return false;
+    }
+    log.warn("a command cannot be applied to the damaged database", failure);
+    return DatabaseFile.condemnIfDamaged(new DiskFailedException(data.main(), failure.toString()));
   }
 
   @Override
@@ -470,9 +484,19 @@ public final class SqliteStore implements Store, AutoCloseable {
     return rescuedWrites;
   }
 
+  /// What is known about damage to the indexes of the database, for any thread.
+  public IndexDamage indexDamage() {
+    return index.damage();
+  }
+
+  /// Whether `search.db` was found damaged and deleted since the start, for any thread.
+  public boolean isSearchIndexLost() {
+    return Files.notExists(data.search());
+  }
+
   /// A check for another thread, which must end before `close`.
   public DatabaseCheck check() {
-    return new DatabaseCheck(data, logFiles);
+    return new DatabaseCheck(data, index.damage(), logFiles);
   }
 
   /// Undoes an open transaction, stops the store's threads and unlocks the directory.

@@ -2,11 +2,15 @@ package holdfast.command;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.FileClient;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
+import holdfast.storage.ChatDump;
+import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.sqlite.Schema;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -15,7 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +30,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import picocli.CommandLine;
 
-/// The `restore` command with a backup.
+/// The `restore` command with a backup, or with a damaged database.
 @Timeout(120)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class RestoreCommandTest {
@@ -89,6 +96,55 @@ final class RestoreCommandTest {
     assertEquals(0, run(folder, "check", backup, "--files=" + moved), printed::toString);
     Files.write(FileClient.copyIn(elsewhere, id).orElseThrow(), new byte[1_000]);
     assertEquals(1, run(folder, "check", backup, "--files=" + moved), printed::toString);
+  }
+
+  @Test
+  void whatADamagedDatabaseStillHasIsRestoredAndTheRestIsNamed() throws Exception {
+    Path machine = Files.createDirectories(folder.resolve("old"));
+    Path database = machine.resolve("data/server-1/holdfast.db");
+    int messages = 40;
+    try (TestServers servers = TestServers.start(machine, 1);
+        RawClient client = servers.client(1)) {
+      client.ok("LOGIN", TestServers.credentials(servers.person("alice").name()));
+      client.ok("CREATE_ROOM", "{'room':'#town'}");
+      for (int seq = 1; seq <= messages; seq++) {
+        client.ok("SEND", "{'to':'#town','text':'<%d>%s'}".formatted(seq, "x".repeat(900)));
+      }
+    }
+    byte[] bytes = Files.readAllBytes(database);
+    String content = new String(bytes, StandardCharsets.ISO_8859_1);
+    List<Long> lost = new ArrayList<>();
+    List<String> named = new ArrayList<>();
+    for (int seq : List.of(10, 25, messages)) {
+      int page = content.indexOf("<%d>x".formatted(seq)) / Schema.PAGE_BYTES * Schema.PAGE_BYTES;
+      String rows = content.substring(page, page + Schema.PAGE_BYTES);
+      List<Long> there =
+          LongStream.rangeClosed(1, messages)
+              .filter(one -> rows.contains("<%d>x".formatted(one)))
+              .boxed()
+              .toList();
+      lost.addAll(there);
+      named.add("#town: messages %d to %d are lost".formatted(there.getFirst(), there.getLast()));
+      Arrays.fill(bytes, page, page + Schema.PAGE_BYTES, (byte) 0);
+    }
+    Files.write(database, bytes);
+
+    assertEquals(1, run(machine, "restore", database.toString()), printed::toString);
+    named.forEach(line -> assertTrue(printed.toString().contains(line), printed::toString));
+    assertArrayEquals(bytes, Files.readAllBytes(database));
+    assertEquals(0, run(machine, "restore", database.toString(), "--yes"), printed::toString);
+    List<ChatDump.StoredMessage> restored = new ArrayList<>();
+    try (ChatDump dump = ChatDump.open(database)) {
+      dump.messages(Optional.empty(), restored::add);
+    }
+    assertEquals(messages, restored.size());
+    assertEquals(
+        lost,
+        restored.stream()
+            .filter(one -> !one.text().startsWith("<"))
+            .map(ChatDump.StoredMessage::seq)
+            .toList());
+    assertFalse(Salvage.isNeeded(database));
   }
 
   @Test

@@ -2,12 +2,17 @@ package holdfast.protocol;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.EventCursor;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.DatabaseFile;
+import holdfast.storage.sqlite.Schema;
+import holdfast.util.LogLines;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +22,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// A wrong value in a row or an index shows no message to a stranger, and deletes no file.
+/// A single server with a wrong value in a row or an index shows no message to a stranger, deletes
+/// no file, and says so.
 @Timeout(180)
 final class DamagedRowsTest {
   private static final String TOWN = "(SELECT id FROM room WHERE name = '#town')";
@@ -91,6 +101,59 @@ final class DamagedRowsTest {
         "UPDATE saved SET message = " + SECRET,
         "UPDATE account_conversation SET account = (SELECT account FROM saved)");
     assertFalse(seenBy(bob).contains("secret"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE message_index SET last_seq = last_seq + 1 WHERE low = 0",
+        "UPDATE read_position SET seq = seq - 1",
+        "DELETE FROM account_conversation"
+      })
+  void aSingleServerReportsAWrongIndex(String damage) throws Exception {
+    start();
+    assertEquals(List.of(), faults());
+    restartAfter(damage);
+    assertTrue(warning().contains("`restore "), warning());
+    assertFalse(faults().isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ban_of_account", "sqlite_autoindex_account_1", "message_index"})
+  void aBadPageOfAnIndexIsRebuilt(String index) throws Exception {
+    start();
+    String before = seenBy(bob) + seenBy(ann);
+    servers.endAll();
+    long page =
+        Long.parseLong(
+            value("SELECT rootpage FROM sqlite_master WHERE name = '%s'".formatted(index)));
+    try (RandomAccessFile file =
+        new RandomAccessFile(directory().resolve("holdfast.db").toFile(), "rw")) {
+      file.seek((page - 1) * Schema.PAGE_BYTES);
+      file.write(new byte[Schema.PAGE_BYTES]);
+    }
+    try (LogLines log = new LogLines(DatabaseFile.class)) {
+      servers.restart(1);
+      // The log could have filled an empty database, too.
+      assertTrue(log.take().toString().contains("is rebuilt"));
+    }
+    servers.awaitPrimary();
+    assertEquals(texts(before), texts(seenBy(bob) + seenBy(ann)));
+    assertEquals(List.of(), faults());
+  }
+
+  private static Set<String> texts(String seen) {
+    return Pattern.compile("word \\w+")
+        .matcher(seen)
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toSet());
+  }
+
+  private List<JsonNode> faults() throws Exception {
+    try (RawClient client = servers.operator(1)) {
+      return client.ok("CHECK", "{}").path("faults").valueStream().toList();
+    }
   }
 
   @ParameterizedTest

@@ -129,6 +129,24 @@ final class ScrubTest {
     assertEquals("0", value(backup, "SELECT count(*) FROM saved"));
   }
 
+  @Test
+  void aWrongIndexIsRebuiltFromRowsThatTheOthersConfirm() throws Exception {
+    start(new Scrubber.Settings(Duration.ZERO, Duration.ofDays(1), 0));
+    int backup = servers.backup();
+    texts(MESSAGES);
+    servers.server(backup).close();
+    try (Connection connection = connect(backup);
+        Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE message_index SET last_seq = last_seq + 1");
+    }
+    servers.restart(backup);
+    install(backup, exit(backup));
+    try (RawClient operator = servers.operator(backup)) {
+      assertEquals(0, operator.ok("CHECK", "{}").path("faults").size());
+    }
+    assertFalse(Files.exists(database(backup).resolveSibling("snapshot.installed")));
+  }
+
   /// Each slice has a majority, but a snapshot of the primary would spread its damage.
   @Test
   void twoOfThreeWithDifferentDamageAreReportedAndNotRepaired() throws Exception {

@@ -15,6 +15,7 @@ import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
@@ -149,13 +150,14 @@ final class SqliteStoreTest {
     digest[31] = -1;
     StoreBench.append(store, List.of(StoreBench.entry(1, 1, "a"), StoreBench.entry(2, 1, "b")));
     store.begin();
-    store.setApplied(2, 99, digest);
+    long id = EntryId.of(EntryId.firstTermAfter(1), 2);
+    store.setApplied(2, id, digest);
     store.commit();
-    assertEquals(99, store.reads().appliedId());
+    assertEquals(id, store.reads().appliedId());
     reopen();
     assertEquals(2, store.appliedIndex());
-    assertEquals(99, store.appliedId());
-    assertEquals(99, store.reads().appliedId());
+    assertEquals(id, store.appliedId());
+    assertEquals(id, store.reads().appliedId());
     assertArrayEquals(digest, store.runningDigest());
     assertEquals(2, store.storedLog(CONFIGURED).appliedIndex());
   }

@@ -55,7 +55,8 @@ public final class ConversationReads {
 
   /// See `Reads.ended`.
   public List<Ended> ended(Ended after, long before, int limit) {
-    return main.query(
+    List<Ended> ended = new ArrayList<>();
+    main.query(
             """
             SELECT time, id, is_room FROM (
               SELECT * FROM (SELECT closed AS time, id, 1 AS is_room FROM room
@@ -67,7 +68,8 @@ public final class ConversationReads {
             ORDER BY time, id LIMIT ?4
             """)
         .with(after.time(), after.id(), before, limit)
-        .list(row -> endedBy(row.getLong(1), row.getLong(2), row.getBoolean(3)));
+        .visit(row -> ended.add(endedBy(row.getLong(1), row.getLong(2), row.getBoolean(3))));
+    return ended;
   }
 
   private Ended endedBy(long time, long id, boolean isRoom) {

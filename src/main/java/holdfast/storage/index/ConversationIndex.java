@@ -92,7 +92,7 @@ public final class ConversationIndex {
 
   private void load(Runnable beforeStep) {
     long appliedId = main.number("SELECT applied_id FROM state");
-    List<Stored> rows = storedAfter(main.number("SELECT id FROM merge_point"));
+    List<Stored> rows = storedAfter(main.number("SELECT coalesce(max(id), 0) FROM merge_point"));
     for (int step = 1; !rows.isEmpty(); step++) {
       List<Stored> added = rows;
       long lastId = rows.getLast().id;
@@ -152,18 +152,43 @@ public final class ConversationIndex {
                 row.getBoolean(6)));
   }
 
-  /// Adds a row that may be merged already, or follow messages that were purged since.
+  /// Adds a row that may be merged already, or follow messages that were purged since. Any other
+  /// seq than the next one is damage, and the index must not take it over.
   private void addAgain(Stored row) {
-    long lastSeq = rows().lastSeq(row.conversation);
-    if (!row.isMessage || row.seq <= lastSeq) {
-      addMark(row.id, row.account, row.conversation, row.seq);
+    ConversationId conversation = row.conversation;
+    long lastSeq = rows().lastSeq(conversation);
+    if (!row.isMessage
+        || (row.seq <= lastSeq && rows().ids(conversation, row.seq, row.seq).contains(row.id))) {
+      addMark(row.id, row.account, conversation, row.seq);
       return;
     }
-    if (row.seq > lastSeq + 1) {
-      dropBefore(row.conversation, row.seq);
-      listDirect(row.conversation);
+    if (row.seq != lastSeq + 1) {
+      if (row.seq <= lastSeq
+          || memtables.filling.run(conversation, row.id).isPresent()
+          || !hasEnded(main, conversation.low(), conversation.high())) {
+        throw new DiskFailedException(
+            main.file(),
+            "message %d of conversation (%d, %d) follows message %d"
+                .formatted(row.seq, conversation.low(), conversation.high(), lastSeq));
+      }
+      dropBefore(conversation, row.seq);
+      listDirect(conversation);
     }
-    addMessage(row.id, row.account, row.conversation, row.seq);
+    addMessage(row.id, row.account, conversation, row.seq);
+  }
+
+  /// Whether the first messages of a conversation may be purged: its room is closed, or both
+  /// accounts are deleted.
+  public static boolean hasEnded(Sqlite main, long low, long high) {
+    return main.query(
+                """
+                SELECT iif(?1 = 0, EXISTS (SELECT 1 FROM room WHERE id = ?2 AND closed > 0),
+                  EXISTS (SELECT 1 FROM account WHERE id = ?1 AND deleted > 0)
+                    AND EXISTS (SELECT 1 FROM account WHERE id = ?2 AND deleted > 0))
+                """)
+            .with(low, high)
+            .number()
+        != 0;
   }
 
   /// Adds a message, which also moves its sender's read position.

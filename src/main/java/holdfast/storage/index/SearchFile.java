@@ -81,6 +81,10 @@ public final class SearchFile implements AutoCloseable {
               == 0) {
         throw StoreException.refused(file + " belongs to another version or data directory");
       }
+      Schema.SEARCH.checkDefinitions(sqlite);
+      if (file.toFile().length() <= Sqlite.CHECKED_BYTES_MAX) {
+        sqlite.checkPages();
+      }
       // Messages that a power failure took come again, possibly with other content.
       sqlite.query("UPDATE searched SET id = ?1 WHERE id > ?1").with(appliedId).update();
       return new SearchFile(sqlite);

@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -219,6 +220,8 @@ public final class SearchIndexer implements AutoCloseable {
 
   private static Row row(ResultSet row) throws SQLException {
     return new Row(
-        row.getLong(1), new ConversationId(row.getLong(2), row.getLong(3)), row.getString(4));
+        row.getLong(1),
+        new ConversationId(row.getLong(2), row.getLong(3)),
+        Objects.requireNonNull(row.getString(4)));
   }
 }

@@ -97,10 +97,21 @@ public final class PreparedQuery {
     }
   }
 
-  /// The first row, if any.
+  /// Rows have no checksum, so a value that cannot be converted is damage.
+  private <T> T convert(RowReader<T> reader, ResultSet row) throws SQLException {
+    try {
+      return reader.read(row);
+    } catch (DiskFailedException | DiskFullException | Sqlite.InterruptedQueryException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new DiskFailedException(file, "%s: a row is invalid (%s)".formatted(file, e), e);
+    }
+  }
+
+  /// The first row, if any. `reader` only converts it, here and in `list`.
   public <T> Optional<T> first(RowReader<T> reader) {
     try (ResultSet row = statement().executeQuery()) {
-      return row.next() ? Optional.of(reader.read(row)) : Optional.empty();
+      return row.next() ? Optional.of(convert(reader, row)) : Optional.empty();
     } catch (SQLException e) {
       throw failure(e);
     }
@@ -109,7 +120,7 @@ public final class PreparedQuery {
   public <T> List<T> list(RowReader<T> reader) {
     List<T> found = new ArrayList<>();
     visit(row -> {
-      found.add(reader.read(row));
+      found.add(convert(reader, row));
       return true;
     });
     return found;

@@ -1,7 +1,13 @@
 package holdfast.storage.sqlite;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +29,11 @@ public final class Schema {
 
   /// The size of a database page, in bytes.
   public static final int PAGE_BYTES = 4096;
+
+  // The database header: sqlite.org/fileformat.html, §1.3.
+  private static final int HEADER_BYTES = 100;
+  private static final int USER_VERSION_AT = 60;
+  private static final int APPLICATION_ID_AT = 68;
 
   private static final Logger log = LoggerFactory.getLogger(Schema.class);
 
@@ -89,6 +100,48 @@ public final class Schema {
   /// because the caller reads only tables that every version has.
   public void verifyKnown(Sqlite sqlite, Path file) throws StoreException {
     knownVersion(sqlite, file);
+  }
+
+  /// The version of a file of this kind, read without SQLite, which may refuse the file. Empty for
+  /// any other file, and for an unknown version.
+  public OptionalInt versionInHeader(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return OptionalInt.empty();
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
+      int found = header.getInt(USER_VERSION_AT);
+      return header.getInt(APPLICATION_ID_AT) == applicationId && found >= 1 && found <= version()
+          ? OptionalInt.of(found)
+          : OptionalInt.empty();
+    }
+  }
+
+  /// A table or an index, as `sqlite_master` has it.
+  public record Definition(boolean isTable, String name, String sql) {}
+
+  /// The tables and indexes of a database.
+  public static List<Definition> definitions(Sqlite sqlite) {
+    return sqlite
+        .query("SELECT type = 'table', name, coalesce(sql, '') FROM sqlite_master")
+        .list(row -> new Definition(row.getBoolean(1), row.getString(2), row.getString(3)));
+  }
+
+  /// Checks that a file of a known version defines its tables and indexes as that version does. One
+  /// wrong bit there renames a column, or changes a default.
+  ///
+  /// @throws DiskFailedException if it does not
+  public void checkDefinitions(Sqlite sqlite) {
+    List<Definition> found = definitions(sqlite);
+    try (Sqlite model = Sqlite.inMemory(sqlite)) {
+      create(model, (int) sqlite.number("PRAGMA user_version"));
+      for (Definition wanted : definitions(model)) {
+        if (!found.contains(wanted)) {
+          throw new DiskFailedException(
+              sqlite.file(), "the definition of %s is invalid".formatted(wanted.name));
+        }
+      }
+    }
   }
 
   /// Upgrades a file of an older version, each step in one transaction. Rejects a file of another

@@ -27,6 +27,10 @@ import org.sqlite.SQLiteOpenMode;
 public final class Sqlite implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Sqlite.class);
 
+  /// A file up to this size is read completely at each start. Damage in a larger one is found when
+  /// it is used, or by `check`.
+  public static final long CHECKED_BYTES_MAX = 32L << 20;
+
   /// How long a connection waits for a lock, in milliseconds. In WAL mode only opening, closing,
   /// recovery and other writers take locks that others must wait for.
   private static final int BUSY_TIMEOUT_MS = 5_000;
@@ -111,6 +115,33 @@ public final class Sqlite implements AutoCloseable {
       Sqlite sqlite = new Sqlite(file, config.createConnection(url(file)));
       sqlite.run("PRAGMA cache_size=-" + cacheKib);
       return sqlite;
+    } catch (SQLException e) {
+      throw failure(file, e);
+    }
+  }
+
+  /// Opens a scratch copy of a damaged file: its schema may be invalid, and may be changed.
+  public static Sqlite openDamaged(Path file) {
+    Sqlite sqlite = connect(file, url(file));
+    try {
+      sqlite.run("PRAGMA writable_schema=ON");
+      sqlite.run("PRAGMA cell_size_check=ON");
+      return sqlite;
+    } catch (RuntimeException e) {
+      sqlite.close();
+      throw e;
+    }
+  }
+
+  /// Opens an empty database in memory. Its failures name the file of `beside`.
+  static Sqlite inMemory(Sqlite beside) {
+    return connect(beside.file, "jdbc:sqlite::memory:");
+  }
+
+  private static Sqlite connect(Path file, String url) {
+    loadLibrary(file);
+    try {
+      return new Sqlite(file, new SQLiteConfig().createConnection(url));
     } catch (SQLException e) {
       throw failure(file, e);
     }
@@ -211,6 +242,12 @@ public final class Sqlite implements AutoCloseable {
     } finally {
       query("COMMIT").update();
     }
+  }
+
+  /// Whether a statement has failed because it violates a constraint.
+  public static boolean isViolation(RuntimeException failure) {
+    return failure.getCause() instanceof SQLiteException sqlite
+        && (sqlite.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_CONSTRAINT.code;
   }
 
   private static boolean isLocked(SQLException e) {

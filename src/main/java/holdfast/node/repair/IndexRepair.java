@@ -1,0 +1,115 @@
+package holdfast.node.repair;
+
+import holdfast.node.host.Workers;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.SqliteStore;
+import holdfast.storage.index.IndexDamage;
+import holdfast.storage.snapshot.DatabaseTrust;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has a damaged index rebuilt, which a start does. An index that disagrees with the rows may be
+/// the one that is right, so other servers must first confirm the rows; if they have other rows,
+/// this server gets a snapshot instead. A single server only warns.
+public final class IndexRepair implements Workers.Work {
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  /// A comparison fails during an election, or while servers are away. The pause before the next
+  /// request doubles between these bounds.
+  private static final Duration RETRY_MIN = Duration.ofSeconds(2);
+
+  private static final Duration RETRY_MAX = Duration.ofHours(1);
+
+  private static final Logger log = LoggerFactory.getLogger(IndexRepair.class);
+
+  private final ServerId self;
+  private final SqliteStore store;
+  private final IndexDamage damage;
+  private final DatabaseTrust trust;
+  private final Duration delay;
+  private final Runnable restartIfSpare;
+
+  /// The first comparison that was asked for after the damage was found.
+  private OptionalLong request = OptionalLong.empty();
+
+  private long requestDueNanos = System.nanoTime();
+  private long retryNanos = RETRY_MIN.toNanos();
+
+  private volatile boolean isConfirmed;
+
+  /// Whether the delay before the restart has begun.
+  private boolean hasWaited;
+
+  /// @param delay before the restart, so that it does not cut off the `check` that found the damage
+  /// @param restartIfSpare restarts this server if the cluster takes writes without it
+  public IndexRepair(ServerId self, SqliteStore store, Duration delay, Runnable restartIfSpare) {
+    this.self = self;
+    this.store = store;
+    this.damage = store.indexDamage();
+    this.trust = store.trust();
+    this.delay = delay;
+    this.restartIfSpare = restartIfSpare;
+  }
+
+  @Override
+  public long step() {
+    if (damage.fault().isPresent() && !isConfirmed) {
+      awaitConfirmation();
+    }
+    if (isConfirmed || store.isSearchIndexLost()) {
+      if (!hasWaited) {
+        hasWaited = true;
+        return delay.toNanos();
+      }
+      restartIfSpare.run();
+    }
+    return POLL.toNanos();
+  }
+
+  private void awaitConfirmation() {
+    if (System.nanoTime() - requestDueNanos >= 0) {
+      long number = trust.requestComparison();
+      request = OptionalLong.of(request.orElse(number));
+      requestDueNanos = System.nanoTime() + retryNanos;
+      retryNanos = Math.min(2 * retryNanos, RETRY_MAX.toNanos());
+    }
+    if (trust.isConfirmed(request.getAsLong()) && damage.reindexAtNextStart()) {
+      isConfirmed = true;
+      log.info("other servers confirm the rows: the next start rebuilds the indexes");
+    }
+  }
+
+  /// The warnings for STATUS, for any thread.
+  ///
+  /// @param isAlone whether the cluster has no other member
+  public List<String> warnings(boolean isAlone) {
+    List<String> warnings = new ArrayList<>();
+    if (isConfirmed || store.isSearchIndexLost()) {
+      warnings.add(
+          "server %s has a damaged index, which its next start rebuilds; it restarts by itself if the cluster can spare it"
+              .formatted(self));
+    }
+    damage
+        .fault()
+        .filter(_ -> !isConfirmed && trust.damage().isEmpty())
+        .map(fault ->
+            "server %s has a damaged database (%s), and may not show some messages: %s"
+                .formatted(self, fault, advice(isAlone)))
+        .ifPresent(warnings::add);
+    return warnings;
+  }
+
+  private String advice(boolean isAlone) {
+    return isAlone
+        ? "restart it; if this warning returns, stop it and run `restore %s`"
+            .formatted(store.main.file())
+        : "it is repaired once a majority has compared its rows";
+  }
+
+  @Override
+  public void close() {}
+}

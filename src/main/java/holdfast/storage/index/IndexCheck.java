@@ -1,0 +1,204 @@
+package holdfast.storage.index;
+
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.ByteBuffer;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Compares all indexes of a database with its rows: SQLite's, and the tables of
+/// `ConversationIndex`. Reads the messages once, and keeps a few numbers per conversation and
+/// reader.
+public final class IndexCheck {
+  private static final int FAULTS_MAX = 10;
+
+  /// Odd, so that a change of any bit of an id changes a hash.
+  private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
+
+  private final Sqlite main;
+  private final long mergePoint;
+  private final Map<Key, Conversation> conversations = new HashMap<>();
+  private final List<String> faults = new ArrayList<>();
+
+  /// A `ConversationId` that may be invalid.
+  private record Key(long low, long high) {
+    static Key of(ResultSet row) throws SQLException {
+      return new Key(row.getLong(1), row.getLong(2));
+    }
+
+    @Override
+    public String toString() {
+      return "conversation (%d, %d)".formatted(low, high);
+    }
+  }
+
+  /// What the rows say about one conversation.
+  private static final class Conversation {
+    /// More than 1 after a purge, which the index need not have followed.
+    long firstSeq;
+
+    long lastSeq;
+
+    /// Over the seqs and ids up to the merge point: those of the rows, minus those of the index.
+    long hash;
+
+    /// The read positions by account, up to the merge point and up to the end. The index may be
+    /// anywhere between them.
+    final Map<Long, Long> readMerged = new HashMap<>();
+
+    final Map<Long, Long> read = new HashMap<>();
+  }
+
+  private IndexCheck(Sqlite main) {
+    this.main = main;
+    mergePoint = main.query("SELECT id FROM merge_point").first(row -> row.getLong(1)).orElse(-1L);
+  }
+
+  /// Returns the first faults as sentences; none if all indexes agree with the rows. Takes one read
+  /// transaction.
+  public static List<String> faults(Sqlite main) {
+    main.run("BEGIN");
+    try {
+      IndexCheck check = new IndexCheck(main);
+      check.sqlIndexes();
+      check.readRows();
+      check.messageIndex();
+      check.readPositions();
+      check.directConversations();
+      return List.copyOf(check.faults);
+    } finally {
+      main.rollBack();
+    }
+  }
+
+  private void add(String fault) {
+    if (faults.size() < FAULTS_MAX && !faults.contains(fault)) {
+      faults.add(fault);
+    }
+  }
+
+  private void sqlIndexes() {
+    main.query(
+            """
+            SELECT integrity_check FROM (SELECT DISTINCT tbl_name FROM sqlite_master WHERE type = 'index'),
+              pragma_integrity_check(tbl_name) WHERE integrity_check <> 'ok'
+            """)
+        .list(row -> row.getString(1).replace('\n', ' '))
+        .forEach(this::add);
+    if (mergePoint < 0 || mergePoint > main.number("SELECT applied_id FROM state")) {
+      add("the merge point of the index is invalid");
+    }
+  }
+
+  private void readRows() {
+    main.query("SELECT low, high, id, seq, sender FROM message")
+        .visit(row -> {
+          Key key = Key.of(row);
+          long id = row.getLong(3);
+          long seq = row.getLong(4);
+          Conversation rows = conversations.computeIfAbsent(key, _ -> new Conversation());
+          if (rows.firstSeq == 0) {
+            rows.firstSeq = seq;
+          } else if (seq != rows.lastSeq + 1) {
+            add("message %d of %s follows message %d".formatted(seq, key, rows.lastSeq));
+          }
+          rows.lastSeq = seq;
+          rows.hash += hash(seq, id);
+          addRead(rows, id, row.getLong(5), seq);
+          return true;
+        });
+    main.query("SELECT low, high, id, seq, account FROM mark")
+        .visit(row -> {
+          Conversation rows = conversations.get(Key.of(row));
+          if (rows != null) {
+            addRead(rows, row.getLong(3), row.getLong(5), row.getLong(4));
+          }
+          return true;
+        });
+  }
+
+  private void addRead(Conversation rows, long id, long account, long seq) {
+    rows.read.merge(account, seq, Math::max);
+    if (id <= mergePoint) {
+      rows.readMerged.merge(account, seq, Math::max);
+    }
+  }
+
+  private long hash(long seq, long id) {
+    long mixed = (seq * HASH_FACTOR + id) * HASH_FACTOR;
+    return id <= mergePoint ? mixed ^ (mixed >>> Integer.SIZE) : 0;
+  }
+
+  private void messageIndex() {
+    main.query("SELECT low, high, last_seq, ids FROM message_index WHERE length(ids) > 0")
+        .visit(row -> {
+          Conversation rows = conversations.get(Key.of(row));
+          ByteBuffer ids = ByteBuffer.wrap(row.getBytes(4));
+          long seq = row.getLong(3) - ids.capacity() / Long.BYTES;
+          while (rows != null && ids.remaining() >= Long.BYTES) {
+            long id = ids.getLong();
+            seq++;
+            rows.hash -= seq >= rows.firstSeq ? hash(seq, id) : 0;
+          }
+          return true;
+        });
+    conversations.forEach((key, rows) -> {
+      if (rows.hash != 0) {
+        add("rows and index disagree about the messages of " + key);
+      }
+      if (rows.firstSeq != 1 && !ConversationIndex.hasEnded(main, key.low, key.high)) {
+        add("%s begins with message %d".formatted(key, rows.firstSeq));
+      }
+    });
+  }
+
+  private void readPositions() {
+    main.query("SELECT low, high, account, seq FROM read_position")
+        .visit(row -> {
+          Conversation rows = conversations.get(Key.of(row));
+          long account = row.getLong(3);
+          long seq = row.getLong(4);
+          if (rows != null && (rows.firstSeq > 1 || seq <= rows.read.getOrDefault(account, 0L))) {
+            rows.readMerged.computeIfPresent(account, (_, least) -> seq >= least ? null : least);
+          } else if (rows != null) {
+            add("rows and index disagree about a read position in " + Key.of(row));
+          }
+          return true;
+        });
+    conversations.forEach((key, rows) -> {
+      if (!rows.readMerged.isEmpty()) {
+        add("rows and index disagree about a read position in " + key);
+      }
+    });
+  }
+
+  private void directConversations() {
+    conversations
+        .keySet()
+        .forEach(key -> {
+          if (key.low != 0 && isMerged(key) && !isListed(key)) {
+            add("the index does not list %s for both accounts".formatted(key));
+          }
+        });
+  }
+
+  /// A backup has no index until its first start.
+  private boolean isMerged(Key key) {
+    return main.query("SELECT EXISTS (SELECT 1 FROM message_index WHERE low = ? AND high = ?)")
+            .with(key.low, key.high)
+            .number()
+        != 0;
+  }
+
+  private boolean isListed(Key key) {
+    return main.query(
+                "SELECT count(*) FROM account_conversation"
+                    + " WHERE account IN (?1, ?2) AND low = ?1 AND high = ?2")
+            .with(key.low, key.high)
+            .number()
+        == (key.low == key.high ? 1 : 2);
+  }
+}

@@ -1,0 +1,63 @@
+package holdfast.storage.index;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Compares the words in the full-text index with the texts of the messages. That takes about as
+/// long as indexing them, so it is done only for a small index.
+public final class SearchCheck {
+  private static final int CACHE_KIB = 4 * 1024;
+
+  private SearchCheck() {}
+
+  /// Checks the index in `file` against the database of `main`.
+  ///
+  /// @throws DiskFailedException if the index is damaged
+  public static void run(Sqlite main, Path file) {
+    if (file.toFile().length() > Sqlite.CHECKED_BYTES_MAX) {
+      return;
+    }
+    try (Sqlite words = Sqlite.open(file, CACHE_KIB)) {
+      words.run("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, message_words, instance)");
+      words.run("BEGIN");
+      long searched = words.number("SELECT id FROM searched");
+      // The sum over the terms of each message.
+      Map<Long, Integer> sums = new HashMap<>();
+      words
+          .prepare("SELECT doc, term FROM terms")
+          .visit(row -> {
+            sums.merge(row.getLong(1), String.valueOf(row.getString(2)).hashCode(), Integer::sum);
+            return true;
+          });
+      words.rollBack();
+      // Later edits are not indexed yet. Kinds 0 and 1: see MessageRows.
+      main.query(
+              """
+              SELECT id, low, high, text FROM message WHERE id <= ?1 AND text <> ''
+                AND low BETWEEN 0 AND high AND high > 0
+                AND id NOT IN (SELECT message FROM message_change WHERE id > ?1 AND kind < 2)
+              """)
+          .with(searched)
+          .visit(row -> {
+            ConversationId conversation = new ConversationId(row.getLong(2), row.getLong(3));
+            if (sumOf(conversation, row.getString(4)) != sums.getOrDefault(row.getLong(1), 0)) {
+              throw new DiskFailedException(
+                  file, "it disagrees with the message with id " + row.getLong(1));
+            }
+            return true;
+          });
+    }
+  }
+
+  private static int sumOf(ConversationId conversation, String text) {
+    return Arrays.stream(SearchTerms.documentOf(conversation, text).split(" ", -1))
+        .distinct()
+        .mapToInt(String::hashCode)
+        .sum();
+  }
+}

@@ -1,0 +1,195 @@
+package holdfast.storage.snapshot;
+
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.PreparedQuery.RowReader;
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Reads the tables of a damaged database as far as SQLite can, in a scratch copy. There the header
+/// and the schema are written anew, and the SQL indexes are removed: all of that can be derived.
+final class DamagedFile implements AutoCloseable {
+  // The database header: sqlite.org/fileformat.html, §1.3.
+  private static final byte[] FORMAT =
+      "SQLite format 3\0\020\0\2\2\0@  ".getBytes(StandardCharsets.US_ASCII);
+  private static final int PAGE_COUNT_AT = 28;
+  private static final int SCHEMA_FORMAT_AT = 44;
+  private static final int SCHEMA_FORMAT = 4;
+  private static final int UTF_8 = 1;
+
+  private final Sqlite sqlite;
+  private final Sqlite model;
+
+  /// The keys between which rows could not be read.
+  record Gap(long from, long to) {}
+
+  private DamagedFile(Sqlite sqlite, Sqlite model) {
+    this.sqlite = sqlite;
+    this.model = model;
+  }
+
+  /// Opens a copy of `source` at `scratch`, which `close` deletes.
+  ///
+  /// @param model a database with the tables that `source` should have
+  /// @throws DiskFailedException if not even the list of its tables can be read
+  static DamagedFile open(Path source, Path scratch, Sqlite model) throws IOException {
+    try {
+      DataDirectory.delete(scratch);
+      SnapshotFiles.copyDatabase(source, scratch);
+      repairHeader(scratch);
+      try (Sqlite copy = Sqlite.openDamaged(scratch)) {
+        repairSchema(copy, Schema.definitions(model));
+      }
+      return new DamagedFile(Sqlite.openDamaged(scratch), model);
+    } catch (IOException | RuntimeException e) {
+      DataDirectory.delete(scratch);
+      throw e;
+    }
+  }
+
+  private static void repairHeader(Path file) throws IOException {
+    try (RandomAccessFile header = new RandomAccessFile(file.toFile(), "rw")) {
+      header.write(FORMAT);
+      // The size is that of the file, and no page is free.
+      header.seek(PAGE_COUNT_AT);
+      header.write(new byte[3 * Integer.BYTES]);
+      header.seek(SCHEMA_FORMAT_AT);
+      header.writeInt(SCHEMA_FORMAT);
+      // The default cache size, and no auto-vacuum.
+      header.writeLong(0);
+      header.writeInt(UTF_8);
+    }
+  }
+
+  /// A table is recognized by its name or by its definition, whichever is intact.
+  private static void repairSchema(Sqlite copy, List<Schema.Definition> definitions) {
+    StringBuilder kept = new StringBuilder("''");
+    for (Schema.Definition table : definitions) {
+      if (table.isTable()) {
+        // UNIQUE would need its index.
+        copy.query(
+                "UPDATE sqlite_master SET type = 'table', name = ?1, tbl_name = ?1,"
+                    + " sql = replace(?2, ' UNIQUE', '') WHERE (name = ?1 AND tbl_name = ?1) OR sql = ?2")
+            .set(1, table.name())
+            .set(2, table.sql())
+            .update();
+        kept.append(", '").append(table.name()).append('\'');
+      }
+    }
+    copy.run(
+        "DELETE FROM sqlite_master WHERE type IS NOT 'table' OR name NOT IN (%s)".formatted(kept));
+  }
+
+  /// Whether SQLite finds the pages of a table well-formed. If not, a scan may skip rows silently.
+  boolean isSound(String table) {
+    try {
+      return sqlite
+          .query("SELECT * FROM pragma_quick_check(?)")
+          .set(1, table)
+          .first(row -> row.getString(1))
+          .equals(Optional.of("ok"));
+    } catch (DiskFailedException e) {
+      return false;
+    }
+  }
+
+  /// Passes all readable rows of a table to `visitor`, some perhaps twice. Leaves out those with a
+  /// value of the wrong type. Returns the range of keys that could not be read completely.
+  Optional<Gap> read(String table, RowReader<Boolean> visitor) {
+    return new TableScan(table, visitor).run();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      sqlite.close();
+    } finally {
+      DataDirectory.delete(sqlite.file());
+    }
+  }
+
+  /// Reads one table. Its key is the first column of the primary key, always an integer.
+  private final class TableScan {
+    private final String select;
+    private final String key;
+    private final RowReader<Boolean> visitor;
+
+    /// The key of the last row that the present query has returned.
+    private long reached;
+
+    TableScan(String table, RowReader<Boolean> visitor) {
+      this.visitor = visitor;
+      key =
+          model
+              .query("SELECT name FROM pragma_table_info(?) WHERE pk = 1")
+              .set(1, table)
+              .first(row -> row.getString(1))
+              .orElseThrow();
+      String typed =
+          model
+              .query("SELECT name, lower(type) FROM pragma_table_info(?)")
+              .set(1, table)
+              .list(row -> hasType(row.getString(1), row.getString(2)))
+              .stream()
+              .collect(Collectors.joining(" AND "));
+      select = "SELECT * FROM %s WHERE %s".formatted(table, typed);
+    }
+
+    private static String hasType(String column, String type) {
+      return "typeof(%s) IN ('%s')".formatted(column, type.equals("any") ? "text', 'blob" : type);
+    }
+
+    /// Skips each damaged page: tries keys at doubling distances until one can be read, and reads
+    /// from there in both directions.
+    Optional<Gap> run() {
+      // Without bounds, which one key out of order would end early.
+      if (scan("", Long.MIN_VALUE)) {
+        return Optional.empty();
+      }
+      long first = reached;
+      long stuck = Math.max(reached, 0);
+      long step = 1;
+      while (step > 0 && stuck <= Long.MAX_VALUE - step) {
+        long start = stuck + step;
+        boolean isEnd = scan(" AND %1$s >= %2$d ORDER BY %1$s".formatted(key, start), start);
+        long next = reached;
+        if (isEnd || next > start) {
+          boolean _ = scan(" AND %1$s < %2$d ORDER BY %1$s DESC".formatted(key, start), start);
+        }
+        if (isEnd) {
+          return Optional.of(new Gap(first, reached));
+        }
+        step = next > start ? 1 : 2 * step;
+        stuck = next > start ? next : stuck;
+      }
+      return Optional.of(new Gap(first, Long.MAX_VALUE));
+    }
+
+    /// Returns false if the scan has met damage.
+    private boolean scan(String clauses, long start) {
+      reached = start;
+      try {
+        sqlite
+            .prepare(select + clauses)
+            .visit(row -> {
+              reached = row.getLong(key);
+              return visitor.read(row);
+            });
+        return true;
+      } catch (DiskFailedException e) {
+        // A table that has lost its entry in the schema is no damage to SQLite.
+        if (e.damagedFile().isEmpty() && !e.getMessage().contains("no such table")) {
+          throw e;
+        }
+        return false;
+      }
+    }
+  }
+}

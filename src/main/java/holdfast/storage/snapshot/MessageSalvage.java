@@ -1,0 +1,282 @@
+package holdfast.storage.snapshot;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.storage.chat.FileRows;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.ByteBuffer;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The part of a `Salvage` that gives each conversation consecutive seqs again. Lost messages
+/// become deleted ones, so that replies, pins and read positions keep their meaning.
+final class MessageSalvage {
+  /// Selects rows whose id or conversation is impossible.
+  static final String INVALID_PLACE =
+      "id NOT BETWEEN 1 AND (SELECT applied_id FROM state) OR low NOT BETWEEN 0 AND high OR high < 1";
+
+  private final DamagedFile source;
+  private final Sqlite target;
+  private final List<String> losses = new ArrayList<>();
+
+  /// The last seq of each conversation, as far as the old index knows.
+  private final Map<ConversationId, Long> heads = new HashMap<>();
+
+  /// The messages `from` to `to` are missing; their ids were between `afterId` and `beforeId`.
+  private record Gap(
+      ConversationId conversation, long from, long to, long afterId, long beforeId) {}
+
+  private record Place(long low, long high, long seq) {}
+
+  MessageSalvage(DamagedFile source, Sqlite target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  /// Repairs the messages in `target`. Returns sentences that say what is missing.
+  List<String> run() {
+    int invalid =
+        target
+            .query(
+                "DELETE FROM message WHERE "
+                    + INVALID_PLACE
+                    + " OR sender < 1 OR notice NOT BETWEEN 0 AND ?")
+            .with(Message.Kind.values().length - 1)
+            .update();
+    if (invalid > 0) {
+      losses.add("invalid rows of table message, left out: " + invalid);
+    }
+    dropInvalidFiles();
+    compareWithOldIndex();
+    List<Gap> gaps = gaps();
+    // The gap that must be filled first takes the first free ids.
+    gaps.sort(Comparator.comparingLong(Gap::beforeId));
+    gaps.forEach(this::fill);
+    renumber();
+    return losses;
+  }
+
+  private void dropInvalidFiles() {
+    for (long id :
+        target.query("SELECT id FROM message WHERE files <> ''").list(row -> row.getLong(1))) {
+      try {
+        target
+            .query("SELECT files FROM message WHERE id = ?")
+            .with(id)
+            .first(row -> FileRows.decode(row.getString(1)));
+      } catch (DiskFailedException e) {
+        target.query("UPDATE message SET files = '' WHERE id = ?").with(id).update();
+        losses.add("%s: its files are lost".formatted(describe(placeOf(id).orElseThrow())));
+      }
+    }
+  }
+
+  /// Leaves out the messages that the old index has in another conversation, and only there: the
+  /// wrong bit may be in the row, and the new index would then show it to strangers.
+  private void compareWithOldIndex() {
+    Map<Long, Place> disputed = new HashMap<>();
+    source.read(
+        "message_index",
+        row -> {
+          compare(row, disputed);
+          return true;
+        });
+    if (disputed.isEmpty()) {
+      return;
+    }
+    source.read(
+        "message_index",
+        row -> {
+          placesIn(row).forEach((id, place) -> disputed.remove(id, place));
+          return true;
+        });
+    disputed.forEach((id, place) -> {
+      target.query("DELETE FROM message WHERE id = ?").with(id).update();
+      losses.add(
+          "the message with id %d is left out: its row and the index name different conversations"
+              .formatted(id));
+    });
+  }
+
+  /// An entry of the index that several rows contradict is wrong itself.
+  private void compare(ResultSet entry, Map<Long, Place> disputed) throws SQLException {
+    Map<Long, Place> contradicting = new HashMap<>();
+    Map<Long, Place> indexed = placesIn(entry);
+    indexed.forEach((id, place) ->
+        placeOf(id).filter(own -> !own.equals(place)).ifPresent(own -> contradicting.put(id, own)));
+    long low = entry.getLong("low");
+    long high = entry.getLong("high");
+    if (contradicting.size() > 1) {
+      return;
+    }
+    contradicting.values().removeIf(own -> own.low == low && own.high == high);
+    disputed.putAll(contradicting);
+    boolean isPlausible =
+        indexed.size() > 1 || indexed.keySet().stream().allMatch(id -> placeOf(id).isEmpty());
+    if (isPlausible && low >= 0 && low <= high && high > 0) {
+      heads.merge(new ConversationId(low, high), entry.getLong("last_seq"), Math::max);
+    }
+  }
+
+  /// The places of the messages in one row of the index, by id.
+  private static Map<Long, Place> placesIn(ResultSet entry) throws SQLException {
+    Map<Long, Place> places = new HashMap<>();
+    ByteBuffer ids =
+        ByteBuffer.wrap(Optional.ofNullable(entry.getBytes("ids")).orElse(new byte[0]));
+    long seq = entry.getLong("last_seq") - ids.capacity() / Long.BYTES;
+    while (ids.remaining() >= Long.BYTES) {
+      places.put(ids.getLong(), new Place(entry.getLong("low"), entry.getLong("high"), ++seq));
+    }
+    return places;
+  }
+
+  private Optional<Place> placeOf(long id) {
+    return target
+        .query("SELECT low, high, seq FROM message WHERE id = ?")
+        .with(id)
+        .first(row -> new Place(row.getLong(1), row.getLong(2), row.getLong(3)));
+  }
+
+  /// A jump of the seq is no gap if the next message takes it back.
+  private List<Gap> gaps() {
+    List<Gap> gaps =
+        target
+            .query(
+                """
+                SELECT low, high, highest + 1, seq - 1, before, id FROM (
+                  SELECT low, high, seq, id, lag(id, 1, 0) OVER talk AS before,
+                    lead(seq, 1, seq + 1) OVER talk AS next,
+                    coalesce(max(seq) OVER (talk ROWS BETWEEN 2 PRECEDING AND 1 PRECEDING), 0) AS highest
+                  FROM message WINDOW talk AS (PARTITION BY low, high ORDER BY id))
+                WHERE seq > highest + 1 AND next > seq
+                """)
+            .list(row ->
+                new Gap(
+                    new ConversationId(row.getLong(1), row.getLong(2)),
+                    row.getLong(3),
+                    row.getLong(4),
+                    row.getLong(5),
+                    row.getLong(6)));
+    Map<ConversationId, Gap> ends = new HashMap<>();
+    long endId = target.number("SELECT applied_id + 1 FROM state");
+    heads.forEach((talk, head) -> ends.put(talk, new Gap(talk, 1, head, 0, endId)));
+    target
+        .query("SELECT low, high, max(seq) + 1, max(id) FROM message GROUP BY low, high")
+        .visit(row -> {
+          ConversationId talk = new ConversationId(row.getLong(1), row.getLong(2));
+          ends.put(
+              talk,
+              new Gap(talk, row.getLong(3), heads.getOrDefault(talk, 0L), row.getLong(4), endId));
+          return true;
+        });
+    ends.values().stream().filter(end -> end.from <= end.to).forEach(gaps::add);
+    gaps.removeIf(gap -> gap.from == 1 && hasEnded(gap.conversation));
+    return gaps;
+  }
+
+  private boolean hasEnded(ConversationId conversation) {
+    return ConversationIndex.hasEnded(target, conversation.low(), conversation.high());
+  }
+
+  /// Adds deleted messages, under ids that no other row has. Their sender is no account. If there
+  /// are too few ids, the gap is a wrong seq.
+  private void fill(Gap gap) {
+    long count = gap.to - gap.from + 1;
+    if (count >= gap.beforeId - gap.afterId) {
+      return;
+    }
+    List<Long> ids = new ArrayList<>();
+    for (long id = gap.afterId + 1; id < gap.beforeId && ids.size() < count; id++) {
+      if (isFree(id)) {
+        ids.add(id);
+      }
+    }
+    if (ids.size() < count) {
+      return;
+    }
+    for (int i = 0; i < ids.size(); i++) {
+      target
+          .query(
+              """
+              INSERT INTO message(id, low, high, seq, sender, time, text, reply_to, reply_to_seq,
+                  request_id, payload_high, payload_low, deleted)
+                VALUES (?1, ?2, ?3, ?4, ?1,
+                  coalesce((SELECT time FROM message WHERE id < ?1 ORDER BY id DESC), 0),
+                  '', 0, 0, '', 0, 0, 1)
+              """)
+          .with(ids.get(i), gap.conversation.low(), gap.conversation.high(), gap.from + i)
+          .update();
+    }
+    losses.add(
+        "%s: %s lost, and shown as deleted"
+            .formatted(
+                nameOf(gap.conversation.low(), gap.conversation.high()),
+                count == 1
+                    ? "message %d is".formatted(gap.from)
+                    : "messages %d to %d are".formatted(gap.from, gap.to)));
+  }
+
+  private boolean isFree(long id) {
+    return target
+            .query(
+                "SELECT NOT EXISTS (SELECT 1 FROM message WHERE id = ?1"
+                    + " UNION ALL SELECT 1 FROM request WHERE id = ?1"
+                    + " UNION ALL SELECT 1 FROM mark WHERE id = ?1)")
+            .with(id)
+            .number()
+        != 0;
+  }
+
+  /// Numbers the messages of each conversation in the order of their ids.
+  private void renumber() {
+    Map<ConversationId, Long> lastSeqs = new HashMap<>();
+    Map<Long, Long> newSeqs = new HashMap<>();
+    Map<ConversationId, Integer> counts = new HashMap<>();
+    target
+        .query("SELECT id, low, high, seq FROM message ORDER BY id")
+        .visit(row -> {
+          ConversationId talk = new ConversationId(row.getLong(2), row.getLong(3));
+          long stored = row.getLong(4);
+          boolean followsPurged = !lastSeqs.containsKey(talk) && stored > 1 && hasEnded(talk);
+          long seq = followsPurged ? stored : lastSeqs.getOrDefault(talk, 0L) + 1;
+          lastSeqs.put(talk, seq);
+          if (seq != stored) {
+            newSeqs.put(row.getLong(1), seq);
+            counts.merge(talk, 1, Integer::sum);
+          }
+          return true;
+        });
+    newSeqs.forEach((id, seq) ->
+        target.query("UPDATE message SET seq = ? WHERE id = ?").with(seq, id).update());
+    counts.forEach((talk, count) ->
+        losses.add(
+            "%s: messages with a new number: %d"
+                .formatted(nameOf(talk.low(), talk.high()), count)));
+  }
+
+  private String describe(Place place) {
+    return "%s, message %d".formatted(nameOf(place.low, place.high), place.seq);
+  }
+
+  private String nameOf(long low, long high) {
+    return low == 0
+        ? name("SELECT name FROM room WHERE id = ?", high).orElse("#lost-" + high)
+        : "@%s with @%s".formatted(username(low), username(high));
+  }
+
+  private String username(long account) {
+    return name("SELECT username FROM account WHERE id = ?", account).orElse("lost-" + account);
+  }
+
+  private Optional<String> name(String query, long id) {
+    return target.query(query).with(id).first(row -> row.getString(1));
+  }
+}

@@ -1,0 +1,242 @@
+package holdfast.storage.snapshot;
+
+import holdfast.chat.RunningDigest;
+import holdfast.chat.model.EntryId;
+import holdfast.chat.model.Webhook;
+import holdfast.storage.index.IndexCheck;
+import holdfast.storage.index.IndexDamage;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.SpareRoom;
+import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Copies the readable rows of a damaged database into a new one, makes them consistent, and says
+/// what is missing. All derived data is built anew. The damaged file is not changed.
+public final class Salvage {
+  private static final int CACHE_KIB = 8 * 1024;
+
+  /// Statements for rows that cannot be decoded, or whose account or room is lost.
+  private static final List<Repair> REPAIRS =
+      List.of(
+          new Repair(
+              "invalid rows of table mark, left out",
+              "DELETE FROM mark WHERE " + MessageSalvage.INVALID_PLACE + " OR account < 1"),
+          new Repair(
+              "invalid rows of table message_change, left out",
+              "DELETE FROM message_change WHERE "
+                  + MessageSalvage.INVALID_PLACE
+                  + " OR kind NOT BETWEEN 0 AND 4"),
+          new Repair(
+              "rooms whose pins are lost", "UPDATE room SET pins = '' WHERE pins GLOB '*[^0-9 ]*'"),
+          new Repair(
+              "members whose role is lost",
+              "UPDATE room_member SET role = 0 WHERE role NOT BETWEEN 0 AND 2"),
+          new Repair(
+              "rooms whose name is lost, now private and named #lost-ID",
+              """
+              INSERT INTO room(id, name, topic, private, closed, members)
+                SELECT room, '#lost-' || room, '', 1, 0, count(*) FROM room_member
+                WHERE room NOT IN (SELECT id FROM room) GROUP BY room
+              """),
+          new Repair(
+              "accounts that are lost, now without a password and named lost-ID",
+              """
+              INSERT INTO account(id, username, password_hash, generation, created, last_seen)
+                SELECT account, 'lost-' || account, '%s', 0, 0, 0 FROM (
+                  SELECT account FROM room_member
+                  UNION SELECT low FROM message WHERE low > 0
+                  UNION SELECT high FROM message WHERE low > 0)
+                WHERE account NOT IN (SELECT id FROM account)
+              """
+                  .formatted(Webhook.NO_PASSWORD)),
+          new Repair(
+              "rooms whose number of members has changed",
+              """
+              UPDATE room SET members = (SELECT count(*) FROM room_member WHERE room = id)
+                WHERE closed = 0 AND members <> (SELECT count(*) FROM room_member WHERE room = id)
+              """));
+
+  private final DamagedFile source;
+  private final Sqlite target;
+  private final List<String> losses = new ArrayList<>();
+
+  private record Repair(String what, String sql) {}
+
+  private Salvage(DamagedFile source, Sqlite target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  /// Whether `file` is a database of Holdfast that a server has found damaged, or that is found
+  /// damaged now. Reads all of it.
+  public static boolean isNeeded(Path file) throws IOException {
+    if (Schema.MAIN.versionInHeader(file).isEmpty()) {
+      return false;
+    }
+    if (file.getFileName().toString().startsWith(DataDirectory.DAMAGED)
+        || new IndexDamage(file).isSuspected()) {
+      return true;
+    }
+    try (Sqlite sqlite = Sqlite.openUntouched(file, CACHE_KIB)) {
+      sqlite.checkPages();
+      Schema.MAIN.checkDefinitions(sqlite);
+      return !IndexCheck.faults(sqlite).isEmpty();
+    } catch (DiskFailedException e) {
+      return true;
+    }
+  }
+
+  /// Writes the new database `target`, which is on disk when this returns. Returns sentences that
+  /// say what it lacks; none if only derived data was damaged.
+  ///
+  /// @throws StoreException if nothing can be read, or there is no room for two copies
+  public static List<String> run(Path source, Path target) throws IOException, StoreException {
+    int version =
+        Schema.MAIN
+            .versionInHeader(source)
+            .orElseThrow(() -> StoreException.refused(source + " is no database of Holdfast"));
+    DataDirectory.delete(target);
+    List<String> losses;
+    try {
+      new SpareRoom(target.toAbsolutePath().getParent())
+          .require("saving a damaged database", 2 * Files.size(source));
+      DataDirectory.create(target);
+      losses = copy(source, target, version);
+    } catch (DiskFullException e) {
+      throw StoreException.disk(target + " cannot be written", e);
+    } catch (DiskFailedException e) {
+      throw StoreException.refused(
+          "nothing can be saved from %s: %s".formatted(source, e.getMessage()));
+    }
+    SnapshotFiles.force(target);
+    return losses;
+  }
+
+  private static List<String> copy(Path from, Path to, int version)
+      throws IOException, StoreException {
+    try (Sqlite target = Sqlite.open(to, CACHE_KIB, "synchronous=OFF")) {
+      target.run("BEGIN");
+      Schema.MAIN.createAs(target, version);
+      try (DamagedFile source =
+          DamagedFile.open(from, DataDirectory.besides(to, ".source"), target)) {
+        Salvage salvage = new Salvage(source, target);
+        salvage.copyAll();
+        target.run("COMMIT");
+        return List.copyOf(salvage.losses);
+      }
+    }
+  }
+
+  private void copyAll() {
+    SnapshotTables.ALL.forEach(this::copyTable);
+    repairState();
+    losses.addAll(new MessageSalvage(source, target).run());
+    for (Repair repair : REPAIRS) {
+      int rows = target.query(repair.sql).update();
+      if (rows > 0) {
+        losses.add("%s: %d".formatted(repair.what, rows));
+      }
+    }
+  }
+
+  private void copyTable(String table) {
+    int columns =
+        (int) target.query("SELECT count(*) FROM pragma_table_info(?)").set(1, table).number();
+    PreparedQuery insert =
+        target.prepare(
+            "INSERT OR IGNORE INTO %s VALUES (%s)"
+                .formatted(table, String.join(", ", Collections.nCopies(columns, "?"))));
+    long[] read = {0};
+    Optional<DamagedFile.Gap> gap =
+        source.read(
+            table,
+            row -> {
+              read[0]++;
+              insert(insert, row, columns);
+              return true;
+            });
+    long saved = target.number("SELECT count(*) FROM " + table);
+    if (gap.isPresent()) {
+      losses.add(
+          "table %s: saved %,d rows; some or all are missing of %s"
+              .formatted(table, saved, describe(gap.get())));
+    } else if (saved < read[0] || !source.isSound(table)) {
+      losses.add(
+          "table %s: saved %,d rows; it is damaged, so others may be missing"
+              .formatted(table, saved));
+    }
+  }
+
+  private static String describe(DamagedFile.Gap gap) {
+    if (gap.from() == Long.MIN_VALUE) {
+      return gap.to() == Long.MAX_VALUE ? "the others" : "those before id " + gap.to();
+    }
+    return gap.to() == Long.MAX_VALUE
+        ? "those after id " + gap.from()
+        : "those between the ids %d and %d".formatted(gap.from(), gap.to());
+  }
+
+  private static void insert(PreparedQuery insert, ResultSet row, int columns) throws SQLException {
+    for (int i = 1; i <= columns; i++) {
+      switch (row.getObject(i)) {
+        case Number number -> insert.set(i, number.longValue());
+        case String text -> insert.set(i, text);
+        case byte[] blob -> insert.set(i, blob);
+        // The driver returns an empty blob as null.
+        case null, default -> insert.set(i, new byte[0]);
+      }
+    }
+    insert.update();
+  }
+
+  /// Derives the position of the last command from the rows if it is lost or contradicts itself.
+  private void repairState() {
+    boolean isValid =
+        target
+            .query("SELECT applied_index, applied_id, applied_term FROM state")
+            .first(row ->
+                row.getLong(1) == EntryId.indexOf(row.getLong(2))
+                    && EntryId.timelineOf(row.getLong(2)) == EntryId.timelineOfTerm(row.getLong(3)))
+            .orElse(false);
+    if (isValid) {
+      return;
+    }
+    long id =
+        target.number(
+            Stream.concat(SnapshotTables.APPENDED.stream(), Stream.of("message", "account", "room"))
+                .map(table -> "SELECT max(id) AS id FROM " + table)
+                .collect(Collectors.joining(" UNION ALL ", "SELECT max(id) FROM (", ")")));
+    target
+        .query(
+            """
+            INSERT INTO state(one, applied_id, applied_index, applied_term, running_digest, time,
+                cluster_id, key_salt)
+              SELECT 1, ?1, ?2, ?3, zeroblob(?4), coalesce(max(time), 0), 'unknown',
+                lower(hex(randomblob(16)))
+              FROM (SELECT time FROM message UNION ALL SELECT time FROM request) WHERE true
+              ON CONFLICT DO UPDATE SET applied_id = ?1, applied_index = ?2, applied_term = ?3
+            """)
+        .with(
+            id,
+            EntryId.indexOf(id),
+            EntryId.timelineOf(id) << EntryId.TERM_BITS | 1,
+            RunningDigest.BYTES)
+        .update();
+    losses.add("table state: the position in the log is lost, and taken from the newest row");
+  }
+}

@@ -1,0 +1,215 @@
+package holdfast.protocol;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.operate.NewCluster;
+import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.snapshot.StateFile;
+import holdfast.util.Cases;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/// Flips one bit in a file of a stopped server, and starts it. The seed chooses the kind of file,
+/// the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds. Times and keys
+/// differ from run to run, so a failure also names the byte and shows those around it.
+@Execution(ExecutionMode.CONCURRENT)
+final class BitFlipTest {
+  private static final int FROM = Integer.getInteger("flips.from", 0);
+  private static final int COUNT = Integer.getInteger("flips.count", Cases.of(8));
+
+  /// The prefix of the path of each kind of file. Most can go wrong in the database.
+  private static final List<String> KINDS =
+      List.of(
+          "holdfast.db",
+          "log/",
+          "search.db",
+          "files/",
+          "holdfast.db",
+          "log/",
+          "holdfast.db",
+          "holdfast.db");
+
+  /// A bit is chosen among the words of this size that are not zero: most of a file is unused.
+  private static final int WORD_BYTES = 8;
+
+  private static final Duration HEALING_MAX = Duration.ofMinutes(3);
+  private static final Duration HEALING_POLL = Duration.ofMillis(500);
+
+  private interface Trial {
+    void run(FlippedCluster cluster, Flip flip) throws Exception;
+  }
+
+  /// One bit in the directory of server `victim`.
+  private record Flip(int victim, String kind, Path file, int offset, int bit, String around) {
+    static Flip draw(FlippedCluster cluster, int seed) throws IOException {
+      RandomGenerator random = new SplittableRandom(seed);
+      int victim = 1 + random.nextInt(cluster.size());
+      String kind = KINDS.get(seed % KINDS.size());
+      Path directory = cluster.directory(victim);
+      List<Path> files = new ArrayList<>();
+      for (Path file : FlippedCluster.filesIn(directory)) {
+        if (directory.relativize(file).toString().startsWith(kind)
+            && usedOffsets(file).length > 0) {
+          files.add(file);
+        }
+      }
+      // The newest log file matters most.
+      Path file = random.nextBoolean() ? files.getLast() : files.get(random.nextInt(files.size()));
+      int[] used = usedOffsets(file);
+      int offset = used[random.nextInt(used.length)];
+      byte[] bytes = Files.readAllBytes(file);
+      int from = Math.max(0, offset - 2 * WORD_BYTES);
+      String around =
+          new String(
+              bytes,
+              from,
+              Math.min(4 * WORD_BYTES, bytes.length - from),
+              StandardCharsets.ISO_8859_1);
+      return new Flip(
+          victim, kind, file, offset, random.nextInt(Byte.SIZE), around.replaceAll("[^ -~]", "."));
+    }
+
+    private static int[] usedOffsets(Path file) throws IOException {
+      byte[] bytes = Files.readAllBytes(file);
+      return IntStream.range(0, bytes.length / WORD_BYTES)
+          .map(word -> word * WORD_BYTES)
+          .filter(at -> IntStream.range(at, at + WORD_BYTES).anyMatch(i -> bytes[i] != 0))
+          .flatMap(at -> IntStream.range(at, at + WORD_BYTES))
+          .toArray();
+    }
+
+    void apply() throws IOException {
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[offset] ^= (byte) (1 << bit);
+      Files.write(file, bytes);
+    }
+  }
+
+  @TestFactory
+  Stream<DynamicTest> oneOfThreeHealsOrSaysWhatToDoWhileWritesGoOn(@TempDir Path folder)
+      throws Exception {
+    return trials(FlippedCluster.prepare(folder, 3), BitFlipTest::oneOfThree);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> aSingleServerDestroysNothingReadable(@TempDir Path folder) throws Exception {
+    return trials(FlippedCluster.prepare(folder, 1), BitFlipTest::alone);
+  }
+
+  private static Stream<DynamicTest> trials(FlippedCluster cluster, Trial trial) {
+    return IntStream.range(FROM, FROM + COUNT)
+        .mapToObj(seed ->
+            DynamicTest.dynamicTest(config ->
+                config
+                    .displayName("seed " + seed)
+                    .executionMode(ExecutionMode.SAME_THREAD)
+                    .executable(() -> run(cluster, trial, seed))));
+  }
+
+  private static void run(FlippedCluster cluster, Trial trial, int seed) throws Exception {
+    cluster.reset();
+    Flip flip = Flip.draw(cluster, seed);
+    // A failure of a server's vital thread ends this process, so the seed comes first.
+    System.out.println("bit flip, seed %d of %d servers: %s".formatted(seed, cluster.size(), flip));
+    flip.apply();
+    try {
+      cluster.startAll();
+      trial.run(cluster, flip);
+    } catch (Exception | AssertionError e) {
+      throw new AssertionError("seed %d: %s".formatted(seed, flip), e);
+    } finally {
+      cluster.stopAll();
+    }
+  }
+
+  private static void oneOfThree(FlippedCluster cluster, Flip flip) throws Exception {
+    int other = flip.victim() % 3 + 1;
+    cluster.textsAt(flip.victim());
+    await("a write").atMost(HEALING_MAX).until(() -> cluster.writeEverywhere(other));
+    await("the repair")
+        .atMost(HEALING_MAX)
+        .pollInterval(HEALING_POLL)
+        .until(() -> cluster.refusal(flip.victim()).isPresent() || isHealed(cluster, flip, other));
+    for (int number = 1; number <= 3; number++) {
+      if (number != flip.victim()) {
+        int sound = number;
+        await("all messages").until(() -> cluster.textsAt(sound).containsAll(cluster.texts()));
+        assertEquals(Optional.empty(), cluster.refusal(sound));
+      }
+    }
+    cluster
+        .refusal(flip.victim())
+        .ifPresent(sentence ->
+            assertTrue(sentence.matches(".*(replace|move it away|start the version).*"), sentence));
+  }
+
+  /// A damaged old log file is only reported: nobody needs it.
+  private static boolean isHealed(FlippedCluster cluster, Flip flip, int other) throws Exception {
+    return cluster.textsAt(flip.victim()).containsAll(cluster.texts())
+        && cluster.deliversFiles(flip.victim())
+        && cluster.isCheckedEqual(flip.victim(), other, flip.kind().equals("log/"))
+        && cluster.findsAll(flip.victim());
+  }
+
+  private static void alone(FlippedCluster cluster, Flip flip) throws Exception {
+    List<byte[]> files = new ArrayList<>();
+    for (Path file : FlippedCluster.filesIn(cluster.directory(1).resolve("files"))) {
+      files.add(Files.readAllBytes(file));
+    }
+    assertEquals(FlippedCluster.FILES, files.size());
+    await("the start").until(() -> cluster.refusal(1).isPresent() || cluster.isServing(1));
+    cluster.textsAt(1);
+    cluster.writeEverywhere(1);
+    List<String> losses = List.of();
+    if (cluster.warning(1).contains("restore") || cluster.refusal(1).isPresent()) {
+      losses = restore(cluster);
+    }
+    Set<String> missing = new TreeSet<>(cluster.texts());
+    missing.removeAll(cluster.textsAt(1));
+    // Rows have no checksum: the bit may be in a text, or in what says that it is deleted.
+    assertTrue(missing.size() <= 1 || !losses.isEmpty(), () -> "silently missing: " + missing);
+    assertTrue(flip.kind().equals("holdfast.db") || missing.isEmpty(), () -> "missing: " + missing);
+    cluster.stopAll();
+    missing.removeIf(text -> cluster.isOnDisk(text.getBytes(StandardCharsets.UTF_8)));
+    assertTrue(missing.size() <= 1, () -> "destroyed: " + missing);
+    assertTrue(files.stream().allMatch(cluster::isOnDisk), "a file is destroyed");
+  }
+
+  /// Does what the server has advised. Returns what the operator is told to be missing.
+  private static List<String> restore(FlippedCluster cluster) throws Exception {
+    cluster.stopAll();
+    Path database =
+        FlippedCluster.filesIn(cluster.directory(1)).stream()
+            .filter(file -> file.getFileName().toString().matches("damaged-.*db"))
+            .findFirst()
+            .orElse(cluster.directory(1).resolve("holdfast.db"));
+    Path saved = cluster.directory(1).resolveSibling("saved.db");
+    List<String> losses = Salvage.run(database, saved);
+    NewCluster.here(cluster.config()).begin(_ -> StateFile.verified(saved), Instant.now());
+    cluster.startAll();
+    await("the start").until(() -> cluster.isServing(1));
+    assertFalse(cluster.warning(1).contains("damaged"), "the restored database is sound");
+    return losses;
+  }
+}

@@ -1,0 +1,401 @@
+package holdfast.protocol;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import holdfast.api.EventCursor;
+import holdfast.config.ServerConfig;
+import holdfast.node.repair.Scrubber;
+import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
+import holdfast.server.Server;
+import holdfast.server.StartException;
+import holdfast.storage.ChatDump;
+import holdfast.storage.sqlite.DataDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// The servers of `BitFlipTest`: a small chat whose log is compacted, put back before each seed. A
+/// server that asks for a restart gets it, as from the `server` command. Questions to a server that
+/// cannot answer now have an empty or negative result.
+final class FlippedCluster {
+  static final int FILES = 2;
+
+  private static final int ROUNDS = 25;
+  private static final Scrubber.Settings SCRUB =
+      new Scrubber.Settings(Duration.ZERO, Duration.ofSeconds(6), 0);
+
+  private final TestServers servers;
+  private final Path original;
+  private final List<Person> people = new ArrayList<>();
+  private final List<Talk> talks = new ArrayList<>();
+  private final Set<String> texts = new TreeSet<>();
+  private final Map<String, byte[]> files = new HashMap<>();
+  private final Map<Integer, FutureTask<Integer>> exits = new HashMap<>();
+  private final Map<Integer, String> refusals = new HashMap<>();
+  private String clusterId = "";
+
+  /// A conversation of two people. All its texts have `secret`, which no bit turns into another.
+  private record Talk(Optional<String> room, Person one, Person other, String secret) {
+    boolean has(Person person) {
+      return one.equals(person) || other.equals(person);
+    }
+
+    String nameFor(Person person) {
+      return room.orElse("@" + (person.equals(one) ? other : one).name());
+    }
+  }
+
+  private FlippedCluster(TestServers servers, Path original) {
+    this.servers = servers;
+    this.original = original;
+  }
+
+  /// Fills `size` servers, and stops them.
+  static FlippedCluster prepare(Path folder, int size) throws Exception {
+    try (TestServers servers =
+        TestServers.startWithScrub(
+            folder, size, SCRUB, "log.keep=1MiB", "web.address=127.0.0.1:0")) {
+      FlippedCluster cluster = new FlippedCluster(servers, folder.resolve("original"));
+      cluster.fill();
+      for (int number = 1; number <= size; number++) {
+        int each = number;
+        await()
+            .until(() ->
+                cluster.textsAt(each).containsAll(cluster.texts) && cluster.deliversFiles(each));
+      }
+      servers.endAll();
+      try (ChatDump dump = ChatDump.open(cluster.directory(1).resolve(DataDirectory.MAIN))) {
+        cluster.clusterId = dump.summary().clusterId();
+      }
+      copy(servers.config().dataDir(), cluster.original);
+      return cluster;
+    }
+  }
+
+  private void fill() throws Exception {
+    for (String name : List.of("ann", "bob", "eve")) {
+      people.add(servers.person(name));
+    }
+    Person ann = people.get(0);
+    talks.add(new Talk(Optional.of("#town"), ann, people.get(1), "apricot"));
+    talks.add(new Talk(Optional.of("#den"), ann, people.get(2), "blueberry"));
+    talks.add(new Talk(Optional.empty(), ann, people.get(1), "cucumber"));
+    talks.add(new Talk(Optional.empty(), ann, people.get(2), "dandelion"));
+    try (RawClient client = servers.as(ann, 1)) {
+      outrunLog(client, "@" + ann.name());
+      for (Talk talk : talks.subList(0, 2)) {
+        client.ok("CREATE_ROOM", "{'room':'%s'}".formatted(talk.nameFor(ann)));
+        try (RawClient other = servers.as(talk.other, 1)) {
+          other.ok("JOIN_ROOM", "{'room':'%s'}".formatted(talk.nameFor(ann)));
+        }
+      }
+      for (int round = 0; round < ROUNDS; round++) {
+        for (Talk talk : talks) {
+          String text = "word %s %d @%s".formatted(talk.secret, round, talk.other.name());
+          client.ok("SEND", "{'to':'%s','text':'%s'}".formatted(talk.nameFor(ann), text));
+          texts.add(text);
+        }
+        client.forgetEvents();
+      }
+      for (Talk talk : talks.subList(0, FILES)) {
+        byte[] content = FileClient.picture(3_000 + files.size());
+        files.put(FileClient.send(client, talk.nameFor(ann), content), content);
+        client.ok("PIN", "{'room':'%s','seq':2}".formatted(talk.nameFor(ann)));
+      }
+    }
+    for (Talk talk : talks) {
+      try (RawClient client = servers.as(talk.other, 1)) {
+        String message = "'conversation':'%s','seq':3".formatted(talk.nameFor(talk.other));
+        client.ok("SAVE", "{%s}".formatted(message));
+        client.ok("REACT", "{%s,'emoji':'+'}".formatted(message));
+        client.ok("MARK_READ", "{%s}".formatted(message));
+      }
+    }
+  }
+
+  /// Edits fill the log, but not the database.
+  private void outrunLog(RawClient client, String notes) throws IOException {
+    client.ok("SEND", "{'to':'%s','text':'draft'}".formatted(notes));
+    String edit = "{'conversation':'%s','seq':1,'text':'%s'}";
+    for (int number = 1; number <= size(); number++) {
+      while (Files.exists(directory(number).resolve("log/0000000001"))) {
+        client.ok("EDIT", edit.formatted(notes, "\ud83d\ude00".repeat(8_000)));
+        client.forgetEvents();
+      }
+    }
+    client.ok("EDIT", edit.formatted(notes, "final"));
+  }
+
+  int size() {
+    return servers.size();
+  }
+
+  ServerConfig config() {
+    return servers.config();
+  }
+
+  Path directory(int number) {
+    return config().directory(new ServerId(number));
+  }
+
+  /// The texts of all acknowledged messages.
+  Set<String> texts() {
+    return texts;
+  }
+
+  // ---- the disks
+
+  /// Puts the undamaged directories back.
+  void reset() throws IOException {
+    DataDirectory.deleteFolder(config().dataDir());
+    copy(original, config().dataDir());
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path path : all.toList()) {
+        Files.copy(path, to.resolve(from.relativize(path)));
+      }
+    }
+  }
+
+  static List<Path> filesIn(Path folder) throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  /// Whether a file of a stopped server, other than its log, has these bytes.
+  boolean isOnDisk(byte[] content) {
+    String sought = new String(content, StandardCharsets.ISO_8859_1);
+    try {
+      for (Path file : filesIn(config().dataDir())) {
+        if (!file.getParent().endsWith(DataDirectory.LOG)
+            && Files.readString(file, StandardCharsets.ISO_8859_1).contains(sought)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  // ---- the processes
+
+  void startAll() {
+    refusals.clear();
+    for (int number = 1; number <= size(); number++) {
+      start(number);
+    }
+  }
+
+  private void start(int number) {
+    try {
+      servers.restart(number);
+      exits.put(number, new FutureTask<>(servers.server(number)::awaitExit));
+      Thread.startVirtualThread(exits.get(number));
+    } catch (StartException e) {
+      if (e.exitCode() == Server.RESTART) {
+        start(number);
+      } else {
+        refusals.put(number, e.getMessage());
+      }
+    }
+  }
+
+  private void supervise() {
+    for (int number : List.copyOf(exits.keySet())) {
+      if (exits.get(number).isDone()) {
+        int status = exits.remove(number).resultNow();
+        servers.server(number).close();
+        if (status == Server.RESTART) {
+          start(number);
+        } else {
+          refusals.put(number, "it has stopped with status " + status);
+        }
+      }
+    }
+  }
+
+  void stopAll() {
+    exits.clear();
+    servers.endAll();
+  }
+
+  /// Why a server has refused to start or to go on.
+  Optional<String> refusal(int number) {
+    supervise();
+    return Optional.ofNullable(refusals.get(number));
+  }
+
+  boolean isServing(int number) {
+    return refusal(number).isEmpty() && servers.server(number).isServing();
+  }
+
+  // ---- questions
+
+  /// Empty if the server is down, or answers with an error where an OK is needed.
+  private <T> Optional<T> attempt(Callable<T> question) {
+    supervise();
+    try {
+      return Optional.of(question.call());
+    } catch (Exception | AssertionError e) {
+      return Optional.empty();
+    }
+  }
+
+  private RawClient signIn(Person person, int number) throws IOException {
+    RawClient client = servers.client(number);
+    try {
+      if (!isOk(client.ask("LOGIN", "{'token':'%s'}".formatted(person.token())))) {
+        RawClient.okPayload(client.ask("LOGIN", TestServers.credentials(person.name())));
+      }
+      return client;
+    } catch (IOException | AssertionError e) {
+      client.close();
+      throw e;
+    }
+  }
+
+  private static boolean isOk(JsonNode reply) {
+    return reply.path("type").asString().equals("OK");
+  }
+
+  /// The texts that anybody finds in the history of a conversation. Everybody also tries all other
+  /// ways to read; this fails if one of them shows a message of others.
+  Set<String> textsAt(int number) {
+    Set<String> found = new TreeSet<>();
+    for (Person person : people) {
+      List<JsonNode> seen = new ArrayList<>();
+      Optional<Boolean> _ = attempt(() -> found.addAll(readAll(person, number, seen)));
+      String all = seen.toString();
+      for (Talk talk : talks) {
+        assertFalse(
+            !talk.has(person) && all.contains(talk.secret), () -> person.name() + " sees " + all);
+      }
+    }
+    return found;
+  }
+
+  private List<String> readAll(Person person, int number, List<JsonNode> seen) throws IOException {
+    try (RawClient client = signIn(person, number)) {
+      List<String> history = new ArrayList<>();
+      for (Talk talk : talks) {
+        String name = talk.nameFor(person);
+        seen.add(client.ask("HISTORY", "{'conversation':'%s','limit':100}".formatted(name)));
+        history.addAll(seen.getLast().findValuesAsString("text"));
+        if (talk.room.isPresent()) {
+          seen.add(client.ask("PINS", "{'room':'%s'}".formatted(name)));
+        }
+      }
+      seen.add(client.ask("CONVERSATIONS", "{}"));
+      seen.add(client.ask("SAVED", "{}"));
+      seen.add(client.ask("SEARCH", "{'query':'word','limit':100}"));
+      if (!clusterId.isEmpty()) {
+        client.send("SYNC", "{'cursor':'%s'}".formatted(EventCursor.text(clusterId, 1, 0)));
+        do {
+          seen.add(client.next());
+        } while (!seen.getLast().has("id"));
+      }
+      return history;
+    }
+  }
+
+  /// Whether a message to each conversation is acknowledged.
+  boolean writeEverywhere(int number) {
+    return attempt(
+            () -> {
+              try (RawClient client = signIn(people.getFirst(), number)) {
+                for (Talk talk : talks) {
+                  String to = talk.nameFor(people.getFirst());
+                  client.ok("SEND", "{'to':'%s','text':'new %s'}".formatted(to, talk.secret));
+                }
+                return true;
+              }
+            })
+        .isPresent();
+  }
+
+  /// Whether searches find every message.
+  boolean findsAll(int number) {
+    Set<String> found = new TreeSet<>();
+    Optional<Boolean> _ =
+        attempt(() -> {
+          try (RawClient client = signIn(people.getFirst(), number)) {
+            for (Talk talk : talks) {
+              String query = "{'query':'word %s','limit':50}".formatted(talk.secret);
+              found.addAll(client.ok("SEARCH", query).findValuesAsString("text"));
+            }
+            return true;
+          }
+        });
+    return found.containsAll(texts);
+  }
+
+  /// Whether all files are delivered. Fails if one has other bytes.
+  boolean deliversFiles(int number) {
+    boolean hasAll = true;
+    for (Map.Entry<String, byte[]> file : files.entrySet()) {
+      Optional<byte[]> delivered = attempt(() -> download(number, file.getKey()));
+      delivered.ifPresent(bytes -> assertEquals(-1, Arrays.mismatch(file.getValue(), bytes)));
+      hasAll &= delivered.isPresent();
+    }
+    return hasAll;
+  }
+
+  private byte[] download(int number, String id) throws IOException {
+    try (RawClient client = signIn(people.getFirst(), number)) {
+      String address = servers.server(number).web().orElseThrow() + FileClient.link(client, id);
+      try (InputStream in = URI.create(address).toURL().openStream()) {
+        return in.readAllBytes();
+      }
+    }
+  }
+
+  /// Whether CHECK finds the same rows on two servers, and no fault on the first.
+  boolean isCheckedEqual(int number, int other, boolean ignoresFaults) {
+    return attempt(
+            () -> {
+              try (RawClient first = servers.operator(number);
+                  RawClient second = servers.operator(other)) {
+                JsonNode checked = first.ok("CHECK", "{}");
+                JsonNode compared =
+                    second.ok("CHECK", "{'log_index':%s}".formatted(checked.path("log_index")));
+                return (ignoresFaults || checked.path("faults").isEmpty())
+                    && checked.path("tables").equals(compared.path("tables"));
+              }
+            })
+        .orElse(false);
+  }
+
+  String warning(int number) {
+    return attempt(
+            () -> {
+              try (RawClient operator = servers.operator(number)) {
+                return operator.ok("STATUS", "{}").path("warning").asString("");
+              }
+            })
+        .orElse("");
+  }
+}
