@@ -1,0 +1,80 @@
+package holdfast.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.api.PayloadDigest;
+import holdfast.chat.ChatMachine;
+import holdfast.chat.Command;
+import holdfast.chat.MemoryChatState;
+import holdfast.chat.RunningDigest;
+import holdfast.chat.model.ChatLimits;
+import holdfast.chat.model.EntryId;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.Membership;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Digests that version 1.0.0 has computed. Servers of different versions compare them, so they
+/// must never change. Each line of a file is a digest and its input.
+final class GoldenDigestsTest {
+  private record Golden(String digest, String json) {
+    byte[] bytes() {
+      return json.getBytes(UTF_8);
+    }
+  }
+
+  private static List<Golden> read(String file) throws IOException {
+    try (InputStream golden = GoldenDigestsTest.class.getResourceAsStream(file)) {
+      return new String(golden.readAllBytes(), UTF_8)
+          .lines()
+          .map(line -> line.split(" ", 2))
+          .map(parts -> new Golden(parts[0], parts[1]))
+          .toList();
+    }
+  }
+
+  /// If this fails after a field was added to a request, the field lacks `@Since`.
+  @Test
+  void aRequestHasTheDigestThatReleasedVersionsGiveIt() throws Exception {
+    for (Golden request : read("golden-request-digests.txt")) {
+      byte[] digest = PayloadDigest.of(ClientCodec.parse(request.bytes()).request()).toBytes();
+      assertEquals(request.digest(), HexFormat.of().formatHex(digest), request.json());
+    }
+  }
+
+  @Test
+  void aLogHasTheRunningDigestsThatReleasedVersionsGiveIt() throws Exception {
+    ChatMachine machine = new ChatMachine(new MemoryChatState(), ChatLimits.defaults());
+    RunningDigest digest = new RunningDigest();
+    long index = 0;
+    for (Golden entry : read("golden-log.txt")) {
+      index++;
+      Command command = CommandCodec.decode(entry.bytes());
+      digest.add(index, entry.bytes(), machine.apply(EntryId.of(1, index), command).outcome());
+      assertEquals(entry.digest(), HexFormat.of().formatHex(digest.value(), 0, 8), entry.json());
+    }
+  }
+
+  /// The running digest covers a command's bytes.
+  @Test
+  void everyCommandOfThatLogIsWrittenAgainAsItWas() throws Exception {
+    CommandCodec codec = new CommandCodec();
+    for (Golden entry : read("golden-log.txt")) {
+      Optional<Membership> members = codec.membershipOf(new LogEntry(1, 1, entry.bytes()));
+      byte[] again =
+          switch (CommandCodec.decode(entry.bytes())) {
+            case Command.Write write -> codec.commandOf(write);
+            case Command.Found f -> CommandCodec.founding(f.time(), f.clusterId(), f.tokenKey(), members.orElseThrow().members(), f.commandVersion());
+            case Command.Members m -> CommandCodec.members(m.time(), members.orElseThrow(), m.outside(), m.commandVersion());
+            case Command.Seen seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
+            case Command other -> CommandCodec.body(other);
+          };
+      assertEquals(entry.json(), new String(again, UTF_8));
+    }
+  }
+}
