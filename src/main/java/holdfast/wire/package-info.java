@@ -1,6 +1,6 @@
 /// The JSON of the protocol: requests, replies and events of the client port, whose records are in
 /// `api`; and commands as the log holds them.
 ///
-/// Start with [ClientCodec]; docs/PROTOCOL.md describes every frame. Imports `chat` and
-/// `replication` for their values only.
+/// Start with [ClientCodec]; docs/PROTOCOL.md describes every frame. [Json] configures
+/// jackson-databind. Imports `chat` and `replication` for their values only.
 package holdfast.wire;

@@ -22,7 +22,11 @@ public final class PayloadDigestTest {
 
   /// The request with fields that were added later.
   public interface New {
-    record Post(String text, List<Part> parts, @Since(2) Optional<String> thread, @Since(2) @As(absent = "") String tag) {}
+    record Post(
+        String text,
+        List<Part> parts,
+        @Since(2) Optional<String> thread,
+        @Since(2) @As(absent = "") String tag) {}
 
     record Part(String name, @Since(2) Optional<String> alt) {}
   }
