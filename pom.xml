@@ -43,6 +43,7 @@
     <archunit.version>1.5.0</archunit.version>
     <diffutils.version>4.18</diffutils.version>
     <typescript.version>6.0.3</typescript.version>
+    <prettier.version>3.9.6</prettier.version>
     <format.version>2.0.0</format.version>
     <playwright.version>1.64.0</playwright.version>
     <axe.version>4.11.0</axe.version>
@@ -197,6 +198,12 @@
       <groupId>org.webjars.npm</groupId>
       <artifactId>typescript</artifactId>
       <version>${typescript.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>prettier</artifactId>
+      <version>${prettier.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

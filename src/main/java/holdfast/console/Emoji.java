@@ -1,20 +1,24 @@
 package holdfast.console;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Replaces emoji names like `:tada:`.
 public final class Emoji {
   /// Matches a name only between white space: `root:x:0:0` contains none.
   private static final Pattern NAME =
       Pattern.compile("(?<!\\S):([a-z0-9_+-]+):(?!\\S)", Pattern.UNICODE_CHARACTER_CLASS);
+
+  /// Groups of `[emoji, name]` pairs, shared with the page. For a name in both groups the console
+  /// takes the later one, which has no variation selector.
+  private static final String FILE = "/holdfast/web/ui/emoji.json";
 
   private static final Map<String, String> ALL = read();
 
@@ -34,11 +38,10 @@ public final class Emoji {
 
   private static Map<String, String> read() {
     Map<String, String> emoji = new TreeMap<>();
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(
-                Emoji.class.getResourceAsStream("emoji.txt"), StandardCharsets.UTF_8))) {
-      lines.lines().map(line -> line.split(" ", 2)).forEach(parts -> emoji.put(parts[1], parts[0]));
+    try (InputStream file = Emoji.class.getResourceAsStream(FILE)) {
+      for (JsonNode group : JsonMapper.shared().readTree(file)) {
+        group.forEach(pair -> emoji.put(pair.get(1).asString(), pair.get(0).asString()));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -6,19 +6,18 @@ import holdfast.api.service.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
-/// What people read when a request fails. The sentences stand in the page's `errors.js`, whose
-/// function `sentence` does the same.
+/// What people read when a request fails. The sentences are in `errors.json`, which the page loads,
+/// too; its `errors.js` explains their placeholders and fills them in by the same rules.
 public final class ErrorSentences {
-  private static final String FILE = "/holdfast/web/core/errors.js";
-  private static final Pattern LINE = Pattern.compile("(?m)^  ([A-Z_]+): '(.+)',$");
+  private static final String FILE = "/holdfast/web/core/errors.json";
   private static final Pattern FIELD = Pattern.compile("`([a-z][a-z_]*)`");
   private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\|(.+)}");
   private static final Pattern PROTOCOL_WORD =
@@ -32,11 +31,7 @@ public final class ErrorSentences {
 
   private static Map<String, String> read() {
     try (InputStream file = ErrorSentences.class.getResourceAsStream(FILE)) {
-      Map<String, String> sentences = new HashMap<>();
-      LINE.matcher(new String(file.readAllBytes(), StandardCharsets.UTF_8))
-          .results()
-          .forEach(line -> sentences.put(line.group(1), line.group(2)));
-      return sentences;
+      return JsonMapper.shared().readValue(file, new TypeReference<Map<String, String>>() {});
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -43,11 +43,15 @@ async function update() {
       addTold(model, id, reply.elections, 0);
     }
     const newest = state.writes.sort(([left], [right]) => left - right);
-    writes = [...writes.filter(([time]) => time <= since && time > state.now - HISTORY_MS), ...newest.filter(([time]) => time > since)];
+    writes = [
+      ...writes.filter(([time]) => time <= since && time > state.now - HISTORY_MS),
+      ...newest.filter(([time]) => time > since),
+    ];
     record(model, state.now);
     failure = '';
   } catch (error) {
-    failure = error instanceof TypeError ? 'The demonstration has ended. Start it again in the terminal.' : error.message;
+    failure =
+      error instanceof TypeError ? 'The demonstration has ended. Start it again in the terminal.' : error.message;
   }
   draw();
   setTimeout(update, ASK_MS);
@@ -89,7 +93,10 @@ function acknowledgedRates(from, to, count) {
 }
 
 function Counter() {
-  const recent = writes.filter(([time]) => time > state.now - RECENT_MS).map(([, took]) => took).sort((left, right) => left - right);
+  const recent = writes
+    .filter(([time]) => time > state.now - RECENT_MS)
+    .map(([, took]) => took)
+    .sort((left, right) => left - right);
   return html`
     <section class="counter" aria-label="Messages">
       <p><b class="number">${state.acknowledged.toLocaleString('en')}</b> acknowledged</p>
@@ -102,7 +109,7 @@ function Counter() {
 function Lesson({ terms, now }) {
   const view = bestView(model, now);
   const last = moment(terms, state.actions);
-  const chat = view?.status.servers.find((row) => row.web && state.conditions[row.server_id] === 'RUNNING')?.web;
+  const chat = view?.status.servers.find(row => row.web && state.conditions[row.server_id] === 'RUNNING')?.web;
   const step = nextStep({
     conditions: state.conditions,
     actions: state.actions,
@@ -124,7 +131,11 @@ function Lesson({ terms, now }) {
 
 function Buttons({ id }) {
   const condition = state.conditions[id];
-  const button = (action, text, kind = '') => html`
+  const button = (
+    action,
+    text,
+    kind = '',
+  ) => html`
     <button type="button" class=${`button ${kind}`} aria-label=${`${text} server ${id}`} onClick=${() => act(id, action)}>${text}</button>`;
   return html`
     <span class="buttons">
@@ -138,7 +149,9 @@ function TimesOrReplay({ terms, ids }) {
   if (replay > 0) {
     return html`<${Replay} key=${replay} model=${model} terms=${terms} ids=${ids} actions=${state.actions} writes=${writes} onEnd=${endReplay} />`;
   }
-  const action = moment(terms, state.actions) && html`<button type="button" class="button" onClick=${startReplay}>Slow motion</button>`;
+  const action =
+    moment(terms, state.actions) &&
+    html`<button type="button" class="button" onClick=${startReplay}>Slow motion</button>`;
   return html`<${Times} model=${model} now=${state.now} terms=${terms} ids=${ids} start=${60_000} rates=${acknowledgedRates} action=${action} />`;
 }
 
@@ -146,12 +159,15 @@ function draw() {
   const now = state?.now;
   const extra = state && {
     header: html`<div class="demo-top"><${Lesson} terms=${presentTerms(model, now)} now=${now} /><${Counter} /></div>`,
-    actions: (id) => html`<${Buttons} id=${id} />`,
+    actions: id => html`<${Buttons} id=${id} />`,
     timeline: (terms, ids) => html`<${TimesOrReplay} terms=${terms} ids=${ids} />`,
   };
-  render(html`
+  render(
+    html`
     ${failure && html`<p class="failure notice bad" role="alert">${failure}</p>`}
-    ${state && html`<${ClusterView} model=${model} now=${now} extra=${extra} />`}`, document.getElementById('app'));
+    ${state && html`<${ClusterView} model=${model} now=${now} extra=${extra} />`}`,
+    document.getElementById('app'),
+  );
 }
 
 update();

@@ -31,12 +31,23 @@ export function steps({ gap }, terms, actions, writes) {
   const before = terms[terms.indexOf(next) - 1];
   const cause = causeOf(gap, actions);
   const times = writes.map(([time]) => time).sort((left, right) => left - right);
-  const first = times.find((time) => time >= gap.to);
-  const last = times.findLast((time) => time < gap.to);
+  const first = times.find(time => time >= gap.to);
+  const last = times.findLast(time => time < gap.to);
   return [
     cause && { time: cause.time, text: `Server ${cause.server} ${ACTIONS[cause.action]}.` },
-    { time: Math.max(gap.from, cause?.time ?? 0), text: `The others hear nothing more from server ${before.primary}, and cannot write without a primary.` },
-    { time: gap.to, text: `Server ${next.primary} is the new primary, in term ${termText(next.term)}${next.votes.length > 0 ? `: it has the votes of ${list(next.votes)}` : ''}.` },
-    first && { time: first, text: `A message is acknowledged again${last ? `, ${span(first - last)} after the last one` : ''}. Those that waited are not lost.` },
-  ].filter(Boolean).sort((left, right) => left.time - right.time);
+    {
+      time: Math.max(gap.from, cause?.time ?? 0),
+      text: `The others hear nothing more from server ${before.primary}, and cannot write without a primary.`,
+    },
+    {
+      time: gap.to,
+      text: `Server ${next.primary} is the new primary, in term ${termText(next.term)}${next.votes.length > 0 ? `: it has the votes of ${list(next.votes)}` : ''}.`,
+    },
+    first && {
+      time: first,
+      text: `A message is acknowledged again${last ? `, ${span(first - last)} after the last one` : ''}. Those that waited are not lost.`,
+    },
+  ]
+    .filter(Boolean)
+    .sort((left, right) => left.time - right.time);
 }

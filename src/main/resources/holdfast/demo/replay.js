@@ -14,7 +14,11 @@ export function Replay({ model, terms, ids, actions, writes, onEnd }) {
   // What is shown stays the same, whatever happens meanwhile.
   const [{ from, to, story, shown }] = useState(() => {
     const time = moment(terms, actions);
-    return { ...time, story: steps(time, terms, actions, writes), shown: writes.filter(([at]) => at >= time.from && at <= time.to) };
+    return {
+      ...time,
+      story: steps(time, terms, actions, writes),
+      shown: writes.filter(([at]) => at >= time.from && at <= time.to),
+    };
   });
   const slower = Math.max(1, Math.min(SLOWER, Math.round(LENGTH_MS_MAX / (to - from))));
   const longest = Math.max(50, ...shown.map(([, took]) => took));

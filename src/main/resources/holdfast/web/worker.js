@@ -23,7 +23,8 @@ self.addEventListener('activate', event => event.waitUntil(self.clients.claim())
 self.addEventListener('fetch', event => {
   const { request } = event;
   const { origin, pathname } = new URL(request.url);
-  if (request.method !== 'GET' || origin !== location.origin || NEVER_KEPT.has(pathname) || pathname.startsWith('/f/')) return;
+  if (request.method !== 'GET' || origin !== location.origin || NEVER_KEPT.has(pathname) || pathname.startsWith('/f/'))
+    return;
   event.respondWith(answer(event, PAGES[pathname] ?? pathname));
   if (request.mode === 'navigate') event.waitUntil(refresh().catch(() => {}));
 });
@@ -97,8 +98,15 @@ let notifying = Promise.resolve();
 
 // One at a time, so that the second of two equal messages is known as a repeat.
 self.addEventListener('push', event => {
-  notifying = notifying.then(() => notify(event.data.json()))
-    .catch(() => self.registration.showNotification('Holdfast', { body: 'New message', icon: '/icon.png', data: { address: '/' } }));
+  notifying = notifying
+    .then(() => notify(event.data.json()))
+    .catch(() =>
+      self.registration.showNotification('Holdfast', {
+        body: 'New message',
+        icon: '/icon.png',
+        data: { address: '/' },
+      }),
+    );
   event.waitUntil(notifying);
 });
 
@@ -108,8 +116,11 @@ async function notify({ conversation, seq, sender, name, time, text }) {
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
   const who = name ? `@${sender} (${name})` : sender.replace(/~.*/, '');
   const address = `/#/${encodeURIComponent(conversation.replace(/^#/, '')).replace('%40', '@')}/${seq}`;
-  const { title, body, data } = shown ??
-    { title: conversation.startsWith('#') ? `${who} in ${conversation}` : who, body: text ?? 'New message', data: { address } };
+  const { title, body, data } = shown ?? {
+    title: conversation.startsWith('#') ? `${who} in ${conversation}` : who,
+    body: text ?? 'New message',
+    data: { address },
+  };
   const options = { body, data, tag: conversation, renotify: isNew, silent: !isNew, icon: '/icon.png' };
   await self.registration.showNotification(title, options);
   navigator.setAppBadge?.((await self.registration.getNotifications()).length).catch(() => {});

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the tests of the web pages' scripts, and has TypeScript check them. Both need Node, and
-/// nothing else.
+/// Runs the tests of the web pages' scripts, TypeScript's checks and Prettier. They need Node and
+/// nothing else: Maven fetches the tools.
 final class PageScriptsTest {
   private static final Path TESTS = Path.of("src/test/web");
   private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
@@ -43,6 +43,15 @@ final class PageScriptsTest {
     unpack("org.webjars.npm/typescript", "typescript.js|lib\\..*\\.d\\.ts", tools);
     unpack("org.mvnpm/htm", "htm.mjs", tools);
     Result check = run(TESTS, "node", "types/check.js", tools.toString());
+    assertEquals(0, check.status, check.output);
+  }
+
+  @Test
+  void scriptsAreFormatted(@TempDir Path tools) throws Exception {
+    requireNode();
+    unpack("org.webjars.npm/prettier", "(standalone|babel|estree)\\.mjs", tools);
+    String mode = System.getProperty("format.mode", "check");
+    Result check = run(TESTS, "node", "format.js", tools.toString(), mode);
     assertEquals(0, check.status, check.output);
   }
 

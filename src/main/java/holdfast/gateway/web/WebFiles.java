@@ -57,6 +57,10 @@ final class WebFiles implements AutoCloseable {
   private static final Pattern IMPORT =
       Pattern.compile("^(import|export) (\\{[^}]*\\}) from '([^']+)';\\n", Pattern.MULTILINE);
 
+  private static final Pattern JSON_IMPORT =
+      Pattern.compile(
+          "^import (\\w+) from '([^']+)' with \\{ type: 'json' \\};$", Pattern.MULTILINE);
+
   private static final Pattern EXPORT =
       Pattern.compile(
           "^export ((?:const|class|function|async function) (\\w+))", Pattern.MULTILINE);
@@ -68,7 +72,11 @@ final class WebFiles implements AutoCloseable {
   ///
   /// @param tag changes with the content
   /// @param compressed empty if that would not make it smaller
-  record WebFile(String type, String tag, byte[] content, Optional<byte[]> compressed) {}
+  record WebFile(String type, String tag, byte[] content, Optional<byte[]> compressed) {
+    String text() {
+      return new String(content, StandardCharsets.UTF_8);
+    }
+  }
 
   private final Path program;
 
@@ -142,7 +150,7 @@ final class WebFiles implements AutoCloseable {
   /// @param names of the modules so far, by their paths
   private static void append(
       String path, Map<String, WebFile> modules, Map<String, String> names, StringBuilder script) {
-    String source = new String(modules.get(path).content(), StandardCharsets.UTF_8);
+    String source = withJsonInlined(path, modules, names);
     Matcher imports = IMPORT.matcher(source);
     StringBuilder body = new StringBuilder();
     List<String> exports = new ArrayList<>();
@@ -157,7 +165,7 @@ final class WebFiles implements AutoCloseable {
       }
       String taken = imports.group(2).replace(" as ", ": ");
       if (imports.group(1).equals("export")) {
-        exports.add(taken.substring(1, taken.length() - 1));
+        exports.add(taken.substring(1, taken.length() - 1).replaceFirst(",\\s*$", ""));
       }
       imports.appendReplacement(
           body, Matcher.quoteReplacement("const %s = %s;\n".formatted(taken, names.get(module))));
@@ -173,6 +181,20 @@ final class WebFiles implements AutoCloseable {
         .append(" = (() => {\n")
         .append(EXPORT.matcher(body).replaceAll("$1"))
         .append("return { %s };\n})();\n".formatted(String.join(", ", exports)));
+  }
+
+  /// Returns a module's source with a constant in place of each import of a JSON file. Older
+  /// browsers cannot import JSON.
+  private static String withJsonInlined(
+      String path, Map<String, WebFile> modules, Map<String, String> names) {
+    return JSON_IMPORT
+        .matcher(modules.get(path).text())
+        .replaceAll(found -> {
+          String file = URI.create(path).resolve(found.group(2)).getPath();
+          names.putIfAbsent(file, found.group(1));
+          return Matcher.quoteReplacement(
+              "const %s = %s;".formatted(found.group(1), modules.get(file).text().strip()));
+        });
   }
 
   private List<String> names() throws IOException {

@@ -32,7 +32,7 @@ export function emptyModel() {
  * @param offset what to add to that server's times
  */
 export function addTold(model, id, elections, offset) {
-  const next = elections.map((election) => ({
+  const next = elections.map(election => ({
     ...election,
     time: election.time + offset,
     ...(election.ended !== undefined && { ended: election.ended + offset }),
@@ -47,7 +47,7 @@ export function isFresh(answer, now) {
 
 /** The row of STATUS that a server has for itself or another. */
 export function rowOf(status, id) {
-  return status.servers.find((row) => row.server_id === id);
+  return status.servers.find(row => row.server_id === id);
 }
 
 /**
@@ -58,8 +58,12 @@ export function bestView(model, now) {
   const answers = Object.entries(model.answers);
   const fresh = answers.filter(([, answer]) => isFresh(answer, now));
   const rank = ([id, { time, status }]) => [status.primary === id ? 2 : status.primary ? 1 : 0, status.term, time];
-  return (fresh.length > 0 ? fresh : answers).reduce(
-    (best, answer) => (best && compare(rank(best), rank(answer)) >= 0 ? best : answer), null)?.[1] ?? null;
+  return (
+    (fresh.length > 0 ? fresh : answers).reduce(
+      (best, answer) => (best && compare(rank(best), rank(answer)) >= 0 ? best : answer),
+      null,
+    )?.[1] ?? null
+  );
 }
 
 function compare(left, right) {
@@ -89,12 +93,12 @@ export function record(model, now) {
       lane.push({ from: Math.min(now, row.up_since), to: now, role: 'BACKUP' });
     }
     addRole(lane, roleOf(model, row.server_id, now), now);
-    dropWhile(lane, (part) => part.to < now - HISTORY_MS);
+    dropWhile(lane, part => part.to < now - HISTORY_MS);
   }
   const primary = view?.status.primary;
   const answer = isFresh(model.answers[primary], now) ? model.answers[primary] : null;
   addCommit(model.commits, answer ? answer.time : now, answer ? rowOf(answer.status, primary).commit_index : 0);
-  dropWhile(model.commits, (point) => point.time < now - HISTORY_MS - COMMIT_STEP_MS);
+  dropWhile(model.commits, point => point.time < now - HISTORY_MS - COMMIT_STEP_MS);
 }
 
 function addRole(lane, role, now) {
@@ -116,7 +120,7 @@ function addCommit(commits, time, index) {
 }
 
 function dropWhile(list, isOld) {
-  const kept = list.findIndex((item) => !isOld(item));
+  const kept = list.findIndex(item => !isOld(item));
   list.splice(0, kept < 0 ? list.length : kept);
 }
 
@@ -134,7 +138,7 @@ export function writeRates(commits, gaps, from, to, count) {
   });
 }
 
-/** The same points, and one at either end of each gap that lies between two of them. */
+/** Adds a point at either end of each gap that lies between two points. */
 function withGaps(commits, gaps) {
   return commits.flatMap((point, i) => {
     const next = commits[i + 1];
@@ -151,7 +155,7 @@ function withGaps(commits, gaps) {
 /** Returns a function from a time to the commit index then. Its calls must ascend. */
 function indexReader(commits) {
   let i = 0;
-  return (time) => {
+  return time => {
     while (i < commits.length - 1 && commits[i + 1].time <= time) {
       i++;
     }
@@ -159,7 +163,9 @@ function indexReader(commits) {
     if (!before || time < before.time || (!after && time > before.time)) {
       return null;
     }
-    return after ? before.index + ((after.index - before.index) * (time - before.time)) / (after.time - before.time) : before.index;
+    return after
+      ? before.index + ((after.index - before.index) * (time - before.time)) / (after.time - before.time)
+      : before.index;
   };
 }
 
@@ -170,24 +176,30 @@ function indexReader(commits) {
  */
 export function lastEntries(model, now, count) {
   const view = bestView(model, now);
-  const logs = view.status.servers.map((row) => {
+  const logs = view.status.servers.map(row => {
     const own = model.answers[row.server_id] && rowOf(model.answers[row.server_id].status, row.server_id);
     const last = Math.max(row.last_index, own?.last_index ?? 0);
-    return { id: row.server_id, up: row.up, last, final: Math.min(last, Math.max(row.commit_index, own?.commit_index ?? 0)) };
+    return {
+      id: row.server_id,
+      up: row.up,
+      last,
+      final: Math.min(last, Math.max(row.commit_index, own?.commit_index ?? 0)),
+    };
   });
-  const last = Math.max(...logs.map((log) => log.last));
-  const spread = last - Math.min(last, ...logs.filter((log) => log.up).map((log) => log.final));
+  const last = Math.max(...logs.map(log => log.last));
+  const spread = last - Math.min(last, ...logs.filter(log => log.up).map(log => log.final));
   const step = spread < 3 ? 1 : 10 ** Math.ceil(Math.log10(spread));
   const end = Math.max(count, Math.ceil(last / step));
-  const boxes = (log) => Array.from({ length: count }, (_, i) => {
-    const first = (end - count + i) * step + 1;
-    return first <= log.final ? 'final' : first <= log.last ? 'stored' : '';
-  });
-  return { last, step, logs: logs.map((log) => ({ id: log.id, last: log.last, boxes: boxes(log) })) };
+  const boxes = log =>
+    Array.from({ length: count }, (_, i) => {
+      const first = (end - count + i) * step + 1;
+      return first <= log.final ? 'final' : first <= log.last ? 'stored' : '';
+    });
+  return { last, step, logs: logs.map(log => ({ id: log.id, last: log.last, boxes: boxes(log) })) };
 }
 
 /** The next of 1, 2, 5, 10, 20, 50 … */
 export function niceMaximum(value) {
   const power = 10 ** Math.floor(Math.log10(value));
-  return [1, 2, 5, 10].map((factor) => factor * power).find((step) => step >= value);
+  return [1, 2, 5, 10].map(factor => factor * power).find(step => step >= value);
 }

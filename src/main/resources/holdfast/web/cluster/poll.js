@@ -42,7 +42,9 @@ export function pollServers(model, browser) {
       addTold(model, frame.from, frame.payload.elections, (time + sentAt) / 2 - frame.payload.now);
     } else {
       model.answers[frame.from] = { time, status: frame.payload };
-      const addresses = reachable(frame.payload.servers, frame.web, frame.from).map((row) => row.web).filter(Boolean);
+      const addresses = reachable(frame.payload.servers, frame.web, frame.from)
+        .map(row => row.web)
+        .filter(Boolean);
       addresses.forEach(reach);
       keep(browser, addresses);
     }
@@ -87,7 +89,7 @@ function linkTo(web, browser, onReply) {
     let electionsAt = -Infinity;
     let isOpen = true;
 
-    const ask = (type) => {
+    const ask = type => {
       sent.set(++id, browser.now());
       socket.send(JSON.stringify({ type, id }));
     };

@@ -40,26 +40,28 @@ function oneTerm(term, tellers, nextTellers, silent) {
   const all = [...tellers.values()];
   const primary = all[0].primary;
   const own = tellers.get(primary);
-  const begin = Math.min(...all.map((told) => told.begin));
+  const begin = Math.min(...all.map(told => told.begin));
   const next = nextTellers && [...nextTellers.values()];
-  const nextBegin = next ? Math.min(...next.map((told) => told.begin)) : Infinity;
+  const nextBegin = next ? Math.min(...next.map(told => told.begin)) : Infinity;
   // The successor knows best how the term before its own ended.
   const successor = next && tellers.get(next[0].primary);
   const loss = next
-    ? successor && successor.end !== null ? successor : firstLoss(all)
+    ? successor && successor.end !== null
+      ? successor
+      : firstLoss(all)
     : lossByMost([...tellers].filter(([teller]) => !silent.includes(teller)).map(([, says]) => says));
   return {
     term,
     primary,
     begin,
     votes: own?.votes ?? [],
-    gap: (own?.gap_ms !== undefined ? own : all.find((told) => told.gap_ms !== undefined))?.gap_ms ?? null,
+    gap: (own?.gap_ms !== undefined ? own : all.find(told => told.gap_ms !== undefined))?.gap_ms ?? null,
     end: loss ? Math.max(begin, Math.min(loss.end, nextBegin)) : next ? nextBegin : null,
     why: loss?.why ?? null,
   };
 }
 
-const firstLoss = (all) => all.filter(({ end }) => end !== null).sort((left, right) => left.end - right.end)[0];
+const firstLoss = all => all.filter(({ end }) => end !== null).sort((left, right) => left.end - right.end)[0];
 
 /** The last term has ended once most of the servers say so: one alone may have lost the others. */
 function lossByMost(all) {
@@ -73,9 +75,16 @@ export function gaps(terms) {
     if (term.end === null || (next && next.begin <= term.end && !next.gap)) {
       return [];
     }
-    return [next
-      ? { from: Math.min(term.end, next.begin - (next.gap ?? 0)), to: next.begin, ms: next.gap ?? next.begin - term.end, term: next.term }
-      : { from: term.end, to: null, ms: null, term: null }];
+    return [
+      next
+        ? {
+            from: Math.min(term.end, next.begin - (next.gap ?? 0)),
+            to: next.begin,
+            ms: next.gap ?? next.begin - term.end,
+            term: next.term,
+          }
+        : { from: term.end, to: null, ms: null, term: null },
+    ];
   });
 }
 
@@ -84,18 +93,20 @@ export function gaps(terms) {
  * how it was at each look.
  */
 export function laneParts(lane, terms, id, from, to) {
-  const reigns = terms.filter((term) => term.primary === id).map((term) => ({ from: term.begin, to: term.end ?? to, role: 'PRIMARY' }));
+  const reigns = terms
+    .filter(term => term.primary === id)
+    .map(term => ({ from: term.begin, to: term.end ?? to, role: 'PRIMARY' }));
   const rest = [];
   for (const part of lane) {
     const begin = rest.at(-1)?.to ?? part.from;
     if (part.role === 'PRIMARY') {
-      const end = reigns.findLast((reign) => reign.from <= part.to && reign.to >= part.from)?.to ?? part.to;
+      const end = reigns.findLast(reign => reign.from <= part.to && reign.to >= part.from)?.to ?? part.to;
       rest.push({ from: begin, to: Math.max(begin, Math.min(part.to, end)), role: 'BACKUP' });
     } else {
       rest.push({ from: begin, to: part.to, role: part.role });
     }
   }
   return [...rest, ...reigns]
-    .map((part) => ({ ...part, from: Math.max(from, part.from), to: Math.min(to, part.to) }))
-    .filter((part) => part.to > part.from);
+    .map(part => ({ ...part, from: Math.max(from, part.from), to: Math.min(to, part.to) }))
+    .filter(part => part.to > part.from);
 }

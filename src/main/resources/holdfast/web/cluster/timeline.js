@@ -30,11 +30,13 @@ export function Timeline({ model, terms, ids, from, to, until = to, rates = null
   const [frame, width] = useWidth();
   const left = width < 560 ? 30 : 74;
   const right = 8;
-  const x = (time) => left + ((Math.min(to, Math.max(from, time)) - from) / (to - from)) * (width - left - right);
+  const x = time => left + ((Math.min(to, Math.max(from, time)) - from) / (to - from)) * (width - left - right);
   const lanesEnd = TOP + ids.length * (LANE + LANE_GAP);
   const chartEnd = lanesEnd + CHART_GAP + CHART;
   const area = { x, from, to, left, right: width - right, top: lanesEnd + CHART_GAP, bottom: chartEnd };
-  const shown = gaps(terms).map((gap) => ({ ...gap, to: gap.to ?? to })).filter((gap) => gap.to >= from && gap.from <= to);
+  const shown = gaps(terms)
+    .map(gap => ({ ...gap, to: gap.to ?? to }))
+    .filter(gap => gap.to >= from && gap.from <= to);
   return html`
     <div class="timeline" ref=${frame}>
       ${width > 0 && html`
@@ -86,7 +88,7 @@ function Lane({ id, y, left, x, parts }) {
 
 function Gaps({ gaps: all, x, bottom }) {
   let free = 0; // where the next label may begin
-  return all.map((gap) => {
+  return all.map(gap => {
     const begin = x(gap.from);
     const width = Math.max(GAP_PIXELS_MIN, x(gap.to) - begin);
     const label = span(gap.ms ?? gap.to - gap.from);
@@ -106,8 +108,8 @@ function Gaps({ gaps: all, x, bottom }) {
 function Rates({ x, from, to, left, right, top, bottom, rates }) {
   const count = Math.max(10, Math.floor((right - left) / PART_PIXELS));
   const values = rates(count);
-  const highest = niceMaximum(Math.max(10, ...values.map((value) => value ?? 0)));
-  const y = (value) => bottom - (value / highest) * (bottom - top);
+  const highest = niceMaximum(Math.max(10, ...values.map(value => value ?? 0)));
+  const y = value => bottom - (value / highest) * (bottom - top);
   const step = (to - from) / count;
   const runs = [];
   values.forEach((value, i) => {
@@ -128,7 +130,7 @@ function Rates({ x, from, to, left, right, top, bottom, rates }) {
 }
 
 function Axis({ x, from, to, width, top, bottom }) {
-  const step = STEPS_MS.find((ms) => (ms / (to - from)) * width > 70) ?? HISTORY_MS;
+  const step = STEPS_MS.find(ms => (ms / (to - from)) * width > 70) ?? HISTORY_MS;
   const first = Math.ceil(from / step) * step;
   const ticks = Array.from({ length: Math.max(0, Math.floor((to - first) / step) + 1) }, (_, i) => first + i * step);
   return html`
@@ -143,9 +145,11 @@ function Axis({ x, from, to, width, top, bottom }) {
 
 function clock(time, step) {
   const date = new Date(time);
-  const two = (value) => String(value).padStart(2, '0');
+  const two = value => String(value).padStart(2, '0');
   const minutes = `${two(date.getHours())}:${two(date.getMinutes())}`;
-  return step >= 60_000 ? minutes
-    : step >= 1_000 ? `${minutes}:${two(date.getSeconds())}`
+  return step >= 60_000
+    ? minutes
+    : step >= 1_000
+      ? `${minutes}:${two(date.getSeconds())}`
       : `${two(date.getSeconds())}.${Math.floor(date.getMilliseconds() / 100)} s`;
 }

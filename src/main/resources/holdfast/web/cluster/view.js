@@ -7,7 +7,10 @@ import { Timeline } from './timeline.js';
 import { bytes, electionText, lag, opinions, ROLE_WORDS, sentence, span } from './words.js';
 
 /** @type {[number, string][]} */
-const SPANS = [[60_000, '1 minute'], [600_000, '10 minutes']];
+const SPANS = [
+  [60_000, '1 minute'],
+  [600_000, '10 minutes'],
+];
 
 /** The end of each log is drawn as so many boxes. */
 const BOXES = 30;
@@ -23,7 +26,7 @@ export function ClusterView({ model, now, extra: { header = null, actions = null
   const view = bestView(model, now);
   const terms = presentTerms(model, now);
   const last = terms.at(-1);
-  const ids = view?.status.servers.map((row) => row.server_id);
+  const ids = view?.status.servers.map(row => row.server_id);
   return html`
     <main class="cluster">
       <${Summary} model=${model} now=${now} view=${view} last=${last} />
@@ -40,7 +43,10 @@ export function ClusterView({ model, now, extra: { header = null, actions = null
 
 /** The terms that the servers tell of. */
 export function presentTerms(model, now) {
-  return mergeTerms(model.told, Object.keys(model.told).filter((id) => !isFresh(model.answers[id], now)));
+  return mergeTerms(
+    model.told,
+    Object.keys(model.told).filter(id => !isFresh(model.answers[id], now)),
+  );
 }
 
 function Summary({ model, now, view, last }) {
@@ -93,7 +99,7 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
   const answer = model.answers[id];
   // Its own word is newer than what the primary heard of it.
   const own = (isFresh(answer, now) && rowOf(answer.status, id)) || row;
-  const reign = terms.findLast((term) => term.primary === id && term.end === null);
+  const reign = terms.findLast(term => term.primary === id && term.end === null);
   const since = role === 'PRIMARY' && reign ? reign.begin : own.up_since;
   const isUp = role !== SILENT;
   return html`

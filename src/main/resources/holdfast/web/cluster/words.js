@@ -24,7 +24,11 @@ export function span(ms) {
     return `${ms < 10_000 ? (ms / 1_000).toFixed(1) : Math.round(ms / 1_000)} s`;
   }
   const minutes = Math.floor(ms / 60_000);
-  return minutes < 120 ? `${minutes} min` : minutes < 2_880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(minutes / 1_440)} days`;
+  return minutes < 120
+    ? `${minutes} min`
+    : minutes < 2_880
+      ? `${Math.floor(minutes / 60)} h`
+      : `${Math.floor(minutes / 1_440)} days`;
 }
 
 /** An amount of memory: "12 MB". */
@@ -40,11 +44,11 @@ export function list(items) {
   return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
 
-const servers = (ids) => `${ids.length === 1 ? 'server' : 'servers'} ${list(ids)}`;
+const servers = ids => `${ids.length === 1 ? 'server' : 'servers'} ${list(ids)}`;
 
-const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
 
-const fullStop = (text) => (/[.!?]$/.test(text) ? text : `${text}.`);
+const fullStop = text => (/[.!?]$/.test(text) ? text : `${text}.`);
 
 /**
  * How the cluster is and what to do: { mood: 'good' | 'warn' | 'bad', text, more }.
@@ -57,18 +61,34 @@ export function sentence(model, now, lostSince) {
     return { mood: 'warn', text: 'Looking for the servers …', more: '' };
   }
   if (!isFresh(view, now)) {
-    return { mood: 'bad', text: 'No server answers.', more: `The last answer came ${span(now - view.time)} ago. This page goes on asking all of them.` };
+    return {
+      mood: 'bad',
+      text: 'No server answers.',
+      more: `The last answer came ${span(now - view.time)} ago. This page goes on asking all of them.`,
+    };
   }
   const { status } = view;
   if (!status.primary) {
     return now - (lostSince ?? now) < ELECTION_MS
-      ? { mood: 'warn', text: 'The servers elect a primary.', more: 'What is written meanwhile waits, and is not lost.' }
-      : { mood: 'bad', text: 'Nobody can write now.', more: capital(fullStop(status.why ?? 'the servers have no primary')) };
+      ? {
+          mood: 'warn',
+          text: 'The servers elect a primary.',
+          more: 'What is written meanwhile waits, and is not lost.',
+        }
+      : {
+          mood: 'bad',
+          text: 'Nobody can write now.',
+          more: capital(fullStop(status.why ?? 'the servers have no primary')),
+        };
   }
   if (status.solo) {
-    return { mood: 'bad', text: `Server ${status.primary} goes on alone.`, more: 'Everybody can write, but what is written is on one disk only. Start the other servers.' };
+    return {
+      mood: 'bad',
+      text: `Server ${status.primary} goes on alone.`,
+      more: 'Everybody can write, but what is written is on one disk only. Start the other servers.',
+    };
   }
-  const away = status.servers.filter((row) => !row.up).map((row) => row.server_id);
+  const away = status.servers.filter(row => !row.up).map(row => row.server_id);
   const may = status.failures_tolerated;
   const text = `Everybody can write. ${NUMBERS[may] ?? may} ${may === 1 ? 'more server' : 'more servers'} may fail.`;
   const more = away.length === 0 ? '' : `Bring ${servers(away)} back, and more may.`;
@@ -78,24 +98,29 @@ export function sentence(model, now, lostSince) {
 /** Which servers believe in which primary: { text, agree, opinions: [{ id, text, isOdd }] }. */
 export function opinions(model, now) {
   const view = bestView(model, now);
-  const ids = view?.status.servers.map((row) => row.server_id) ?? [];
-  const believed = (id) => {
+  const ids = view?.status.servers.map(row => row.server_id) ?? [];
+  const believed = id => {
     const answer = model.answers[id];
     return isFresh(answer, now) ? `${answer.status.primary ?? ''}/${answer.status.term}` : null;
   };
   const common = view && isFresh(view, now) ? `${view.status.primary ?? ''}/${view.status.term}` : null;
-  const all = ids.map((id) => ({ id, text: opinion(model.answers[id], now), isOdd: believed(id) !== common }));
+  const all = ids.map(id => ({ id, text: opinion(model.answers[id], now), isOdd: believed(id) !== common }));
   const answering = all.filter(({ id }) => believed(id) !== null);
   const silent = all.filter(({ id }) => believed(id) === null).map(({ id }) => id);
   const odd = answering.filter(({ isOdd }) => isOdd).map(({ id }) => id);
   const agree = odd.length === 0;
   const about = view?.status.primary ? `that server ${view.status.primary} is primary` : 'that there is no primary';
   const parts = [
-    answering.length === 0 ? 'No server answers.'
-      : !agree ? `${capital(servers(odd))} ${odd.length === 1 ? 'sees' : 'see'} it differently.`
-        : answering.length === 1 ? `Server ${answering[0].id} says ${about}.`
+    answering.length === 0
+      ? 'No server answers.'
+      : !agree
+        ? `${capital(servers(odd))} ${odd.length === 1 ? 'sees' : 'see'} it differently.`
+        : answering.length === 1
+          ? `Server ${answering[0].id} says ${about}.`
           : `${silent.length === 0 ? 'All' : 'The'} ${answering.length} ${silent.length === 0 ? 'servers' : 'that answer'} agree ${about}.`,
-    silent.length > 0 && answering.length > 0 ? `${capital(servers(silent))} ${silent.length === 1 ? 'does' : 'do'} not answer.` : '',
+    silent.length > 0 && answering.length > 0
+      ? `${capital(servers(silent))} ${silent.length === 1 ? 'does' : 'do'} not answer.`
+      : '',
   ];
   return { text: parts.filter(Boolean).join(' '), agree, opinions: all };
 }
@@ -128,9 +153,8 @@ export function electionText(term, before) {
 
 /** What a screen reader says for the time line. */
 export function timelineText(terms, from, to) {
-  const within = terms.filter((term) => term.begin >= from && term.begin <= to && term.gap !== null);
+  const within = terms.filter(term => term.begin >= from && term.begin <= to && term.gap !== null);
   const last = terms.at(-1);
   const now = last && last.end === null ? ` Server ${last.primary} is primary now.` : '';
   return `${within.length === 0 ? 'No' : within.length} ${within.length === 1 ? 'election' : 'elections'} in ${span(to - from)}.${now}`;
 }
-

@@ -35,7 +35,9 @@ const TYPING_PAUSE_MS = 3_000;
 // The chat as the page sees it. `replacements` stand in for parts of the browser, in tests.
 /** @param {Partial<Environment>} replacements */
 export function createClient(replacements = {}) {
-  return new Client(/** @type {Environment} */ ({ ...(replacements.WebSocket ? {} : browserEnvironment()), ...replacements }));
+  return new Client(
+    /** @type {Environment} */ ({ ...(replacements.WebSocket ? {} : browserEnvironment()), ...replacements }),
+  );
 }
 
 class Client {
@@ -72,7 +74,13 @@ class Client {
       onLeave: () => this.#connector.leave(),
       onNotLoggedIn: error => this.#onLoginRefused(error),
     });
-    this.#sync = new Sync({ env, store: this.#store, requests: this.#requests, timers: this.#timers, drafts: this.#drafts });
+    this.#sync = new Sync({
+      env,
+      store: this.#store,
+      requests: this.#requests,
+      timers: this.#timers,
+      drafts: this.#drafts,
+    });
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
     this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
     this.#files = new Files(env, this.#store, this.#requests);
@@ -123,7 +131,11 @@ class Client {
   // ---- account
 
   async register(username, password, inviteCode = null) {
-    await this.request('REGISTER', { username, password, invite_code: inviteCode || undefined, general: true }, { write: true });
+    await this.request(
+      'REGISTER',
+      { username, password, invite_code: inviteCode || undefined, general: true },
+      { write: true },
+    );
     await this.signIn(username, password);
   }
 
@@ -150,7 +162,11 @@ class Client {
 
   async #signIn(payload, options = {}) {
     const answer = await this.#requests.add({
-      type: 'LOGIN', payload, patience: READ_PATIENCE_MS, pauseMax: LOGIN_PAUSE_MAX_MS, ...options,
+      type: 'LOGIN',
+      payload,
+      patience: READ_PATIENCE_MS,
+      pauseMax: LOGIN_PAUSE_MAX_MS,
+      ...options,
     });
     this.#session.begin(answer);
     this.#beginAccount();
@@ -210,7 +226,9 @@ class Client {
   #renewLogin(token, error) {
     this.#session.read();
     if (this.#session.token === token) {
-      const text = this.#session.isGuest ? 'Your visit as a guest has ended.' : `Your sign-in has ended: ${error.message}`;
+      const text = this.#session.isGuest
+        ? 'Your visit as a guest has ended.'
+        : `Your sign-in has ended: ${error.message}`;
       this.#session.end(true);
       this.#endAccount({ id: ++this.#noticeId, kind: 'info', text });
     }
@@ -261,8 +279,9 @@ class Client {
 
   #showPrimary(isKnown) {
     const { connection } = this.state;
-    const noPrimarySince = isKnown ? null : connection.noPrimarySince ?? this.#env.now();
-    if (noPrimarySince !== connection.noPrimarySince) this.#store.change({ connection: { ...connection, noPrimarySince } });
+    const noPrimarySince = isKnown ? null : (connection.noPrimarySince ?? this.#env.now());
+    if (noPrimarySince !== connection.noPrimarySince)
+      this.#store.change({ connection: { ...connection, noPrimarySince } });
   }
 
   #onLost() {
@@ -356,7 +375,8 @@ class Client {
     this.#readMarks.set(name, seq);
     this.#store.set(readUpTo(this.state, name, seq));
     this.#timers.once(`read ${name}`, READ_MARK_PAUSE_MS, () =>
-      this.#writes.write('MARK_READ', { conversation: name, seq: this.#readMarks.get(name) }));
+      this.#writes.write('MARK_READ', { conversation: name, seq: this.#readMarks.get(name) }),
+    );
   }
 
   // ---- writing

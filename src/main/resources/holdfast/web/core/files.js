@@ -18,8 +18,11 @@ const LINK_KEPT_MS = 86_400_000; // A link is valid for a week at least.
 export const namesOf = files => files.map(({ name }) => name).join(', ');
 
 /** @param {FileInfo[]} files */
-const partsOf = files => files.flatMap(({ file, size, preview, previewSize }) =>
-  [...(preview ? [{ id: preview, size: previewSize }] : []), { id: file, size }]);
+const partsOf = files =>
+  files.flatMap(({ file, size, preview, previewSize }) => [
+    ...(preview ? [{ id: preview, size: previewSize }] : []),
+    { id: file, size },
+  ]);
 
 // The files of messages: keeps one's own until they are sent, uploads them, and gets links to those of others.
 export class Files {
@@ -49,7 +52,12 @@ export class Files {
       return id;
     };
     return attachments.map(({ blob, name, preview, width, height }) => ({
-      file: put(blob), name, type: blob.type, size: blob.size, width, height,
+      file: put(blob),
+      name,
+      type: blob.type,
+      size: blob.size,
+      width,
+      height,
       ...(preview && { preview: put(preview), previewSize: preview.size }),
     }));
   }
@@ -71,11 +79,13 @@ export class Files {
   upload(key, files, check) {
     const parts = partsOf(files).map(part => ({ ...part, held: 0, copies: 0, needed: 1 }));
     this.#show(key, parts);
-    const done = this.#uploading.then(async () => {
-      // The servers copy one file while the next is uploaded.
-      for (const part of parts) await this.#send(key, parts, part, check, () => part.held === part.size);
-      for (const part of parts) await this.#send(key, parts, part, check, () => part.copies >= part.needed);
-    }).finally(() => this.#show(key, null));
+    const done = this.#uploading
+      .then(async () => {
+        // The servers copy one file while the next is uploaded.
+        for (const part of parts) await this.#send(key, parts, part, check, () => part.held === part.size);
+        for (const part of parts) await this.#send(key, parts, part, check, () => part.copies >= part.needed);
+      })
+      .finally(() => this.#show(key, null));
     this.#uploading = done.catch(() => {});
     return done;
   }
@@ -91,11 +101,19 @@ export class Files {
       const at = part.held;
       const data = blob && at < size ? await base64(blob.slice(at, at + length)) : undefined;
       const begun = this.#env.monotonic();
-      const { held, copies, needed, piece_max: max } = await this.#requests.add({ type: 'UPLOAD', payload: { file, size, at, data } });
+      const {
+        held,
+        copies,
+        needed,
+        piece_max: max,
+      } = await this.#requests.add({ type: 'UPLOAD', payload: { file, size, at, data } });
       if (!blob && held < size) throw new RequestError({ code: 'FILE_MISSING', message: '' });
       const took = this.#env.monotonic() - begun;
       fastest = Math.min(fastest, took);
-      length = Math.max(PIECE_BYTES_MIN, Math.min(max, Math.round(length * (took - fastest <= PIECE_DELAY_MAX_MS ? 2 : 0.5))));
+      length = Math.max(
+        PIECE_BYTES_MIN,
+        Math.min(max, Math.round(length * (took - fastest <= PIECE_DELAY_MAX_MS ? 2 : 0.5))),
+      );
       Object.assign(part, { held, copies, needed });
       this.#show(key, parts);
     }
@@ -143,22 +161,26 @@ export class Files {
 async function base64(blob) {
   const bytes = new Uint8Array(await blob.arrayBuffer());
   let text = '';
-  for (let at = 0; at < bytes.length; at += PIECE_BYTES_MIN) text += String.fromCharCode(...bytes.subarray(at, at + PIECE_BYTES_MIN));
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES_MIN)
+    text += String.fromCharCode(...bytes.subarray(at, at + PIECE_BYTES_MIN));
   return btoa(text);
 }
 
 // Blobs by id in IndexedDB. Where that is forbidden or full, nothing is kept and nothing fails.
 export function blobStore() {
   let database;
-  const result = request => new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
+  const result = request =>
+    new Promise((resolve, reject) => {
+      request.onsuccess = () => resolve(request.result);
+      request.onerror = () => reject(request.error);
+    });
   const use = async (mode, act) => {
     try {
-      database ??= result(Object.assign(indexedDB.open('holdfast'), {
-        onupgradeneeded: event => event.target.result.createObjectStore('unsent'),
-      }));
+      database ??= result(
+        Object.assign(indexedDB.open('holdfast'), {
+          onupgradeneeded: event => event.target.result.createObjectStore('unsent'),
+        }),
+      );
       return await result(act((await database).transaction('unsent', mode).objectStore('unsent')));
     } catch {
       return undefined;

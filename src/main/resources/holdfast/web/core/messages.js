@@ -61,7 +61,10 @@ export function merge(messages, added) {
   const byRequest = new Map(messages.filter(m => m.requestId).map(message => [message.requestId, message]));
   for (const message of added) {
     const known = byRequest.get(message.requestId) ?? bySeq.get(message.seq);
-    bySeq.set(message.seq, known ? { ...message, key: known.key, requestId: message.requestId ?? known.requestId } : message);
+    bySeq.set(
+      message.seq,
+      known ? { ...message, key: known.key, requestId: message.requestId ?? known.requestId } : message,
+    );
   }
   const sent = [...bySeq.values()].sort((a, b) => a.seq - b.seq);
   const requests = new Set(sent.map(message => message.requestId));

@@ -29,10 +29,13 @@ export async function prepare(file) {
     if (file.type === 'image/gif') return whole;
     if (!isCanvasFaithful()) {
       const clean = withoutMetadata(new Uint8Array(await file.arrayBuffer()));
-      return clean ? { ...whole, blob: new Blob(clean, { type: 'image/jpeg' }), original: whole } : { ...whole, isUnchanged: true };
+      return clean
+        ? { ...whole, blob: new Blob(clean, { type: 'image/jpeg' }), original: whole }
+        : { ...whole, isUnchanged: true };
     }
     const screenshot = file.type === 'image/png' && (await encode(bitmap, SCREENSHOT_SIDE_MAX, 'image/png'));
-    const scaled = screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, SIDE_MAX);
+    const scaled =
+      screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, SIDE_MAX);
     const preview = scaled.blob.size > PREVIEW_FROM_BYTES ? (await compress(bitmap, PREVIEW_SIDE_MAX)).blob : undefined;
     const name = safeName(`${file.name.replace(/\.\w+$/, '')}.${ENDINGS[scaled.blob.type]}`);
     const isShown = isPicture(file.type) && (await beginsAsPicture(file));
@@ -44,10 +47,14 @@ export async function prepare(file) {
 
 // The type of a file follows from its name, and servers go by its content.
 async function beginsAsPicture(file) {
-  return /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(String.fromCharCode(...new Uint8Array(await file.slice(0, 4).arrayBuffer())));
+  return /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(
+    String.fromCharCode(...new Uint8Array(await file.slice(0, 4).arrayBuffer())),
+  );
 }
 
-const safeName = name => [...name.replace(/[\p{Cc}\p{Cs}/\\\u202a-\u202e\u2066-\u2069]/gu, '_')].slice(-NAME_LENGTH_MAX).join('').trim() || 'file';
+const safeName = name =>
+  [...name.replace(/[\p{Cc}\p{Cs}/\\\u202a-\u202e\u2066-\u2069]/gu, '_')].slice(-NAME_LENGTH_MAX).join('').trim() ||
+  'file';
 
 // A browser that cannot write WebP silently writes a PNG of ten times the size.
 async function compress(bitmap, sideMax) {
@@ -71,7 +78,8 @@ async function encode(bitmap, sideMax, type) {
   return { blob, width, height };
 }
 
-const contextOf = (width, height) => Object.assign(document.createElement('canvas'), { width, height }).getContext('2d');
+const contextOf = (width, height) =>
+  Object.assign(document.createElement('canvas'), { width, height }).getContext('2d');
 
 // Browsers that resist fingerprinting return noise instead of what was drawn. Some change only the lowest bit, which is harmless.
 function isCanvasFaithful() {
@@ -108,7 +116,8 @@ export function withoutMetadata(bytes) {
 }
 
 // Within a scan, ff 00 is a data byte and ff d0 to ff d7 are restart markers.
-const isMarker = (bytes, at) => bytes[at] === 0xff && ![0, 0xff].includes(bytes[at + 1]) && bytes[at + 1] >> 3 !== 0xd0 >> 3;
+const isMarker = (bytes, at) =>
+  bytes[at] === 0xff && ![0, 0xff].includes(bytes[at + 1]) && bytes[at + 1] >> 3 !== 0xd0 >> 3;
 
 function orientationIn(segment) {
   if (String.fromCharCode(...segment.subarray(4, 8)) !== 'Exif') return 0;
@@ -127,5 +136,42 @@ function orientationIn(segment) {
 }
 
 // "Exif", a big-endian TIFF header, and a directory with one entry.
-const exifWith = orientation => Uint8Array.of(0xff, EXIF, 0, 34, 0x45, 0x78, 0x69, 0x66, 0, 0, 0x4d, 0x4d, 0, 42, 0, 0, 0, 8,
-  0, 1, 0x01, 0x12, 0, 3, 0, 0, 0, 1, 0, orientation, 0, 0, 0, 0, 0, 0);
+const exifWith = orientation =>
+  Uint8Array.of(
+    0xff,
+    EXIF,
+    0,
+    34,
+    0x45,
+    0x78,
+    0x69,
+    0x66,
+    0,
+    0,
+    0x4d,
+    0x4d,
+    0,
+    42,
+    0,
+    0,
+    0,
+    8,
+    0,
+    1,
+    0x01,
+    0x12,
+    0,
+    3,
+    0,
+    0,
+    0,
+    1,
+    0,
+    orientation,
+    0,
+    0,
+    0,
+    0,
+    0,
+    0,
+  );

@@ -54,7 +54,11 @@ export class Profiles {
     this.#due.clear();
     await this.#ask(due, NAMES_MAX, false);
     const { profiles } = this.#store.state;
-    await this.#ask(due.filter(name => own(profiles, name)?.faceId && !profiles[name].face), FACES_MAX, true);
+    await this.#ask(
+      due.filter(name => own(profiles, name)?.faceId && !profiles[name].face),
+      FACES_MAX,
+      true,
+    );
   }
 
   async #ask(names, max, faces) {

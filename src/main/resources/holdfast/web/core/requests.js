@@ -205,9 +205,13 @@ export class Requests {
   #onExpired(request) {
     const wasSent = request.attempts > 0;
     this.#remove(request);
-    request.reject(new RequestError(wasSent
-      ? { code: 'TIMEOUT', message: 'No server has answered in time.', retry: true }
-      : { code: 'OFFLINE', message: this.refusal ?? '', retry: true }));
+    request.reject(
+      new RequestError(
+        wasSent
+          ? { code: 'TIMEOUT', message: 'No server has answered in time.', retry: true }
+          : { code: 'OFFLINE', message: this.refusal ?? '', retry: true },
+      ),
+    );
     if (wasSent && request.requestId) this.#listener.onLeave();
   }
 }

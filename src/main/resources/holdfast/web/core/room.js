@@ -22,7 +22,14 @@ export class Room {
   async load() {
     const { me, open } = this.#store.state;
     if (!open?.name.startsWith('#')) return;
-    const [{ rooms: [room] }, { members: [first] }] = await Promise.all([
+    const [
+      {
+        rooms: [room],
+      },
+      {
+        members: [first],
+      },
+    ] = await Promise.all([
       this.#ask('ROOMS', { pattern: open.name, limit: 1 }),
       this.#ask('MEMBERS', { room: open.name, after: nameBefore(me), limit: 1 }),
     ]);
@@ -42,7 +49,7 @@ export class Room {
     const name = this.#store.state.open?.name;
     if (!name?.startsWith('#')) return;
     const members = [];
-    for (let more = true; more && members.length < MEMBERS_MAX; ) {
+    for (let more = true; more && members.length < MEMBERS_MAX;) {
       const page = await this.#ask('MEMBERS', { room: name, after: members.at(-1)?.username, limit: MEMBERS_PAGE });
       members.push(...page.members);
       more = page.more;

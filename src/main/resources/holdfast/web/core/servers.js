@@ -62,8 +62,10 @@ export class Servers {
   async untrusted(running) {
     const here = new URL(this.#env.origin);
     const isShared = this.list.every(({ web }) => web !== here.origin);
-    const others = this.list.filter(({ server_id: id, web }) =>
-      running.has(id) && web?.startsWith('https:') && !(isShared && new URL(web).hostname === here.hostname));
+    const others = this.list.filter(
+      ({ server_id: id, web }) =>
+        running.has(id) && web?.startsWith('https:') && !(isShared && new URL(web).hostname === here.hostname),
+    );
     const answers = await Promise.all(others.map(({ web }) => this.#ask(web, new AbortController().signal)));
     return others.filter((_, i) => answers[i] === 0);
   }
@@ -72,8 +74,12 @@ export class Servers {
   async whyRefused(address) {
     if (address !== this.#env.origin) return null;
     try {
-      const answer = await this.#env.fetch(address + '/ws', { method: 'POST', signal: AbortSignal.timeout(ANSWER_PATIENCE_MS) });
-      const isOurs = [403, 421, 426].includes(answer.status) && answer.headers.get('content-type')?.startsWith('text/plain');
+      const answer = await this.#env.fetch(address + '/ws', {
+        method: 'POST',
+        signal: AbortSignal.timeout(ANSWER_PATIENCE_MS),
+      });
+      const isOurs =
+        [403, 421, 426].includes(answer.status) && answer.headers.get('content-type')?.startsWith('text/plain');
       return isOurs ? await answer.text() : `a proxy answers /ws with status ${answer.status}`;
     } catch {
       return null;
@@ -133,11 +139,17 @@ export class Servers {
         if (queue.length === 0) return;
         const candidate = queue.shift();
         later(STAGGER_MS, askNext);
-        const status = await this.#ask(candidate.address, search.signal, ANSWER_PATIENCE_MIN_MS * 2 ** candidate.attempts);
+        const status = await this.#ask(
+          candidate.address,
+          search.signal,
+          ANSWER_PATIENCE_MIN_MS * 2 ** candidate.attempts,
+        );
         if (search.signal.aborted) return;
         if (status === 200) return finish(candidate.address);
         if (status && acceptUnready) later(BETTER_PATIENCE_MS, () => finish(candidate.address));
-        later(this.#pauseAfter(++candidate.attempts, acceptUnready ? QUICK_ATTEMPTS : QUICK_ATTEMPTS_CONNECTED), () => enqueue(candidate));
+        later(this.#pauseAfter(++candidate.attempts, acceptUnready ? QUICK_ATTEMPTS : QUICK_ATTEMPTS_CONNECTED), () =>
+          enqueue(candidate),
+        );
         askNext();
       };
       const enqueue = candidate => {
@@ -164,7 +176,10 @@ export class Servers {
       .map(web => ({ web, place: random() }))
       .sort((a, b) => a.place - b.place)
       .map(({ web }) => web);
-    return [origin, ...others].map(address => ({ address, wait: (this.#failures.get(address)?.until ?? 0) - monotonic() }));
+    return [origin, ...others].map(address => ({
+      address,
+      wait: (this.#failures.get(address)?.until ?? 0) - monotonic(),
+    }));
   }
 
   // Without a network there may still be servers on this device.

@@ -15,7 +15,15 @@ export const INITIAL = {
   // Signed in without a password.
   isGuest: false,
   // `takesGuests`: one may enter without a password. `noPrimarySince`: since when this server knows of no primary, so that writes wait; else null.
-  connection: { status: 'connecting', server: null, since: 0, solo: false, takesGuests: false, noPrimarySince: null, refusal: null },
+  connection: {
+    status: 'connecting',
+    server: null,
+    since: 0,
+    solo: false,
+    takesGuests: false,
+    noPrimarySince: null,
+    refusal: null,
+  },
   servers: [],
   /** @type {Conversation[]} */
   conversations: [],
@@ -90,7 +98,13 @@ export function fromConversation(item, draft) {
     readSeq: item.read_seq,
     unread: item.unread,
     mentions: item.mentions ?? 0,
-    last: last && { seq: last.seq, sender: last.sender, text: last.text ?? null, time: last.time, deleted: last.deleted === true },
+    last: last && {
+      seq: last.seq,
+      sender: last.sender,
+      text: last.text ?? null,
+      time: last.time,
+      deleted: last.deleted === true,
+    },
     peerReadSeq: item.peer_read_seq ?? null,
     isPrivate: item.private === true,
     draft,
@@ -124,7 +138,9 @@ export function changeConversation(state, name, change) {
   const index = state.conversations.findIndex(each => each.name === name);
   if (index < 0) return state;
   const next = change(state.conversations[index]);
-  return next === state.conversations[index] ? state : { ...state, conversations: state.conversations.with(index, next) };
+  return next === state.conversations[index]
+    ? state
+    : { ...state, conversations: state.conversations.with(index, next) };
 }
 
 /** @param {State} state */
@@ -160,12 +176,15 @@ export function onEvent(state, type, event, isWatched) {
       return onDeleted(state, event);
     case 'REACTION':
       return inMessages(state, event.conversation, messages =>
-        change(messages, event.seq, message => ({ reactions: react(message.reactions, event) })));
+        change(messages, event.seq, message => ({ reactions: react(message.reactions, event) })),
+      );
     case 'READ':
       return event.username === state.me
         ? readUpTo(state, event.conversation, event.seq)
-        : changeConversation(state, event.conversation, each =>
-            ({ ...each, peerReadSeq: Math.max(each.peerReadSeq ?? 0, event.seq) }));
+        : changeConversation(state, event.conversation, each => ({
+            ...each,
+            peerReadSeq: Math.max(each.peerReadSeq ?? 0, event.seq),
+          }));
     case 'ROOM':
       return onRoom(state, event);
     case 'ANNOUNCEMENT':
@@ -185,7 +204,9 @@ function onMessage(state, event, isWatched) {
   const { conversation: name, seq, sender, time } = event;
   const isOwn = sender === state.me;
   if (isAnother(conversationOf(state, name), event)) {
-    const fresh = inMessages(withoutConversation(state, name), name, messages => messages.filter(each => each.seq === null));
+    const fresh = inMessages(withoutConversation(state, name), name, messages =>
+      messages.filter(each => each.seq === null),
+    );
     return onMessage(fresh, event, isWatched);
   }
   const known = conversationOf(state, name);
@@ -241,23 +262,28 @@ export function inMessages(state, name, edit) {
 function onEdited(state, { conversation, seq, text, edited }) {
   const next = inMessages(state, conversation, messages => change(messages, seq, () => ({ text, edited })));
   return changeConversation(next, conversation, each =>
-    each.last?.seq === seq ? { ...each, last: { ...each.last, text: text.slice(0, LAST_TEXT_MAX) } } : each);
+    each.last?.seq === seq ? { ...each, last: { ...each.last, text: text.slice(0, LAST_TEXT_MAX) } } : each,
+  );
 }
 
 /** @param {State} state */
 function onDeleted(state, { conversation, seqs }) {
   const gone = { text: null, deleted: true, reactions: {}, files: [] };
   const next = inMessages(state, conversation, messages =>
-    messages.map(message => (seqs.includes(message.seq) ? { ...message, ...gone } : message)));
+    messages.map(message => (seqs.includes(message.seq) ? { ...message, ...gone } : message)),
+  );
   return changeConversation(next, conversation, each =>
-    seqs.includes(each.last?.seq) ? { ...each, last: { ...each.last, text: null, deleted: true } } : each);
+    seqs.includes(each.last?.seq) ? { ...each, last: { ...each.last, text: null, deleted: true } } : each,
+  );
 }
 
 /** @param {State} before @returns {State} */
 function onRoom(before, event) {
   const { room: name, change: what, username } = event;
   const isPrivacy = what === 'private' || what === 'public';
-  const state = isPrivacy ? changeConversation(before, name, each => ({ ...each, isPrivate: what === 'private' })) : before;
+  const state = isPrivacy
+    ? changeConversation(before, name, each => ({ ...each, isPrivate: what === 'private' }))
+    : before;
   if (username === state.me && (what === 'left' || what === 'kicked')) {
     const next = withoutConversation(state, name);
     if (state.open?.name !== name) return next;
@@ -276,5 +302,7 @@ function onRoom(before, event) {
 export function announced(state, items) {
   const known = new Set(state.announcements.map(each => each.time + each.text));
   const fresh = items.filter(each => !known.has(each.time + each.text)).map(({ text, time }) => ({ text, time }));
-  return fresh.length ? { ...state, announcements: [...state.announcements, ...fresh].slice(-ANNOUNCEMENTS_MAX) } : state;
+  return fresh.length
+    ? { ...state, announcements: [...state.announcements, ...fresh].slice(-ANNOUNCEMENTS_MAX) }
+    : state;
 }

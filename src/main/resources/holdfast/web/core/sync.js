@@ -45,7 +45,10 @@ export class Sync {
 
   async load({ announcements = [] }) {
     this.#store.set(announced(this.#store.state, announcements));
-    const preferences = this.read('PREFERENCES', {}, (state, answer) => ({ ...state, preferences: answer.preferences }));
+    const preferences = this.read('PREFERENCES', {}, (state, answer) => ({
+      ...state,
+      preferences: answer.preferences,
+    }));
     await Promise.all([preferences, this.#refreshConversations()]);
     await this.#learnPresence();
   }
@@ -64,7 +67,7 @@ export class Sync {
   #readConversations(range, isFirst) {
     return this.read('CONVERSATIONS', range, (state, answer) => ({
       ...conversationsLoaded(state, answer.conversations, answer.more, isFirst, this.#draftOf),
-      invitedTo: isFirst ? answer.invited ?? INITIAL.invitedTo : state.invitedTo,
+      invitedTo: isFirst ? (answer.invited ?? INITIAL.invitedTo) : state.invitedTo,
     }));
   }
 
@@ -120,7 +123,9 @@ export class Sync {
       if (open?.name === conversation) this.#store.change({ open: { ...open, typing: names(open.typing) } });
     };
     change(names => (names.includes(username) ? names : [...names, username]));
-    this.#timers.last(`typing ${username}`, TYPING_SHOWN_MS, () => change(names => names.filter(name => name !== username)));
+    this.#timers.last(`typing ${username}`, TYPING_SHOWN_MS, () =>
+      change(names => names.filter(name => name !== username)),
+    );
   }
 }
 

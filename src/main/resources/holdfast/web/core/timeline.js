@@ -29,7 +29,8 @@ export class Timeline {
   // Begins at the message `seq`, else at the first unread one or the end.
   async open(name, seq, draft) {
     const open = this.#open;
-    if (open?.name === name && open.status === 'ready' && (!seq || open.messages.some(message => message.seq === seq))) return;
+    if (open?.name === name && open.status === 'ready' && (!seq || open.messages.some(message => message.seq === seq)))
+      return;
     const visit = ++this.#visits;
     this.#store.change({ open: { ...opened(name, draft, visit), messages: this.#unsentOf(name) } });
     await this.#load(seq ?? null);
@@ -45,7 +46,8 @@ export class Timeline {
     if (!open) return;
     const sent = sentOnes(open.messages);
     const place = open.isReadingBack && !isReset ? (sent[Math.floor(sent.length / 2)]?.seq ?? null) : null;
-    if (isReset) this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
+    if (isReset)
+      this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
     await this.#load(place);
   }
 
@@ -114,10 +116,17 @@ export class Timeline {
 
   async #loadAround(seq) {
     const open = this.#open;
-    await this.#history(open, { before: seq, limit: AROUND }, (now, loaded, more) =>
-      ({ messages: merge(unsentOnes(now), loaded), hasOlder: more, hasNewer: true, isReadingBack: true }));
-    await this.#history(open, { after: seq - 1, limit: PAGE }, (now, loaded, more) =>
-      ({ messages: merge(now.messages, loaded), hasNewer: more, isReadingBack: more }));
+    await this.#history(open, { before: seq, limit: AROUND }, (now, loaded, more) => ({
+      messages: merge(unsentOnes(now), loaded),
+      hasOlder: more,
+      hasNewer: true,
+      isReadingBack: true,
+    }));
+    await this.#history(open, { after: seq - 1, limit: PAGE }, (now, loaded, more) => ({
+      messages: merge(now.messages, loaded),
+      hasNewer: more,
+      isReadingBack: more,
+    }));
   }
 
   async #page(open, range, apply) {
@@ -133,7 +142,8 @@ export class Timeline {
     return this.#read('HISTORY', { conversation: name, ...range }, (state, { messages, more }) =>
       state.open?.visit === visit
         ? { ...state, open: { ...state.open, ...apply(state.open, messages.map(fromServer), more) } }
-        : state);
+        : state,
+    );
   }
 
   // Where the line "New since …" stands. It stays until the reader leaves.
@@ -142,7 +152,8 @@ export class Timeline {
     if (open?.visit !== visit || open.firstUnread) return;
     const { me } = this.#store.state;
     const conversation = conversationOf(this.#store.state, open.name);
-    const first = conversation?.unread && open.messages.find(each => each.seq > conversation.readSeq && each.sender !== me);
+    const first =
+      conversation?.unread && open.messages.find(each => each.seq > conversation.readSeq && each.sender !== me);
     if (first) this.#change(visit, { firstUnread: first.seq, unreadSince: first.time });
   }
 }

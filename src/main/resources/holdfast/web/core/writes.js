@@ -73,8 +73,9 @@ export class Writes {
 
   // Sends again what a reload or another page has left.
   resume(records) {
-    records.filter(record => !record.error).forEach(record =>
-      (record.isUnwanted ? this.#onForgotten(record, {}) : this.#attempt(record)).catch(() => {}));
+    records
+      .filter(record => !record.error)
+      .forEach(record => (record.isUnwanted ? this.#onForgotten(record, {}) : this.#attempt(record)).catch(() => {}));
     this.show();
   }
 
@@ -83,12 +84,23 @@ export class Writes {
     this.#store.change({ unsent: Object.fromEntries(messages.map(({ payload: { to, text } }) => [to, text])) });
     const { open } = this.#store.state;
     if (!open) return;
-    this.#store.set(inMessages(this.#store.state, open.name, messages => withUnsent(messages, this.unsentOf(open.name))));
+    this.#store.set(
+      inMessages(this.#store.state, open.name, messages => withUnsent(messages, this.unsentOf(open.name))),
+    );
   }
 
   #record(type, payload, afterSeq = null) {
     const requestId = this.#env.randomId();
-    return { key: requestId, requestId, since: this.#requests.index, type, payload, afterSeq, time: this.#env.now(), error: null };
+    return {
+      key: requestId,
+      requestId,
+      since: this.#requests.index,
+      type,
+      payload,
+      afterSeq,
+      time: this.#env.now(),
+      error: null,
+    };
   }
 
   #submit(record) {
@@ -116,7 +128,8 @@ export class Writes {
   // The message joins the queue of requests only when its files are safe, so that later texts do not wait for them.
   async #afterUpload({ key, payload }, request) {
     const check = () => {
-      if (!this.#outbox.records.some(record => record.key === key)) throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
+      if (!this.#outbox.records.some(record => record.key === key))
+        throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
       // An earlier attempt may have been done.
       if (this.#isUnwanted(key)) throw new RequestError({ code: 'FORGOTTEN', message: '' });
     };

@@ -12,7 +12,9 @@ import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
 
-export const About = ({ open }) => html`
+export const About = ({
+  open,
+}) => html`
   <${Panel} name=${open.name} panel="about" heading="About ${title(open.name)}">
     ${isRoom(open.name) ? html`<${AboutRoom} open=${open} />` : html`<${AboutPerson} name=${open.name} />`}
   <//>`;
@@ -22,7 +24,11 @@ function AboutRoom({ open }) {
   const { name, room } = open;
   const leave = () => {
     const next = client.state.conversations.find(one => one.name !== name);
-    attempt(client.leaveRoom(name).then(() => go(WIDE.matches && next ? conversationAddress(next.name) : '#/', { replace: true })));
+    attempt(
+      client
+        .leaveRoom(name)
+        .then(() => go(WIDE.matches && next ? conversationAddress(next.name) : '#/', { replace: true })),
+    );
   };
   return html`
     <${Topic} name=${name} room=${room} />
@@ -95,12 +101,19 @@ function Privacy({ name, isPrivate }) {
 function AboutPerson({ name }) {
   const person = title(name);
   const me = useChat(state => state.me);
-  const ignored = useChat(state => (state.preferences.ignore ?? '')).split(' ').filter(Boolean);
+  const ignored = useChat(state => state.preferences.ignore ?? '')
+    .split(' ')
+    .filter(Boolean);
   const [found, , again] = useRequest('USERS', { pattern: person, limit: 1 });
   const user = found?.users[0];
   if (person === me) return html`<${Mute} name=${name} /><p class="hint">This conversation is for your own notes.</p>`;
-  const ignore = on => attempt(client.setPreference('ignore',
-    (on ? [...ignored, person] : ignored.filter(one => one !== person)).join(' ') || undefined));
+  const ignore = on =>
+    attempt(
+      client.setPreference(
+        'ignore',
+        (on ? [...ignored, person] : ignored.filter(one => one !== person)).join(' ') || undefined,
+      ),
+    );
   const block = on => attempt(client.block(person, on).then(again));
   return html`
     ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${moment(user.last_seen)}.`}</p>`}

@@ -8,7 +8,10 @@ const PANELS = ['about', 'pins']; // What can be shown beside a conversation.
 
 /** Returns { page: 'list' | 'conversation' | 'join' | 'ticket' | 'search', … }. */
 export function parseAddress(hash) {
-  const [first = '', second = ''] = hash.replace(/^#?\/?/, '').split('/').map(decode);
+  const [first = '', second = ''] = hash
+    .replace(/^#?\/?/, '')
+    .split('/')
+    .map(decode);
   if (first === '') return { page: 'list' };
   const panel = PANELS.includes(second) ? second : null;
   if (first === 'join' && second !== '' && !isSeq(second) && !panel) return { page: 'join', code: second };

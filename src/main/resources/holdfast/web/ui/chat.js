@@ -18,7 +18,9 @@ const LAST_OPEN = 'last-open'; // Storage key: the conversation to begin with.
 /** A link to a message may name another server, where the reader is not signed in: it is followed here. */
 function followLink(event) {
   const link = event.target.closest?.('a[target="_blank"]');
-  const isOurs = link?.pathname === '/' && link.hash.startsWith('#/') &&
+  const isOurs =
+    link?.pathname === '/' &&
+    link.hash.startsWith('#/') &&
     [location.origin, ...client.state.servers.map(server => server.web)].includes(link.origin);
   if (!isOurs) return;
   event.preventDefault();
@@ -27,8 +29,9 @@ function followLink(event) {
 
 export function Chat({ address }) {
   const { page, name, seq, code } = address;
-  const unread = useChat(state => state.conversations.reduce((sum, one) => sum + (isRoom(one.name) ? one.mentions : one.unread),
-    0));
+  const unread = useChat(state =>
+    state.conversations.reduce((sum, one) => sum + (isRoom(one.name) ? one.mentions : one.unread), 0),
+  );
   const first = useChat(state => state.conversations[0]?.name);
   usePush();
 
@@ -38,15 +41,15 @@ export function Chat({ address }) {
     if (page !== 'conversation') return;
     deviceStorage.set(LAST_OPEN, name);
     const { open } = client.state;
-    const isShown = open?.name === name && open.status !== 'refused' &&
-      (!seq || open.messages.some(message => message.seq === seq));
+    const isShown =
+      open?.name === name && open.status !== 'refused' && (!seq || open.messages.some(message => message.seq === seq));
     if (!isShown) client.open(name, seq);
   }, [page, name, seq, code]);
 
   // Beside an empty place for a conversation the list looks lost: begin with the last one.
   useEffect(() => {
-    if (page === 'list' && WIDE.matches && first) go(conversationAddress(deviceStorage.get(LAST_OPEN) ?? first),
-      { replace: true });
+    if (page === 'list' && WIDE.matches && first)
+      go(conversationAddress(deviceStorage.get(LAST_OPEN) ?? first), { replace: true });
   }, [page, first]);
 
   useEffect(() => {
@@ -77,7 +80,8 @@ export function Chat({ address }) {
     </div>`;
 }
 
-const Welcome = () => html`
+const Welcome =
+  () => html`
   <section class="empty" aria-labelledby="welcome">
     <h2 id="welcome">Welcome</h2>
     <p>Rooms are for many, and everything in them can be read later. Or write to one person.</p>

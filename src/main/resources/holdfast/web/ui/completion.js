@@ -12,9 +12,14 @@ const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 /** People of the open conversation: members if they are loaded, else who wrote. */
 function people() {
   const { open, conversations, me } = client.state;
-  const known = [...(open?.messages ?? []).map(one => one.sender).reverse(), ...(open?.members ?? []).map(one => one.username),
-    ...conversations.filter(one => !isRoom(one.name)).map(one => one.name.slice(1))];
-  return [...new Set(known), ...(open && isRoom(open.name) ? ['all'] : [])].filter(name => name !== me && !name.endsWith('[bot]'));
+  const known = [
+    ...(open?.messages ?? []).map(one => one.sender).reverse(),
+    ...(open?.members ?? []).map(one => one.username),
+    ...conversations.filter(one => !isRoom(one.name)).map(one => one.name.slice(1)),
+  ];
+  return [...new Set(known), ...(open && isRoom(open.name) ? ['all'] : [])].filter(
+    name => name !== me && !name.endsWith('[bot]'),
+  );
 }
 
 /** People whose account's name begins with the word, then those with such a word in their real name. */
@@ -32,12 +37,19 @@ export function complete(before) {
   const small = folded(word);
   const begins = names => names.filter(name => name.startsWith(small) && name !== small).slice(0, CHOICES_MAX);
   const items =
-    sign === ':' ? findEmoji(small, CHOICES_MAX).map(([emoji, name]) =>
-      ({ label: `${emoji} ${name.replace(/_/g, ' ')}`, text: emoji }))
-    : sign === '@' ? matching(small).map(name =>
-      ({ label: html`<${Name} of=${name} otherwise=${'@' + name} />`, text: `@${name} ` }))
-    : begins(client.state.conversations.filter(one => isRoom(one.name)).map(one => one.name.slice(1))).map(name =>
-      ({ label: '#' + name, text: `#${name} ` }));
+    sign === ':'
+      ? findEmoji(small, CHOICES_MAX).map(([emoji, name]) => ({
+          label: `${emoji} ${name.replace(/_/g, ' ')}`,
+          text: emoji,
+        }))
+      : sign === '@'
+        ? matching(small).map(name => ({
+            label: html`<${Name} of=${name} otherwise=${'@' + name} />`,
+            text: `@${name} `,
+          }))
+        : begins(client.state.conversations.filter(one => isRoom(one.name)).map(one => one.name.slice(1))).map(
+            name => ({ label: '#' + name, text: `#${name} ` }),
+          );
   return items.length > 0 ? choicesAt(items, 0, word.length + 1) : null;
 }
 
@@ -57,7 +69,10 @@ const choicesAt = (items, at, replaced) => ({
   },
 });
 
-export const Completion = ({ choices: { items, at, replaced }, insert }) => html`
+export const Completion = ({
+  choices: { items, at, replaced },
+  insert,
+}) => html`
   <ul id="choices" class="choices" role="listbox" aria-label="Suggestions">
     ${items.map((item, i) => html`
       <li key=${item.text} id="choice-${i}" role="option" aria-selected=${i === at}

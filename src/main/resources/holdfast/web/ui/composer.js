@@ -56,7 +56,10 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
     const words = text.trimEnd();
     const options = { replyTo: replyTo?.seq, to: name };
     if (attached.items.length === 0) client.send(words, options);
-    else attached.take().then(attachments => (words || attachments.length > 0) && client.send(words, { ...options, attachments }));
+    else
+      attached
+        .take()
+        .then(attachments => (words || attachments.length > 0) && client.send(words, { ...options, attachments }));
     write('');
     setChoices(null);
     endReply();
@@ -69,8 +72,10 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
       editLast();
     } else if (event.key === 'Escape' && replyTo) endReply();
   };
-  const pickEmoji = event => openPopup(event.currentTarget,
-    html`<${EmojiPicker} choose=${emoji => { closePopup(); insert(emoji); }} />`, { label: 'Choose an emoji' });
+  const pickEmoji = event =>
+    openPopup(event.currentTarget, html`<${EmojiPicker} choose=${emoji => { closePopup(); insert(emoji); }} />`, {
+      label: 'Choose an emoji',
+    });
 
   return html`
     <form class="composer" onSubmit=${send}>
@@ -105,11 +110,14 @@ function askToSend(name, text, sendText) {
     closeDialog();
     sendText();
   };
-  openDialog('Send this as a message?', html`
+  openDialog(
+    'Send this as a message?',
+    html`
     <p>This page has no commands. ${isRoom(name) ? `Everyone in ${name}` : title(name)} would read:</p>
     <p class="removed card" dir="auto">${text}</p>
     <footer class="dialog-foot"><button type="button" class="button quiet" autofocus onClick=${closeDialog}>Cancel</button><button
-      type="button" class="button" onClick=${send}>Send</button></footer>`);
+      type="button" class="button" onClick=${send}>Send</button></footer>`,
+  );
 }
 
 /** Returns how to keep a draft: after a pause in typing, and at the latest when one leaves. */
@@ -138,6 +146,7 @@ function useDraft(name) {
 }
 
 function Typing({ names }) {
-  const who = names.length > 2 ? 'Several people are' : names.length === 2 ? `${names[0]} and ${names[1]} are` : `${names[0]} is`;
+  const who =
+    names.length > 2 ? 'Several people are' : names.length === 2 ? `${names[0]} and ${names[1]} are` : `${names[0]} is`;
   return html`<p class="typing">${names.length > 0 && html`<i></i><i></i><i></i> ${who} typing`}</p>`;
 }

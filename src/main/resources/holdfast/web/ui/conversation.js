@@ -26,12 +26,21 @@ export function Conversation({ name, address }) {
     if (isReady && hasMouse()) focusMessageBox();
   }, [isReady]);
 
-  // The same object each time, so that messages are not drawn again for it.
-  const actions = useMemo(() => ({
-    reply: message => { setReplyTo(message); focusMessageBox(); },
-    edit: message => setEditing(message.seq),
-    endEdit: () => { setEditing(null); focusMessageBox(); },
-  }), []);
+  // Memoized, so that a new object does not make every message render again.
+  const actions = useMemo(
+    () => ({
+      reply: message => {
+        setReplyTo(message);
+        focusMessageBox();
+      },
+      edit: message => setEditing(message.seq),
+      endEdit: () => {
+        setEditing(null);
+        focusMessageBox();
+      },
+    }),
+    [],
+  );
   const editLast = () => {
     const last = open.messages.findLast(one => one.seq && one.sender === client.state.me && !one.deleted);
     if (last) setEditing(last.seq);
@@ -58,7 +67,11 @@ function Refused({ name, error }) {
       await run();
       client.open(name);
     } catch (failure) {
-      toast(['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code) ? `${name} is private. Ask a moderator to invite you.` : sentence(failure));
+      toast(
+        ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
+          ? `${name} is private. Ask a moderator to invite you.`
+          : sentence(failure),
+      );
     }
   };
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {

@@ -36,7 +36,11 @@ function useAddress(file, id, isSent, attempt = 0) {
   const connection = useChat(state => state.connection);
   const [address, setAddress] = useState(null);
   useEffect(() => {
-    if (isSent) client.fileAddress(id).then(found => setAddress(`${found}/${encodeURIComponent(file.name)}`), () => {});
+    if (isSent)
+      client.fileAddress(id).then(
+        found => setAddress(`${found}/${encodeURIComponent(file.name)}`),
+        () => {},
+      );
   }, [id, isSent, connection.since, attempt]);
   return address;
 }
@@ -65,8 +69,11 @@ function Image({ file, id, isSent }) {
   useEffect(() => setFailures(0), [remote]);
   const source = loaded ?? local ?? remote;
   if (failures >= RETRIES_MAX) return html`<span class="missing">${file.name} is not available</span>`;
-  return source && html`<img key=${failures} src=${source} alt=${file.name} loading="lazy" onLoad=${() => setLoaded(source)}
-    onError=${() => setTimeout(() => setFailures(failures + 1), RETRY_MS)} />`;
+  return (
+    source &&
+    html`<img key=${failures} src=${source} alt=${file.name} loading="lazy" onLoad=${() => setLoaded(source)}
+    onError=${() => setTimeout(() => setFailures(failures + 1), RETRY_MS)} />`
+  );
 }
 
 /**
@@ -78,9 +85,14 @@ function Picture({ file, isSent, isAlone }) {
   const [width, height] = file.width && file.height ? [file.width, file.height] : [BOX.width, BOX.height];
   const scale = Math.min(1, BOX.width / width, BOX.height / height);
   const [shownWidth, shownHeight] = [width, height].map(side => Math.max(BOX.sideMin, Math.round(side * scale)));
-  const enlarge = () => openDialog(file.name, html`
+  const enlarge = () =>
+    openDialog(
+      file.name,
+      html`
     <div class="enlarged"><${Image} file=${file} id=${file.file} isSent=${isSent} /></div>
-    <${FileCard} file=${file} isSent=${isSent} />`, { wide: true });
+    <${FileCard} file=${file} isSent=${isSent} />`,
+      { wide: true },
+    );
   return html`
     <button type="button" class="picture" title=${file.name} onClick=${enlarge}
       style=${isAlone ? { width: `${shownWidth}px`, aspectRatio: `${shownWidth} / ${shownHeight}` } : null}>
@@ -99,10 +111,13 @@ function Progress({ id }) {
   const upload = useChat(state => state.uploads[id]);
   const isConnected = useChat(state => state.connection.status === 'connected');
   const { held = 1, size = 1, copies = 0, needed = 0 } = upload ?? {};
-  const why = !isConnected ? 'Waiting for a connection'
-    : held < size ? `Uploading, ${Math.floor((100 * held) / size)} %`
-    : copies < needed ? `Waiting for copies: on ${copies} of the ${needed} servers needed`
-    : 'Sending';
+  const why = !isConnected
+    ? 'Waiting for a connection'
+    : held < size
+      ? `Uploading, ${Math.floor((100 * held) / size)} %`
+      : copies < needed
+        ? `Waiting for copies: on ${copies} of the ${needed} servers needed`
+        : 'Sending';
   return html`
     <p class="upload"><progress max=${size} value=${held} aria-label="Upload" /> ${why}
       <button type="button" class="link-button" onClick=${() => client.discard(id)}>Cancel</button></p>`;
@@ -128,17 +143,20 @@ export function useAttached(name) {
   const remove = file => change(latest().filter(item => item.file !== file));
   const addOne = (file, refusals) => {
     // One after the other: a decoded photo takes 50 MB.
-    const ready = last.current.then(() => prepare(file)).then(prepared => {
-      if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty, or is a folder.`);
-      if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 10 MB.`);
-      change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
-      return prepared;
-    }).catch(error => {
-      refusals.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
-      toast(refusals.join(' '));
-      remove(file);
-      return null;
-    });
+    const ready = last.current
+      .then(() => prepare(file))
+      .then(prepared => {
+        if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty, or is a folder.`);
+        if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 10 MB.`);
+        change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
+        return prepared;
+      })
+      .catch(error => {
+        refusals.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
+        toast(refusals.join(' '));
+        remove(file);
+        return null;
+      });
     last.current = ready;
     change([...latest(), { file, ready }]);
   };
@@ -212,10 +230,13 @@ export function AttachButton({ add }) {
     add(target.files);
     target.value = '';
   };
-  const open = event => (hasMouse() ? chooser.current.click() : openMenu(event.currentTarget, 'Attach', [
-    { label: 'Take a photo', icon: 'camera', run: () => camera.current.click() },
-    { label: 'Choose pictures or files', icon: 'file', run: () => chooser.current.click() },
-  ]));
+  const open = event =>
+    hasMouse()
+      ? chooser.current.click()
+      : openMenu(event.currentTarget, 'Attach', [
+          { label: 'Take a photo', icon: 'camera', run: () => camera.current.click() },
+          { label: 'Choose pictures or files', icon: 'file', run: () => chooser.current.click() },
+        ]);
   return html`
     <${IconButton} icon="clip" label="Attach" onClick=${open} />
     <input ref=${chooser} type="file" multiple hidden onChange=${onChange} />

@@ -11,10 +11,11 @@ import { moment } from './time.js';
 /** @param {{ name: string, open: Open, panel: string }} props */
 export function Head({ name, open, panel }) {
   const person = isRoom(name) ? null : name.slice(1);
-  const online = useChat(state => (person ? own(state.presence, person) ?? false : undefined));
+  const online = useChat(state => (person ? (own(state.presence, person) ?? false) : undefined));
   const lastSeen = useChat(state => (person ? own(state.lastSeen, person) : undefined));
   const me = useChat(state => state.me);
-  const presence = person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${moment(lastSeen)}` : '';
+  const presence =
+    person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${moment(lastSeen)}` : '';
   const room = open?.room;
   const below = person ? presence : room?.topic;
   return html`

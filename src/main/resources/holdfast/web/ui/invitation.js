@@ -12,9 +12,12 @@ export function useInvitation(code) {
   const [answer, setAnswer] = useState({ room: null, text: 'You are invited', error: null });
   useEffect(() => {
     if (!code) return;
-    client.request('INVITATION', { invite_code: code }).then(({ room, by }) => {
-      if (room) setAnswer({ room, text: `${by ?? 'An operator'} invites you to ${room}`, error: null });
-    }, ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setAnswer(old => ({ ...old, error: NOT_VALID })));
+    client.request('INVITATION', { invite_code: code }).then(
+      ({ room, by }) => {
+        if (room) setAnswer({ room, text: `${by ?? 'An operator'} invites you to ${room}`, error: null });
+      },
+      ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setAnswer(old => ({ ...old, error: NOT_VALID })),
+    );
   }, [code]);
   return answer;
 }

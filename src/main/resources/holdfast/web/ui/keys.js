@@ -19,7 +19,8 @@ export function handleKey(event) {
   const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
   if (event.defaultPrevented || document.querySelector('dialog[open]')) return;
   if ((ctrlKey || metaKey) && !altKey && !shiftKey && key.toLowerCase() === 'k') openSwitcher();
-  else if (altKey && !ctrlKey && !metaKey && (key === 'ArrowUp' || key === 'ArrowDown')) step(key === 'ArrowUp' ? -1 : 1);
+  else if (altKey && !ctrlKey && !metaKey && (key === 'ArrowUp' || key === 'ArrowDown'))
+    step(key === 'ArrowUp' ? -1 : 1);
   else if (key === 'Escape') focusMessageBox();
   else return;
   event.preventDefault();

@@ -29,7 +29,9 @@ function standAbove() {
   isAbove = true;
 }
 
-addEventListener('hashchange', () => { isAbove = history.state?.layer === 'above'; });
+addEventListener('hashchange', () => {
+  isAbove = history.state?.layer === 'above';
+});
 addEventListener('popstate', ({ state }) => {
   const isBack = isAbove && state?.layer === 'below';
   isAbove = state?.layer === 'above';
@@ -61,7 +63,10 @@ export const toast = text => set('toast', { text });
 
 /** Shows a menu. Items: { label, icon, danger, run }; what is false is left out. */
 export const openMenu = (anchor, label, items, { onToggle = null } = {}) =>
-  openPopup(anchor, html`<${Menu} anchor=${anchor} label=${label} items=${items.filter(Boolean)} />`, { label, onToggle });
+  openPopup(anchor, html`<${Menu} anchor=${anchor} label=${label} items=${items.filter(Boolean)} />`, {
+    label,
+    onToggle,
+  });
 
 function Menu({ anchor, label, items }) {
   const choose = (event, item) => {

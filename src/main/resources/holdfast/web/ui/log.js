@@ -36,8 +36,10 @@ export class Log extends Component {
   }
 
   shouldComponentUpdate(next) {
-    return SHOWN.some(name => next.open[name] !== this.props.open[name]) ||
-      Object.keys(next).some(name => name !== 'open' && next[name] !== this.props[name]);
+    return (
+      SHOWN.some(name => next.open[name] !== this.props.open[name]) ||
+      Object.keys(next).some(name => name !== 'open' && next[name] !== this.props[name])
+    );
   }
 
   /**
@@ -127,8 +129,9 @@ export class Log extends Component {
   markRead() {
     const top = this.box.scrollTop;
     const end = top + this.box.clientHeight + 1;
-    const seen = [...this.list.children].filter(row => row.dataset.seq && row.offsetTop + row.offsetHeight > top &&
-      row.offsetTop + row.offsetHeight <= end);
+    const seen = [...this.list.children].filter(
+      row => row.dataset.seq && row.offsetTop + row.offsetHeight > top && row.offsetTop + row.offsetHeight <= end,
+    );
     const readSeq = conversationOf(this.props.open.name)?.readSeq ?? 0;
     const last = Number(seen.at(-1)?.dataset.seq ?? 0);
     if (last > readSeq && (this.atEnd || Number(seen[0].dataset.seq) <= readSeq + 1)) client.markRead(last);
@@ -137,9 +140,11 @@ export class Log extends Component {
   /** Has screen readers say what others wrote just now: only sender and text. */
   announce(before) {
     const last = before.findLast(message => message.seq)?.seq ?? 0;
-    const fresh = this.props.open.messages.filter(message => message.seq > last && message.sender !== client.state.me &&
-      message.text);
-    if (fresh.length > 0) this.speaker.textContent = fresh.map(message => `${senderName(message.sender)}: ${message.text}`).join('\n');
+    const fresh = this.props.open.messages.filter(
+      message => message.seq > last && message.sender !== client.state.me && message.text,
+    );
+    if (fresh.length > 0)
+      this.speaker.textContent = fresh.map(message => `${senderName(message.sender)}: ${message.text}`).join('\n');
   }
 
   /** A long message that is shown in full at the end keeps its place: it is read from where it was cut. */
@@ -152,8 +157,12 @@ export class Log extends Component {
     const row = event.target;
     if (!row.classList.contains('message')) return;
     const rows = [...this.list.querySelectorAll('.message')];
-    const next = { ArrowUp: rows[rows.indexOf(row) - 1], ArrowDown: rows[rows.indexOf(row) + 1], Home: rows[0],
-      End: rows.at(-1) }[event.key];
+    const next = {
+      ArrowUp: rows[rows.indexOf(row) - 1],
+      ArrowDown: rows[rows.indexOf(row) + 1],
+      Home: rows[0],
+      End: rows.at(-1),
+    }[event.key];
     if (!next) return;
     event.preventDefault();
     next.focus();
@@ -187,12 +196,18 @@ function rows({ open, address, peerReadSeq, ignored, editing, actions }) {
   return messages.flatMap((message, i) => {
     const before = messages[i - 1];
     const isNewDay = !before || !sameDay(before.time, message.time);
-    const isFirstUnread = open.firstUnread !== null && message.seq >= open.firstUnread && !(before?.seq >= open.firstUnread);
-    const grouped = !isNewDay && !isFirstUnread && before.sender === message.sender && message.time - before.time < GROUP_MS &&
+    const isFirstUnread =
+      open.firstUnread !== null && message.seq >= open.firstUnread && !(before?.seq >= open.firstUnread);
+    const grouped =
+      !isNewDay &&
+      !isFirstUnread &&
+      before.sender === message.sender &&
+      message.time - before.time < GROUP_MS &&
       !message.replyTo;
     return [
       isNewDay && html`<h2 key=${'day' + message.time} class="day"><span>${day(message.time)}</span></h2>`,
-      isFirstUnread && html`<p key="new" class="new-line"><span>New since ${since(open.unreadSince ?? message.time)}</span></p>`,
+      isFirstUnread &&
+        html`<p key="new" class="new-line"><span>New since ${since(open.unreadSince ?? message.time)}</span></p>`,
       html`
         <${Message} key=${message.key} message=${message} conversation=${open.name} role=${open.room?.role} me=${me}
           grouped=${grouped} original=${bySeq.get(message.replyTo)} isRead=${message === lastRead}
@@ -211,9 +226,13 @@ function rows({ open, address, peerReadSeq, ignored, editing, actions }) {
 function beginning({ name, room, messages }) {
   if (isRoom(name)) {
     const isNew = room?.role === 'owner' && messages.length === 0;
-    return [`${isNew ? 'You created' : 'This is the beginning of'} ${name}`, 'Everyone in the room can read this, including people who join later.'];
+    return [
+      `${isNew ? 'You created' : 'This is the beginning of'} ${name}`,
+      'Everyone in the room can read this, including people who join later.',
+    ];
   }
-  if (title(name) === client.state.me) return ['Notes to yourself', 'Only you read what you write here, on all your devices.'];
+  if (title(name) === client.state.me)
+    return ['Notes to yourself', 'Only you read what you write here, on all your devices.'];
   return [`You and ${title(name)}`, 'Other people in the chat cannot read this.'];
 }
 

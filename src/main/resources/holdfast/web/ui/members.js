@@ -30,7 +30,8 @@ export function Members({ open }) {
     return () => timers.forEach(clearTimeout);
   }, [name, room?.memberCount]);
   if (!members) return html`<section><h3>Members</h3><p class="hint">Loading…</p></section>`;
-  const shown = members.filter(one => `${one.username} ${folded(realName(one.username))}`.includes(folded(word).trim()))
+  const shown = members
+    .filter(one => `${one.username} ${folded(realName(one.username))}`.includes(folded(word).trim()))
     .sort((a, b) => b.online - a.online || RANK[a.role] - RANK[b.role] || (a.username < b.username ? -1 : 1));
   return html`
     <section>
@@ -53,13 +54,16 @@ export function Members({ open }) {
 }
 
 function memberMenu(anchor, room, myRole, { username, role }) {
-  const ask = (type, payload = {}) => () => attempt(client.request(type, { room, username, ...payload }, { write: true }).then(() =>
-    client.loadMembers()));
+  const ask =
+    (type, payload = {}) =>
+    () =>
+      attempt(client.request(type, { room, username, ...payload }, { write: true }).then(() => client.loadMembers()));
   const isOwner = myRole === 'owner';
   const mayRemove = isOwner || (myRole === 'moderator' && role === 'member');
   openMenu(anchor, username, [
     { label: `Write to ${username}`, icon: 'edit', run: () => go(conversationAddress('@' + username)) },
-    isOwner && role !== 'moderator' && { label: 'Make moderator', icon: 'people', run: ask('SET_ROLE', { role: 'moderator' }) },
+    isOwner &&
+      role !== 'moderator' && { label: 'Make moderator', icon: 'people', run: ask('SET_ROLE', { role: 'moderator' }) },
     isOwner && role !== 'owner' && { label: 'Make owner', icon: 'people', run: ask('SET_ROLE', { role: 'owner' }) },
     isOwner && role !== 'member' && { label: 'Make member', icon: 'people', run: ask('SET_ROLE', { role: 'member' }) },
     mayRemove && { label: 'Remove from the room', icon: 'exit', danger: true, run: ask('KICK') },
@@ -73,10 +77,12 @@ export function Invite({ name, isOwner, memberCount }) {
     event.preventDefault();
     const username = person.trim().toLowerCase().replace(/^@/, '');
     if (!username) return;
-    attempt(client.request('INVITE', { room: name, username }, { write: true }).then(() => {
-      toast(`${username} is invited.`);
-      setPerson('');
-    }));
+    attempt(
+      client.request('INVITE', { room: name, username }, { write: true }).then(() => {
+        toast(`${username} is invited.`);
+        setPerson('');
+      }),
+    );
   };
   return html`
     <section>
@@ -90,8 +96,8 @@ export function Invite({ name, isOwner, memberCount }) {
     </section>`;
 }
 
-const newCode = () => Array.from(crypto.getRandomValues(new Uint8Array(CODE_LENGTH)), byte =>
-  LETTERS[byte % LETTERS.length]).join('');
+const newCode = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(CODE_LENGTH)), byte => LETTERS[byte % LETTERS.length]).join('');
 
 /** Links that bring people without an account into the room. Servers keep only a digest, so a link is shown once. */
 function InviteLinks({ name, memberCount }) {
@@ -109,8 +115,8 @@ function InviteLinks({ name, memberCount }) {
     }
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('The link is copied.')));
-  const end = id => attempt(client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 },
-    { write: true }).then(again));
+  const end = id =>
+    attempt(client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 }, { write: true }).then(again));
   return html`
     <div class="invite-link">
       ${link ? html`

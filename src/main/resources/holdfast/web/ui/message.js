@@ -26,13 +26,29 @@ export class Message extends Component {
 }
 
 /** Waits for something that a server does, and tells the user if it fails. Resolves to whether it was done. */
-export const attempt = promise => promise.then(() => true, error => {
-  toast(sentence(error));
-  return false;
-});
+export const attempt = promise =>
+  promise.then(
+    () => true,
+    error => {
+      toast(sentence(error));
+      return false;
+    },
+  );
 
 /** @param {{ message: MessageData, [other: string]: any }} props */
-function MessageRow({ message, conversation, role, me, grouped, original, isRead, isTarget, isEditing, isLast, actions }) {
+function MessageRow({
+  message,
+  conversation,
+  role,
+  me,
+  grouped,
+  original,
+  isRead,
+  isTarget,
+  isEditing,
+  isLast,
+  actions,
+}) {
   const [isUnderMouse, setUnderMouse] = useState(false);
   const [hasFocus, setFocus] = useState(false); // It, or something in it.
   const [hasPopup, setPopup] = useState(false); // Its menu or its emoji are open, and have the focus.
@@ -41,11 +57,19 @@ function MessageRow({ message, conversation, role, me, grouped, original, isRead
   const own = sender === me;
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
   const mentionsMe = !own && mentions(text, me);
-  const names = ['message', grouped && 'grouped', status !== 'sent' && status, isTarget && 'target', mentionsMe && 'mentions-me',
-    hasPopup && 'has-popup', isFolded && 'folded'];
+  const names = [
+    'message',
+    grouped && 'grouped',
+    status !== 'sent' && status,
+    isTarget && 'target',
+    mentionsMe && 'mentions-me',
+    hasPopup && 'has-popup',
+    isFolded && 'folded',
+  ];
   const blur = event => !event.currentTarget.contains(event.relatedTarget) && setFocus(false);
   // After a touch browsers report a mouse, too, which may be above a neighbour by then.
-  const hover = isOver => event => event.pointerType === 'mouse' && hasMouse() && !(isOver && isPopupOpen()) && setUnderMouse(isOver);
+  const hover = isOver => event =>
+    event.pointerType === 'mouse' && hasMouse() && !(isOver && isPopupOpen()) && setUnderMouse(isOver);
   return html`
     <article class=${names.filter(Boolean).join(' ')} data-key=${message.key} data-seq=${seq} tabindex=${isLast ? 0 : -1}
       aria-label="${senderName(sender)}, ${clock(time)}"
@@ -83,7 +107,8 @@ function about({ sender, senderDeleted, isGuest }) {
 }
 
 /** @param {MessageData} message */
-const toggle = (message, emoji, me) => attempt(client.react(message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
+const toggle = (message, emoji, me) =>
+  attempt(client.react(message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
 
 /**
  * The text as written, with what there is to say of it behind. A browser that translates it puts elements of its own in the
@@ -117,10 +142,13 @@ function askToRemove({ seq, sender, text }) {
     closeDialog();
     attempt(client.remove(seq, 'everyone'));
   };
-  openDialog('Delete for everyone?', html`
+  openDialog(
+    'Delete for everyone?',
+    html`
     <p class="removed card"><bdi class="sender">${senderName(sender)}</bdi> <span dir="auto">${plain(text)}</span></p>
     <footer class="dialog-foot"><button type="button" class="button quiet" onClick=${closeDialog}>Cancel</button><button
-      type="button" class="button danger" autofocus onClick=${remove}>Delete</button></footer>`);
+      type="button" class="button danger" autofocus onClick=${remove}>Delete</button></footer>`,
+  );
 }
 
 /** @param {{ message: MessageData, [other: string]: any }} props */
@@ -129,23 +157,52 @@ function Toolbar({ message, conversation, role, own, me, actions, onPopup }) {
   const link = `${location.origin}/${conversationAddress(conversation, seq)}`;
   const copy = what => attempt(navigator.clipboard.writeText(what));
   const moderates = isRoom(conversation) && canModerate({ role });
-  const more = event => openMenu(event.currentTarget, 'Message', [
-    { label: 'Copy text', icon: 'copy', run: () => copy(text) },
-    { label: 'Copy link', icon: 'link', run: () => copy(link) },
-    { label: 'Save for me', icon: 'pin', run: () =>
-      attempt(client.request('SAVE', { conversation, seq }, { write: true }).then(() => toast('Saved. Only you see it, under “Saved messages”.'))) },
-    moderates && { label: 'Pin to the room', icon: 'pin', run: () =>
-      attempt(client.request('PIN', { room: conversation, seq }, { write: true }).then(() =>
-        toast('Pinned. Everyone can find it under “Pinned”.'))) },
-    { label: 'Delete for me', icon: 'trash', run: () => attempt(client.remove(seq, 'me')) },
-    (own || moderates) && { label: 'Delete for everyone', icon: 'trash', danger: true, run: () => askToRemove(message) },
-  ], { onToggle: onPopup });
+  const more = event =>
+    openMenu(
+      event.currentTarget,
+      'Message',
+      [
+        { label: 'Copy text', icon: 'copy', run: () => copy(text) },
+        { label: 'Copy link', icon: 'link', run: () => copy(link) },
+        {
+          label: 'Save for me',
+          icon: 'pin',
+          run: () =>
+            attempt(
+              client
+                .request('SAVE', { conversation, seq }, { write: true })
+                .then(() => toast('Saved. Only you see it, under “Saved messages”.')),
+            ),
+        },
+        moderates && {
+          label: 'Pin to the room',
+          icon: 'pin',
+          run: () =>
+            attempt(
+              client
+                .request('PIN', { room: conversation, seq }, { write: true })
+                .then(() => toast('Pinned. Everyone can find it under “Pinned”.')),
+            ),
+        },
+        { label: 'Delete for me', icon: 'trash', run: () => attempt(client.remove(seq, 'me')) },
+        (own || moderates) && {
+          label: 'Delete for everyone',
+          icon: 'trash',
+          danger: true,
+          run: () => askToRemove(message),
+        },
+      ],
+      { onToggle: onPopup },
+    );
   const react = emoji => {
     leaveOnTouch();
     toggle(message, emoji, me);
   };
-  const pick = event => openPopup(event.currentTarget,
-    html`<${EmojiPicker} choose=${emoji => { closePopup(); react(emoji); }} />`, { label: 'Choose a reaction', onToggle: onPopup });
+  const pick = event =>
+    openPopup(event.currentTarget, html`<${EmojiPicker} choose=${emoji => { closePopup(); react(emoji); }} />`, {
+      label: 'Choose a reaction',
+      onToggle: onPopup,
+    });
   return html`
     <div class="toolbar" role="toolbar" aria-label="Message">
       ${QUICK.map(emoji => html`<button key=${emoji} type="button" class="icon-button quick" aria-label="React with ${emoji}"
@@ -198,12 +255,14 @@ function useOriginal(conversation, seq, original) {
   const [found, setFound] = useState(fetched.get(id));
   useEffect(() => {
     if (original || found) return;
-    client.request('HISTORY', { conversation, before: seq + 1, limit: 1 })
-      .then(({ messages: [message] }) => {
+    client.request('HISTORY', { conversation, before: seq + 1, limit: 1 }).then(
+      ({ messages: [message] }) => {
         if (message?.seq !== seq) return;
         fetched.set(id, message);
         setFound(message);
-      }, () => {});
+      },
+      () => {},
+    );
   }, [id, original]);
   return original ?? found;
 }
@@ -267,5 +326,8 @@ export function fit(box) {
 
 /** Whether a key sends: Enter, but not with Shift, not while an input method composes, and not on touch screens. */
 export const sends = event =>
-  event.key === 'Enter' && !event.shiftKey && !event.isComposing && event.keyCode !== 229 &&
-    !matchMedia('(hover: none) and (pointer: coarse)').matches;
+  event.key === 'Enter' &&
+  !event.shiftKey &&
+  !event.isComposing &&
+  event.keyCode !== 229 &&
+  !matchMedia('(hover: none) and (pointer: coarse)').matches;

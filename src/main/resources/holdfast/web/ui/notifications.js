@@ -15,7 +15,8 @@ const WORKER_PATIENCE_MS = 20_000;
 
 export const canNotify = () => 'Notification' in globalThis;
 // The permission comes last: asking for it goes to another process of the browser.
-export const notifies = () => canNotify() && deviceStorage.get(WANTED) === 'on' && Notification.permission === 'granted';
+export const notifies = () =>
+  canNotify() && deviceStorage.get(WANTED) === 'on' && Notification.permission === 'granted';
 
 /** Switches them on or off; returns whether they are on. Asks for permission, so call it on a click. */
 export async function setNotifications(on) {
@@ -30,7 +31,8 @@ export const showsText = preferences => preferences['notify.text'] !== 'off';
 /** Safari on iPhones and iPads has notifications only for a page on the home screen. */
 export const needsHomeScreen = () => navigator.maxTouchPoints > 1 && navigator['standalone'] === false;
 
-const UNTRUSTED = 'This browser does not trust the certificate of the page. Whoever runs the servers can give it a public name and certificate.';
+const UNTRUSTED =
+  'This browser does not trust the certificate of the page. Whoever runs the servers can give it a public name and certificate.';
 
 /** @type {Promise<string | null>} */
 let lastSync = Promise.resolve(null);
@@ -41,8 +43,13 @@ export const pushFault = () => lastSync;
 /** Brings the browser's push subscription and that of the login session in line with the user's choice. */
 export function syncPush() {
   const inTurn = () => navigator.locks?.request('push', subscribe) ?? subscribe();
-  lastSync = lastSync.then(inTurn).catch(error => (error instanceof DOMException
-    ? 'This browser cannot reach its push service, or has it turned off, as in a private window.' : sentence(error)));
+  lastSync = lastSync
+    .then(inTurn)
+    .catch(error =>
+      error instanceof DOMException
+        ? 'This browser cannot reach its push service, or has it turned off, as in a private window.'
+        : sentence(error),
+    );
 }
 
 async function subscribe() {
@@ -50,7 +57,12 @@ async function subscribe() {
   if (!me || !notifies()) return unsubscribe();
   if (isGuest) return 'Guests get none when it is closed. Choose a password to keep your name.';
   if (!navigator.serviceWorker) return isSecureContext ? 'This browser has no push notifications.' : UNTRUSTED;
-  const worker = await Promise.race([navigator.serviceWorker.ready, new Promise(end => { setTimeout(end, WORKER_PATIENCE_MS); })]);
+  const worker = await Promise.race([
+    navigator.serviceWorker.ready,
+    new Promise(end => {
+      setTimeout(end, WORKER_PATIENCE_MS);
+    }),
+  ]);
   if (!worker) return UNTRUSTED;
   if (!worker.pushManager) return 'This browser has no push notifications.';
   const { key, endpoint } = await client.request('PUSH');
@@ -59,7 +71,11 @@ async function subscribe() {
   // The servers do not know it: it is of another session or cluster, or its push service has ended it.
   await old?.unsubscribe();
   const fresh = (await worker.pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key })).toJSON();
-  await client.request('SET_PUSH', { endpoint: fresh.endpoint, p256dh: fresh.keys.p256dh, auth: fresh.keys.auth }, { write: true });
+  await client.request(
+    'SET_PUSH',
+    { endpoint: fresh.endpoint, p256dh: fresh.keys.p256dh, auth: fresh.keys.auth },
+    { write: true },
+  );
   return null;
 }
 
@@ -84,9 +100,12 @@ export function usePush() {
 
 /** Offers notifications once there was something to notify of: browsers refuse a page that asks for them unexpectedly. */
 export function Offer() {
-  const isDue = useChat(({ conversations, me }) => conversations.some(({ name, mentions, last }) =>
-    mentions > 0 || (!isRoom(name) && last && last.sender !== me)));
-  const [isOpen, setOpen] = useState(() => canNotify() && Notification.permission === 'default' && deviceStorage.get(WANTED) === null);
+  const isDue = useChat(({ conversations, me }) =>
+    conversations.some(({ name, mentions, last }) => mentions > 0 || (!isRoom(name) && last && last.sender !== me)),
+  );
+  const [isOpen, setOpen] = useState(
+    () => canNotify() && Notification.permission === 'default' && deviceStorage.get(WANTED) === null,
+  );
   const wasDue = useRef(false);
   wasDue.current ||= isDue;
   if (!wasDue.current || !isOpen || deviceStorage.get(WANTED) !== null) return null;
@@ -109,12 +128,14 @@ let held = null;
 
 /** Lets other tabs know, by a lock, which conversation somebody looks at in this one. */
 function tellTabs() {
-  const name = document.visibilityState === 'visible' && document.hasFocus() ? client.state.open?.name ?? null : null;
+  const name = document.visibilityState === 'visible' && document.hasFocus() ? (client.state.open?.name ?? null) : null;
   if (name === held) return;
   held = name;
   if (name) closeNotifications(name).catch(() => {});
   release();
-  const left = new Promise(resolve => { release = resolve; });
+  const left = new Promise(resolve => {
+    release = resolve;
+  });
   if (name) navigator.locks?.request(lockName(name), { mode: 'shared' }, () => left);
 }
 
@@ -131,13 +152,22 @@ async function isShown(name) {
 }
 
 /** Whether this tab is the first one to tell of a message: it holds a lock until the others have seen it, too. */
-const isFirst = ({ name, lastSeq }) => new Promise(resolve => {
-  if (!navigator.locks) resolve(true);
-  else navigator.locks.request(`told ${name} ${lastSeq}`, { ifAvailable: true }, lock => {
-    resolve(lock !== null);
-    return lock && new Promise(release => { setTimeout(release, TOLD_MS); });
-  }).catch(() => resolve(true));
-});
+const isFirst = ({ name, lastSeq }) =>
+  new Promise(resolve => {
+    if (!navigator.locks) resolve(true);
+    else
+      navigator.locks
+        .request(`told ${name} ${lastSeq}`, { ifAvailable: true }, lock => {
+          resolve(lock !== null);
+          return (
+            lock &&
+            new Promise(release => {
+              setTimeout(release, TOLD_MS);
+            })
+          );
+        })
+        .catch(() => resolve(true));
+  });
 
 /** Whether the service worker has not notified of a message yet. It will not sound for it from now on. */
 async function isNews(name, { seq, time }) {
@@ -151,13 +181,18 @@ async function isNews(name, { seq, time }) {
 
 async function notify(conversation) {
   const { name, last } = conversation;
-  if (await isShown(name) || !(await isFirst(conversation)) || !(await isNews(name, last).catch(() => true))) return;
+  if ((await isShown(name)) || !(await isFirst(conversation)) || !(await isNews(name, last).catch(() => true))) return;
   // The account's name comes first: a lock screen cuts off the end.
   const who = realName(last.sender) ? `@${last.sender} (${realName(last.sender)})` : senderName(last.sender);
   const heading = isRoom(name) ? `${who} in ${name}` : who;
   const body = showsText(client.state.preferences) ? last.text && plain(last.text).slice(0, TEXT_MAX) : 'New message';
-  const options = { body, tag: name, renotify: true, icon: '/icon.png',
-    data: { address: '/' + conversationAddress(name, last.seq) } };
+  const options = {
+    body,
+    tag: name,
+    renotify: true,
+    icon: '/icon.png',
+    data: { address: '/' + conversationAddress(name, last.seq) },
+  };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
     worker.showNotification(heading, options);
@@ -185,8 +220,11 @@ export function followMessages() {
       .filter(one => {
         const known = old.get(one.name);
         const isNew = one.last && one.last.sender !== me && one.lastSeq > (known?.lastSeq ?? 0);
-        return isNew && !isMuted(preferences, one.name) && (!isRoom(one.name) || one.mentions > (known?.mentions ?? 0) ||
-          wantsAll(preferences, one.name));
+        return (
+          isNew &&
+          !isMuted(preferences, one.name) &&
+          (!isRoom(one.name) || one.mentions > (known?.mentions ?? 0) || wantsAll(preferences, one.name))
+        );
       })
       .forEach(notify);
   };

@@ -22,8 +22,13 @@ export function useRequest(type, payload, changes = null) {
   const [answer, setAnswer] = useState([null, null]);
   useEffect(() => {
     let current = true;
-    client.request(type, payload).then(found => current && setAnswer([found, null]), error => current && setAnswer([null, error]));
-    return () => { current = false; };
+    client.request(type, payload).then(
+      found => current && setAnswer([found, null]),
+      error => current && setAnswer([null, error]),
+    );
+    return () => {
+      current = false;
+    };
   }, [type, JSON.stringify(payload), changes, round]);
   return [...answer, () => setRound(count => count + 1)];
 }

@@ -21,17 +21,22 @@ const ICONS = {
   link: 'M8.5 11.5a3 3 0 0 0 4.3 0l2.3-2.3a3 3 0 0 0-4.3-4.3l-.8.8M11.5 8.5a3 3 0 0 0-4.3 0l-2.3 2.3a3 3 0 0 0 4.3 4.3l.8-.8',
   lock: 'M5 9h10v7H5zM7 9V6.5a3 3 0 0 1 6 0V9',
   more: 'M4.5 10h.01M10 10h.01M15.5 10h.01',
-  people: 'M7.5 9.5a2.7 2.7 0 1 0 0-5.4 2.7 2.7 0 0 0 0 5.4ZM2.5 16c0-2.8 2.2-4.3 5-4.3s5 1.5 5 4.3M13 4.4a2.7 2.7 0 0 1 0 4.8M14.5 12c1.8.6 3 1.9 3 4',
+  people:
+    'M7.5 9.5a2.7 2.7 0 1 0 0-5.4 2.7 2.7 0 0 0 0 5.4ZM2.5 16c0-2.8 2.2-4.3 5-4.3s5 1.5 5 4.3M13 4.4a2.7 2.7 0 0 1 0 4.8M14.5 12c1.8.6 3 1.9 3 4',
   pin: 'M7 3.5h6l-.7 5 2.2 3h-9l2.2-3-.7-5ZM10 11.5v5.5',
   plus: 'M10 4.5v11M4.5 10h11',
   reply: 'M8 5 3.5 9.5 8 14M4 9.5h7.5c3 0 5 1.8 5 5.5',
   search: 'M9 14.5a5.5 5.5 0 1 0 0-11 5.5 5.5 0 0 0 0 11ZM13 13l4 4',
   send: 'M10 16V4.5M5 9.5l5-5 5 5',
-  smile: 'M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM7.2 11.5c.6 1.2 1.6 1.8 2.8 1.8s2.2-.6 2.8-1.8M7.8 8.2h.01M12.2 8.2h.01',
+  smile:
+    'M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM7.2 11.5c.6 1.2 1.6 1.8 2.8 1.8s2.2-.6 2.8-1.8M7.8 8.2h.01M12.2 8.2h.01',
   trash: 'M4 6h12M8 6V4h4v2M5.5 6l.7 10.5h7.6L14.5 6',
 };
 
-export const Icon = ({ name, size = 20 }) => html`
+export const Icon = ({
+  name,
+  size = 20,
+}) => html`
   <svg class="icon ${name === 'more' ? 'dotted' : ''}" viewBox="0 0 20 20" width=${size} height=${size} aria-hidden="true"><path
     d=${ICONS[name]} /></svg>`;
 
@@ -39,13 +44,18 @@ export const Icon = ({ name, size = 20 }) => html`
 export const count = (number, thing) => `${number} ${thing}${number === 1 ? '' : 's'}`;
 
 /** A button that shows only an icon; its label is its name and its tip. */
-export const IconButton = ({ icon, label, size = 20, ...rest }) => html`
+export const IconButton = ({
+  icon,
+  label,
+  size = 20,
+  ...rest
+}) => html`
   <button type="button" class="icon-button" aria-label=${label} title=${label} ...${rest}><${Icon} name=${icon}
     size=${size} /></button>`;
 
 const TONES = 8;
 
-/** The same account always has the same colour. */
+/** Derives an account's colour from its name. */
 const tone = name => [...name].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 9973, 7) % TONES;
 
 export function Avatar({ name, online = undefined, small = false }) {
@@ -64,7 +74,8 @@ export function Avatar({ name, online = undefined, small = false }) {
  */
 export function Name({ of, otherwise = senderName(of) }) {
   const { name } = useProfile(of);
-  return name ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${of}</bdi></span>`
+  return name
+    ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${of}</bdi></span>`
     : html`<bdi>${otherwise}</bdi>`;
 }
 

@@ -22,10 +22,13 @@ export function Phone({ children }) {
   }, [link]);
   const create = event => {
     event.preventDefault();
-    client.request('TICKET', { password }).then(({ ticket }) => {
-      setPassword('');
-      setLink(ticketLink(ticket));
-    }, error => toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(error)));
+    client.request('TICKET', { password }).then(
+      ({ ticket }) => {
+        setPassword('');
+        setLink(ticketLink(ticket));
+      },
+      error => toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(error)),
+    );
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('The link is copied.')));
   const isHereOnly = isLoopback(location.hostname);
@@ -53,6 +56,8 @@ export function Phone({ children }) {
 function Code({ text }) {
   const rows = qrCode(text);
   const size = rows.length + 2 * QUIET;
-  const path = rows.flatMap((row, y) => row.map((dark, x) => (dark ? `M${x + QUIET} ${y + QUIET}h1v1h-1z` : ''))).join('');
+  const path = rows
+    .flatMap((row, y) => row.map((dark, x) => (dark ? `M${x + QUIET} ${y + QUIET}h1v1h-1z` : '')))
+    .join('');
   return html`<svg class="qr" viewBox="0 0 ${size} ${size}" role="img" aria-label="QR code of the link below"><path d=${path} /></svg>`;
 }

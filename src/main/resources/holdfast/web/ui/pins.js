@@ -17,8 +17,11 @@ import { moment } from './time.js';
 export function Pins({ open }) {
   const { name, pins, room } = open;
   const me = useChat(state => state.me);
-  useEffect(() => { attempt(client.loadPins()); }, [name]);
-  const unpin = seq => attempt(client.request('UNPIN', { room: name, seq }, { write: true }).then(() => client.loadPins()));
+  useEffect(() => {
+    attempt(client.loadPins());
+  }, [name]);
+  const unpin = seq =>
+    attempt(client.request('UNPIN', { room: name, seq }, { write: true }).then(() => client.loadPins()));
   return html`
     <${Panel} name=${name} panel="pins" heading="Pinned">
       ${!pins ? html`<p class="hint">Loading…</p>`
@@ -50,10 +53,14 @@ export function Saved() {
     } while (page.more);
     setSaved(found);
   };
-  useEffect(() => { attempt(load()); }, []);
-  const remove = (conversation, seq) => attempt(client.request('SAVE', { conversation, seq, remove: true }, { write: true }).then(load));
+  useEffect(() => {
+    attempt(load());
+  }, []);
+  const remove = (conversation, seq) =>
+    attempt(client.request('SAVE', { conversation, seq, remove: true }, { write: true }).then(load));
   if (!saved) return html`<p class="hint">Loading…</p>`;
-  if (saved.length === 0) return html`<p class="hint">Nothing is saved. Choose “More” at a message to keep it here, for you only.</p>`;
+  if (saved.length === 0)
+    return html`<p class="hint">Nothing is saved. Choose “More” at a message to keep it here, for you only.</p>`;
   return html`<ul class="cards">
     ${saved.map(({ conversation, seq, sender, text, time }, at) => html`
       <li key=${`${conversation}/${seq}`} class="card">

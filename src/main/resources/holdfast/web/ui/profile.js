@@ -29,7 +29,17 @@ async function cutFace(file) {
     throw new Error('This browser does not let the page read pictures. Allow canvas access, and try again.');
   }
   context.imageSmoothingQuality = 'high';
-  context.drawImage(picture, (picture.width - side) / 2, (picture.height - side) / 2, side, side, 0, 0, FACE_PIXELS, FACE_PIXELS);
+  context.drawImage(
+    picture,
+    (picture.width - side) / 2,
+    (picture.height - side) / 2,
+    side,
+    side,
+    0,
+    0,
+    FACE_PIXELS,
+    FACE_PIXELS,
+  );
   picture.close();
   const faces = QUALITIES.map(quality => canvas.toDataURL('image/jpeg', quality).split(',')[1]);
   return faces.find(face => atob(face).length <= FACE_BYTES_MAX) ?? faces.at(-1);
@@ -40,7 +50,9 @@ export function Profile({ me }) {
   const chooser = useRef();
   const saveName = event => {
     event.preventDefault();
-    attempt(client.setProfile({ name: new FormData(event.target).get('name') }).then(() => toast('Your name is saved.')));
+    attempt(
+      client.setProfile({ name: new FormData(event.target).get('name') }).then(() => toast('Your name is saved.')),
+    );
   };
   const saveFace = ({ target }) => {
     const [file] = target.files;

@@ -78,8 +78,10 @@ function withCheckWords(data, version) {
     blocks.push(block);
   }
   const checks = blocks.map(block => remainder(block, divisor));
-  const interleave = parts => Array.from({ length: Math.max(...parts.map(part => part.length)) }, (_, at) =>
-    parts.filter(part => at < part.length).map(part => part[at])).flat();
+  const interleave = parts =>
+    Array.from({ length: Math.max(...parts.map(part => part.length)) }, (_, at) =>
+      parts.filter(part => at < part.length).map(part => part[at]),
+    ).flat();
   return [...interleave(blocks), ...interleave(checks)];
 }
 
@@ -145,13 +147,20 @@ function drawPatterns(version, size, set) {
       for (let dx = -radius; dx <= radius; dx++) set(x + dx, y + dy, isDark(Math.max(Math.abs(dx), Math.abs(dy))));
     }
   };
-  for (const [x, y] of [[3, 3], [size - 4, 3], [3, size - 4]]) square(x, y, 4, ring => ring !== 2 && ring !== 4);
+  for (const [x, y] of [
+    [3, 3],
+    [size - 4, 3],
+    [3, size - 4],
+  ])
+    square(x, y, 4, ring => ring !== 2 && ring !== 4);
   const places = alignmentPlaces(version);
   const last = places.length - 1;
-  places.forEach((x, column) => places.forEach((y, row) => {
-    const isInCorner = (column === 0 && (row === 0 || row === last)) || (column === last && row === 0);
-    if (!isInCorner) square(x, y, 2, ring => ring !== 1);
-  }));
+  places.forEach((x, column) =>
+    places.forEach((y, row) => {
+      const isInCorner = (column === 0 && (row === 0 || row === last)) || (column === last && row === 0);
+      if (!isInCorner) square(x, y, 2, ring => ring !== 1);
+    }),
+  );
   if (version < 7) return;
   const bits = (version << 12) | checkBits(version, 12, 0x1f25);
   for (let bit = 0; bit < 18; bit++) {

@@ -10,11 +10,11 @@ import { folded } from './text.js';
 const TYPED_MS = 150;
 
 const ROOM = /^#[a-z0-9][a-z0-9_.-]{0,31}$/;
-const ROOM_RULE = 'A name has up to 32 letters (a to z), digits, dots, hyphens or underscores, and begins with a letter or a digit.';
+const ROOM_RULE =
+  'A name has up to 32 letters (a to z), digits, dots, hyphens or underscores, and begins with a letter or a digit.';
 
 /** The room that is meant: "Schach Club" is #schach-club, "Küche" #kuche. */
-const roomName = text => '#' + folded(text).trim().replace(/^#\s*/, '')
-  .replace(/\s+/g, '-');
+const roomName = text => '#' + folded(text).trim().replace(/^#\s*/, '').replace(/\s+/g, '-');
 
 /** As on IRC: who joins a room that does not exist creates it. The rooms there are stand below the field. */
 async function joinOrCreate(room) {
@@ -39,8 +39,14 @@ export function Rooms() {
 
   useEffect(() => {
     const word = roomName(text).replace(/[^\w.-]/g, '');
-    const timer = setTimeout(() => client.request('ROOMS', { pattern: word ? `*${word}*` : '*' }).then(found =>
-      setRooms(found.rooms), failure => setError(sentence(failure))), rooms ? TYPED_MS : 0);
+    const timer = setTimeout(
+      () =>
+        client.request('ROOMS', { pattern: word ? `*${word}*` : '*' }).then(
+          found => setRooms(found.rooms),
+          failure => setError(sentence(failure)),
+        ),
+      rooms ? TYPED_MS : 0,
+    );
     return () => clearTimeout(timer);
   }, [text]);
 
@@ -49,8 +55,11 @@ export function Rooms() {
       await joinOrCreate(name);
       enter(name);
     } catch (failure) {
-      setError(['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code) ? `${name} is private, or you are banned from it. A moderator can invite you.` :
-        sentence(failure));
+      setError(
+        ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
+          ? `${name} is private, or you are banned from it. A moderator can invite you.`
+          : sentence(failure),
+      );
     }
   };
   const submit = event => {
@@ -59,8 +68,10 @@ export function Rooms() {
     else if (room !== '#') setError(ROOM_RULE);
   };
   const create = () => openDialog('Create a room', html`<${NewRoom} name=${text.trim()} />`);
-  const shown = rooms?.filter(one => one.room.includes(room === '#' ? '' : room.slice(1))).sort((a, b) => a.member - b.member ||
-    (b.invited ?? false) - (a.invited ?? false)) ?? [];
+  const shown =
+    rooms
+      ?.filter(one => one.room.includes(room === '#' ? '' : room.slice(1)))
+      .sort((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false)) ?? [];
   return html`
     <form class="with-button" onSubmit=${submit}>
       <input class="input" aria-label="Room" placeholder="Name of a room" maxlength="33" autocapitalize="none" autocomplete="off"
@@ -90,8 +101,11 @@ export function Rooms() {
 function NewRoom({ name }) {
   const [fields, setFields] = useState({ name, topic: '', isPrivate: false });
   const [error, setError] = useState(null);
-  const set = name => event => setFields(old => ({ ...old, [name]: event.target.type === 'checkbox' ? event.target.checked :
-    event.target.value }));
+  const set = name => event =>
+    setFields(old => ({
+      ...old,
+      [name]: event.target.type === 'checkbox' ? event.target.checked : event.target.value,
+    }));
   const submit = async event => {
     event.preventDefault();
     const room = roomName(fields.name);
@@ -103,8 +117,11 @@ function NewRoom({ name }) {
       await client.createRoom(room, { topic: fields.topic.trim() || undefined, private: fields.isPrivate });
       enter(room);
     } catch (failure) {
-      setError(failure.code === 'ROOM_EXISTS' ? `There is a room ${room} already. Join it, or choose another name.` :
-        sentence(failure));
+      setError(
+        failure.code === 'ROOM_EXISTS'
+          ? `There is a room ${room} already. Join it, or choose another name.`
+          : sentence(failure),
+      );
     }
   };
   return html`

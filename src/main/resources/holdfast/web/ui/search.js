@@ -43,7 +43,11 @@ export function Search({ query }) {
     try {
       let page;
       do {
-        page = await client.request('SEARCH', { query: asked, ...(place && { conversation: place }), ...(before && { before }) });
+        page = await client.request('SEARCH', {
+          query: asked,
+          ...(place && { conversation: place }),
+          ...(before && { before }),
+        });
         if (mine !== round.current) return;
         found = [...(found ?? []), ...page.messages];
         before = page.next;

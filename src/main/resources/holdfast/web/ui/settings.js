@@ -5,7 +5,15 @@ import { client, sentence, useChat } from './client.js';
 import { Switch } from './about.js';
 import { closeDialog, toast } from './layers.js';
 import { attempt } from './message.js';
-import { canNotify, needsHomeScreen, notifies, pushFault, setNotifications, showsText, syncPush } from './notifications.js';
+import {
+  canNotify,
+  needsHomeScreen,
+  notifies,
+  pushFault,
+  setNotifications,
+  showsText,
+  syncPush,
+} from './notifications.js';
 import { useRequest } from './panel.js';
 import { Phone } from './phone.js';
 import { Profile } from './profile.js';
@@ -48,7 +56,8 @@ const KEYS = [
   ['Esc', 'back to the box'],
 ];
 
-const Keys = () => html`
+const Keys =
+  () => html`
   <section>
     <h3>Keys</h3>
     <dl class="keys">${KEYS.map(([key, what]) => html`<div key=${key}><dt><kbd>${key}</kbd></dt><dd>${what}</dd></div>`)}</dl>
@@ -128,7 +137,8 @@ function KeepAccount({ me }) {
 function Password({ me, onChanged }) {
   const [isOpen, setOpen] = useState(false);
   const [error, setError] = useState(null);
-  if (!isOpen) return html`<section><h3>Password</h3><button type="button" class="button"
+  if (!isOpen)
+    return html`<section><h3>Password</h3><button type="button" class="button"
     onClick=${() => setOpen(true)}>Change the password</button></section>`;
   const submit = async event => {
     event.preventDefault();
@@ -188,7 +198,8 @@ function Sessions() {
 
 function DeleteAccount({ me }) {
   const [isOpen, setOpen] = useState(false);
-  if (!isOpen) return html`<section><h3>Account</h3><button type="button" class="button danger"
+  if (!isOpen)
+    return html`<section><h3>Account</h3><button type="button" class="button danger"
     onClick=${() => setOpen(true)}>Delete the account</button></section>`;
   const submit = async event => {
     event.preventDefault();

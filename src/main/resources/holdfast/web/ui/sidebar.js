@@ -28,7 +28,10 @@ function useOrder(conversations, isHeld) {
 export function Sidebar({ current, isAlone }) {
   const [isPointedAt, setPointedAt] = useState(false);
   // Without a mouse nobody knows where the finger will be: the order stays as long as the list is open.
-  const conversations = useOrder(useChat(state => state.conversations), isPointedAt || (isAlone && !hasMouse()));
+  const conversations = useOrder(
+    useChat(state => state.conversations),
+    isPointedAt || (isAlone && !hasMouse()),
+  );
   const more = useChat(state => state.moreConversations);
   const invitedTo = useChat(state => state.invitedTo);
   const me = useChat(state => state.me);
@@ -79,7 +82,7 @@ function Section({ name, conversations, current, me }) {
 
 function Row({ conversation, isCurrent, me }) {
   const { name, unread, mentions, last, draft } = conversation;
-  const online = useChat(state => (isRoom(name) ? undefined : own(state.presence, name.slice(1)) ?? false));
+  const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
   const isUrgent = unread > 0 && !muted && (mentions > 0 || !isRoom(name));
@@ -88,9 +91,21 @@ function Row({ conversation, isCurrent, me }) {
   // A notification shows the sender's real name only if it is loaded.
   useProfile(last?.sender ?? name);
   const { name: real } = useProfile(isRoom(name) ? name : name.slice(1));
-  const label = [isRoom(name) ? name : shown, real, unread > 0 && `${unread} unread`, mentions > 0 && `${mentions} mentioning you`,
-    hasDraft && 'draft', unsent && 'waiting to be sent', muted && 'muted', online && 'online'].filter(Boolean).join(', ');
-  const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', muted && 'muted'].filter(Boolean).join(' ');
+  const label = [
+    isRoom(name) ? name : shown,
+    real,
+    unread > 0 && `${unread} unread`,
+    mentions > 0 && `${mentions} mentioning you`,
+    hasDraft && 'draft',
+    unsent && 'waiting to be sent',
+    muted && 'muted',
+    online && 'online',
+  ]
+    .filter(Boolean)
+    .join(', ');
+  const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', muted && 'muted']
+    .filter(Boolean)
+    .join(' ');
   // The link covers the row; what else stands there is in its label, or less than worth hearing each time.
   return html`
     <li class=${states}>

@@ -20,13 +20,18 @@ function objection(name, password) {
 
 function explanation(error, name, inviteCode) {
   switch (error.code) {
-    case 'BAD_CREDENTIALS': return 'The name or the password is wrong. New here? Choose “Create account”.';
-    case 'USERNAME_TAKEN': return `The name ${name} is taken. Choose another one, or sign in if it is yours.`;
-    case 'PASSWORD_EXPIRED': return 'This password was for one use. Choose your own now.';
+    case 'BAD_CREDENTIALS':
+      return 'The name or the password is wrong. New here? Choose “Create account”.';
+    case 'USERNAME_TAKEN':
+      return `The name ${name} is taken. Choose another one, or sign in if it is yours.`;
+    case 'PASSWORD_EXPIRED':
+      return 'This password was for one use. Choose your own now.';
     case 'INVITE_CODE_NEEDED':
-      return inviteCode ? 'This invite code is not valid, or not any more. Ask for a new one.' :
-        'New accounts need an invite code here. Ask a member or whoever runs the servers.';
-    default: return sentence(error);
+      return inviteCode
+        ? 'This invite code is not valid, or not any more. Ask for a new one.'
+        : 'New accounts need an invite code here. Ask a member or whoever runs the servers.';
+    default:
+      return sentence(error);
   }
 }
 
@@ -42,10 +47,13 @@ function Untrusted() {
     document.addEventListener('visibilitychange', look);
     return () => document.removeEventListener('visibilitychange', look);
   }, [server]);
-  return untrusted.length > 0 && html`
+  return (
+    untrusted.length > 0 &&
+    html`
     <p class="notice warn">If this server dies, the page goes on at another one. This browser has to accept their certificates
       first. Open once, and come back: ${untrusted.map(({ server_id: id, web }) => html`
-        <a key=${id} href="${web}/trusted" target="_blank" rel="noopener">server ${id}</a> `)}</p>`;
+        <a key=${id} href="${web}/trusted" target="_blank" rel="noopener">server ${id}</a> `)}</p>`
+  );
 }
 
 export function SignIn({ invitation, address }) {
@@ -64,7 +72,8 @@ export function SignIn({ invitation, address }) {
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [result, error]);
 
   const signIn = async (name, password, newPassword) => {
-    if (newPassword) await client.request('SET_PASSWORD', { username: name, old: password, new: newPassword }, { write: true });
+    if (newPassword)
+      await client.request('SET_PASSWORD', { username: name, old: password, new: newPassword }, { write: true });
     await client.signIn(name, newPassword || password);
   };
 
@@ -94,8 +103,10 @@ export function SignIn({ invitation, address }) {
       else await client.register(name, password);
     } catch (failure) {
       setError(explanation(failure, name, inviteCode));
-      setNeeds(old => ({ inviteCode: old.inviteCode || failure.code === 'INVITE_CODE_NEEDED', newPassword: old.newPassword ||
-        failure.code === 'PASSWORD_EXPIRED' }));
+      setNeeds(old => ({
+        inviteCode: old.inviteCode || failure.code === 'INVITE_CODE_NEEDED',
+        newPassword: old.newPassword || failure.code === 'PASSWORD_EXPIRED',
+      }));
       setBusy(false);
     }
   };

@@ -26,9 +26,16 @@ export function ConnectionStatus() {
   const lost = useAfter(QUIET_MS, since, status !== 'connected');
   const waits = useAfter(ELECTION_MS, noPrimarySince ?? 0, noPrimarySince !== null);
   const shown = server ?? last;
-  const noServer = navigator.onLine ? 'Connecting to a server…' : 'You are offline. What you write is sent later by itself.';
-  const text = waits ? 'Too few servers are up. You can read; what you write is sent later by itself.' :
-    refusal ? refusal : lost || !shown ? noServer : `Connected to server ${shown.id}`;
+  const noServer = navigator.onLine
+    ? 'Connecting to a server…'
+    : 'You are offline. What you write is sent later by itself.';
+  const text = waits
+    ? 'Too few servers are up. You can read; what you write is sent later by itself.'
+    : refusal
+      ? refusal
+      : lost || !shown
+        ? noServer
+        : `Connected to server ${shown.id}`;
   return html`
     <p class="status ${lost || waits ? 'lost' : ''}" role="status">
       <i aria-hidden="true"></i><span title=${lost ? null : shown?.address}>

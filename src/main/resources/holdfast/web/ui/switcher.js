@@ -14,9 +14,16 @@ const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
 function matching(conversations, word) {
   const bare = word.replace(/^[@#]/, '');
   return conversations
-    .filter(one => (/^[@#]/.test(word) ? one.name.startsWith(word) :
-      one.name.includes(bare) || (!isRoom(one.name) && folded(realName(one.name.slice(1))).includes(bare))))
-    .sort((a, b) => Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) || Number(b.unread > 0) - Number(a.unread > 0))
+    .filter(one =>
+      /^[@#]/.test(word)
+        ? one.name.startsWith(word)
+        : one.name.includes(bare) || (!isRoom(one.name) && folded(realName(one.name.slice(1))).includes(bare)),
+    )
+    .sort(
+      (a, b) =>
+        Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) ||
+        Number(b.unread > 0) - Number(a.unread > 0),
+    )
     .slice(0, SHOWN_MAX);
 }
 
@@ -26,15 +33,30 @@ export function Switcher() {
   const [at, setAt] = useState(0);
   const word = folded(text).trim();
   const found = matching(conversations, word);
-  const person = NAME.test(word) && !word.startsWith('#') && !found.some(one => one.name.slice(1) === word.replace(/^@/, '')) &&
-    { key: 'person', address: conversationAddress('@' + word.replace(/^@/, '')), sign: html`<${Icon} name="edit" size=${16} />`,
-      label: `Write to ${word.replace(/^@/, '')}`, more: '' };
-  const search = word && { key: 'search', address: searchAddress(text.trim()), sign: html`<${Icon} name="search" size=${16} />`,
-    label: `Search for “${text.trim()}”`, more: '' };
+  const person = NAME.test(word) &&
+    !word.startsWith('#') &&
+    !found.some(one => one.name.slice(1) === word.replace(/^@/, '')) && {
+      key: 'person',
+      address: conversationAddress('@' + word.replace(/^@/, '')),
+      sign: html`<${Icon} name="edit" size=${16} />`,
+      label: `Write to ${word.replace(/^@/, '')}`,
+      more: '',
+    };
+  const search = word && {
+    key: 'search',
+    address: searchAddress(text.trim()),
+    sign: html`<${Icon} name="search" size=${16} />`,
+    label: `Search for “${text.trim()}”`,
+    more: '',
+  };
   const items = [
-    ...found.map(one => ({ key: one.name, address: conversationAddress(one.name), sign: html`<${Sign} name=${one.name} />`,
+    ...found.map(one => ({
+      key: one.name,
+      address: conversationAddress(one.name),
+      sign: html`<${Sign} name=${one.name} />`,
       label: isRoom(one.name) ? one.name : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,
-      more: one.unread > 0 ? `${one.unread} unread` : '' })),
+      more: one.unread > 0 ? `${one.unread} unread` : '',
+    })),
     ...(word.startsWith('@') ? [person, search] : [search, person]).filter(Boolean),
   ];
   const open = item => {

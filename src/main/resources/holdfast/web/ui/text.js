@@ -7,26 +7,41 @@ const FENCE = /```(?:[\w+-]*\n)?([\s\S]+?)\n?```/g;
 // A block of code stands on lines of its own: the ends of the lines around it are not shown.
 const BLOCK = new RegExp(`\\n?${FENCE.source}\\n?`, 'g');
 // `code`, or a sign around words of one line: it begins a word and ends one, so that 2*3*4, snake_case and *.js stay as they are.
-const STYLED = new RegExp([
-  '`(?<code>[^`\\n]+)`',
-  '(?<=^|[\\s([{"\'“„‘«*_~])(?<sign>(?<!\\*)\\*\\*?|(?<!_)_|(?<!~)~~?)(?!\\s|\\k<sign>)' +
-    '(?=\\S{0,8}[\\p{L}\\p{N}\\p{Extended_Pictographic}])' +
-    '(?<inner>(?:`[^`\\n]+`|(?!\\k<sign>)[^`\\n]|(?<=[\\p{L}\\p{N}])\\k<sign>(?=[\\p{L}\\p{N}]))+)' +
-    '(?<!\\s)\\k<sign>(?=[^\\p{L}\\p{N}\\s/]{0,4}(?:\\s|$))',
-].join('|'), 'gu');
-const WORD = /\b(?:https?:\/\/|mailto:)[^\s<>"`\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]+|(?<![\w@#/.-])[@#][a-z0-9][a-z0-9_.-]{0,31}/gi;
-const ONLY_EMOJI = /^(?:\p{Extended_Pictographic}[\u{FE0F}\u{1F3FB}-\u{1F3FF}]?(?:\u200D\p{Extended_Pictographic}\uFE0F?)*\s*){1,4}$/u;
+const STYLED = new RegExp(
+  [
+    '`(?<code>[^`\\n]+)`',
+    '(?<=^|[\\s([{"\'“„‘«*_~])(?<sign>(?<!\\*)\\*\\*?|(?<!_)_|(?<!~)~~?)(?!\\s|\\k<sign>)' +
+      '(?=\\S{0,8}[\\p{L}\\p{N}\\p{Extended_Pictographic}])' +
+      '(?<inner>(?:`[^`\\n]+`|(?!\\k<sign>)[^`\\n]|(?<=[\\p{L}\\p{N}])\\k<sign>(?=[\\p{L}\\p{N}]))+)' +
+      '(?<!\\s)\\k<sign>(?=[^\\p{L}\\p{N}\\s/]{0,4}(?:\\s|$))',
+  ].join('|'),
+  'gu',
+);
+const WORD =
+  /\b(?:https?:\/\/|mailto:)[^\s<>"`\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]+|(?<![\w@#/.-])[@#][a-z0-9][a-z0-9_.-]{0,31}/gi;
+const ONLY_EMOJI =
+  /^(?:\p{Extended_Pictographic}[\u{FE0F}\u{1F3FB}-\u{1F3FF}]?(?:\u200D\p{Extended_Pictographic}\uFE0F?)*\s*){1,4}$/u;
 const MAX_LINK_LABEL = 80; // Characters of a web address that are shown.
 
 const LETTERS = { æ: 'ae', œ: 'oe', þ: 'th', đ: 'd', ð: 'd', ħ: 'h', ł: 'l', ŋ: 'n', ø: 'o', ŧ: 't', ς: 'σ', '’': "'" };
 
 /** The text as searches compare it, without case and accents: Łódź is lodz. Servers do the same (SearchWords.java). */
-export const folded = text => text.toLowerCase().normalize('NFKD').replace(/[\p{Mn}\p{Cf}]/gu, '')
-  .toUpperCase().toLowerCase().replace(/[^\0-\x7f]/g, letter => LETTERS[letter] ?? letter);
+export const folded = text =>
+  text
+    .toLowerCase()
+    .normalize('NFKD')
+    .replace(/[\p{Mn}\p{Cf}]/gu, '')
+    .toUpperCase()
+    .toLowerCase()
+    .replace(/[^\0-\x7f]/g, letter => LETTERS[letter] ?? letter);
 
 /** The text with the searched words marked. */
 export function marked(text, words) {
-  const parts = folded(words).replace(/["“”„‟«»*]/g, ' ').split(/\s+/).filter(Boolean).map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  const parts = folded(words)
+    .replace(/["“”„‟«»*]/g, ' ')
+    .split(/\s+/)
+    .filter(Boolean)
+    .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   if (parts.length === 0) return text;
   let plain = '';
   const places = []; // Where each character of the folded text begins in the text.
@@ -63,13 +78,19 @@ function split(text, pattern, made, rest) {
 }
 
 const withWords = me => text =>
-  split(text, WORD, ([word]) => {
-    const bare = trimmed(word);
-    const after = word.slice(bare.length);
-    if (bare.startsWith('@')) return [mention(bare, me), after];
-    if (bare.startsWith('#')) return [html`<a class="mention" dir="ltr" href=${conversationAddress(bare.toLowerCase())}>${bare}</a>`, after];
-    return [link(bare), after];
-  }, plain => plain);
+  split(
+    text,
+    WORD,
+    ([word]) => {
+      const bare = trimmed(word);
+      const after = word.slice(bare.length);
+      if (bare.startsWith('@')) return [mention(bare, me), after];
+      if (bare.startsWith('#'))
+        return [html`<a class="mention" dir="ltr" href=${conversationAddress(bare.toLowerCase())}>${bare}</a>`, after];
+      return [link(bare), after];
+    },
+    plain => plain,
+  );
 
 /** Removes the punctuation of the sentence behind a link or a name. Links may end with a hyphen or an underscore. */
 function trimmed(word) {
@@ -84,7 +105,10 @@ function trimmed(word) {
 
 const ALL = /^@(all|here)$/i; // Everybody in the room.
 
-const mention = (name, me) => ALL.test(name) ? html`<span class="mention me">${name}</span>` : html`
+const mention = (name, me) =>
+  ALL.test(name)
+    ? html`<span class="mention me">${name}</span>`
+    : html`
   <a class="mention ${name.slice(1).toLowerCase() === me ? 'me' : ''}" dir="ltr" href=${conversationAddress(name.toLowerCase())}>${name}</a>`;
 
 function link(address) {
@@ -95,22 +119,29 @@ function link(address) {
     shown.slice(0, MAX_LINK_LABEL)}${rest && html`<span class="link-rest">${rest}</span>`}</a>`;
 }
 
-const withStyles = me => text => split(text, STYLED, ({ groups: { code, sign, inner } }) => {
-  if (code) return html`<code>${code}</code>`;
-  const styled = withStyles(me)(inner);
-  if (sign === '_') return html`<em>${styled}</em>`;
-  return sign[0] === '*' ? html`<strong>${styled}</strong>` : html`<s>${styled}</s>`;
-}, withWords(me));
+const withStyles = me => text =>
+  split(
+    text,
+    STYLED,
+    ({ groups: { code, sign, inner } }) => {
+      if (code) return html`<code>${code}</code>`;
+      const styled = withStyles(me)(inner);
+      if (sign === '_') return html`<em>${styled}</em>`;
+      return sign[0] === '*' ? html`<strong>${styled}</strong>` : html`<s>${styled}</s>`;
+    },
+    withWords(me),
+  );
 
 /** Returns a message's text as elements. */
-export const formatted = (text, me) => split(text, BLOCK, match => html`<pre tabindex="0"><code>${match[1]}</code></pre>`,
-  withStyles(me));
+export const formatted = (text, me) =>
+  split(text, BLOCK, match => html`<pre tabindex="0"><code>${match[1]}</code></pre>`, withStyles(me));
 
 /** Returns a message's text without the signs that style it, for places that show one line. */
-export const plain = text => text.replace(FENCE, '$1').replace(STYLED, (...match) => {
-  const { code, inner } = match.at(-1);
-  return code ?? plain(inner);
-});
+export const plain = text =>
+  text.replace(FENCE, '$1').replace(STYLED, (...match) => {
+    const { code, inner } = match.at(-1);
+    return code ?? plain(inner);
+  });
 
 const CHARACTER_WIDTH = 8; // Of the usual text, px.
 const ROW_WIDTH_MAX = 880; // px

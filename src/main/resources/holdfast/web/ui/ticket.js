@@ -21,10 +21,13 @@ export function askTicket() {
     closeDialog();
     enterByTicket(ticket);
   };
-  openDialog('Sign in on this device?', html`
+  openDialog(
+    'Sign in on this device?',
+    html`
     <p>The link is for the account of the person who made it. Go on if you made it yourself, just now, on another device.</p>
     <div class="buttons"><button type="button" class="button primary" autofocus onClick=${use}>Sign in</button><button
-      type="button" class="button quiet" onClick=${closeDialog}>Cancel</button></div>`);
+      type="button" class="button quiet" onClick=${closeDialog}>Cancel</button></div>`,
+  );
 }
 
 async function enterByTicket(ticket) {
@@ -33,7 +36,10 @@ async function enterByTicket(ticket) {
     await client.signInByTicket(ticket);
     toast(`You are signed in as ${client.state.me}.`);
   } catch (error) {
-    toast(error.code === 'BAD_CREDENTIALS' ? 'This link was used, or is too old. Ask for a new one where you are signed in.' :
-      sentence(error));
+    toast(
+      error.code === 'BAD_CREDENTIALS'
+        ? 'This link was used, or is too old. Ask for a new one where you are signed in.'
+        : sentence(error),
+    );
   }
 }

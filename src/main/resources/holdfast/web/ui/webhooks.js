@@ -11,8 +11,8 @@ import { moment } from './time.js';
 const SECRET_BYTES = 16;
 const NAME_MAX = 24;
 
-const newSecret = () => Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte =>
-  byte.toString(16).padStart(2, '0')).join('');
+const newSecret = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte => byte.toString(16).padStart(2, '0')).join('');
 
 export function Webhooks({ room }) {
   const [found, , again] = useRequest('WEBHOOKS', { room });
@@ -21,15 +21,20 @@ export function Webhooks({ room }) {
     event.preventDefault();
     const secret = newSecret();
     const name = String(new FormData(event.target).get('name')).trim();
-    attempt(client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(() => {
-      setAddress(`${location.origin}/hooks/${secret}`);
-      again();
-    }));
+    attempt(
+      client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(() => {
+        setAddress(`${location.origin}/hooks/${secret}`);
+        again();
+      }),
+    );
   };
-  const end = webhook => attempt(client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
-    setAddress(null);
-    again();
-  }));
+  const end = webhook =>
+    attempt(
+      client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
+        setAddress(null);
+        again();
+      }),
+    );
   return html`
     <section>
       <h3>Webhooks</h3>
