@@ -137,7 +137,7 @@ public sealed interface OkPayload {
       votes = List.copyOf(votes);
     }
 
-    /// The same term after its end.
+    /// Returns a copy that records how the term ended.
     public Election withEnd(PrimaryLoss end) {
       return new Election(term, primary, time, votes, gapMs, Optional.of(end));
     }

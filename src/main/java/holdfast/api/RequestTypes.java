@@ -25,7 +25,7 @@ public final class RequestTypes {
     return RecordShape.of(request.getClass()).typeName();
   }
 
-  /// The same request with another header.
+  /// Returns a copy of `request` with another header.
   public static ClientRequest with(ClientRequest request, RequestHeader header) {
     RecordShape shape = RecordShape.of(request.getClass());
     return (ClientRequest)

@@ -9,10 +9,10 @@ import java.util.Optional;
 
 /// What a server pushes to a logged-in connection, as one receiver sees it.
 public sealed interface ServerEvent {
-  /// `requestId` only to the sender's own connections. Whoever was away gets a message as it is by
-  /// then: `edited`, or `deleted`, then with `text` null on the wire and empty here. `guest`: the
-  /// sender has no password, and the name may be another's tomorrow. `notice`: no program may
-  /// answer it. `all`: it mentions all members of the room.
+  /// `requestId` only to the sender's own connections. A client that catches up gets a message in
+  /// its present state: `edited`, or `deleted`, then with `text` null on the wire and empty here.
+  /// `guest`: the sender has no password, and the name may be another's tomorrow. `notice`: no
+  /// program may answer it. `all`: it mentions all members of the room.
   record Message(
       String conversation,
       long seq,

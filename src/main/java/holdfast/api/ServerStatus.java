@@ -63,7 +63,7 @@ public record ServerStatus(
     return vitals.flatMap(ServerStats::web);
   }
 
-  /// The same row as the last values known of a server that does not answer.
+  /// Returns a copy that holds the last known values of a server that does not answer.
   public ServerStatus asNotUp() {
     return new ServerStatus(
         serverId,
@@ -85,7 +85,7 @@ public record ServerStatus(
         distance);
   }
 
-  /// The same row with this distance.
+  /// Returns a copy with the measured distance.
   public ServerStatus at(Optional<Distance> measured) {
     return new ServerStatus(
         serverId,

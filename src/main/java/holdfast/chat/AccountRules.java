@@ -277,7 +277,7 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Sets a one-time password. Whoever is signed in is signed out.
+  /// Sets a one-time password. All sessions of the account end.
   Outcome resetPassword(ChatChange change, Command.ResetPassword reset) {
     Optional<Account> account = active(reset.account());
     if (account.isEmpty()) {

@@ -213,7 +213,7 @@ public final class ChatMachine {
 
   /// The result of looking up an earlier request.
   public sealed interface Remembered {
-    /// The same request was applied, with this outcome.
+    /// The request was applied before, with this outcome.
     record First(Outcome outcome) implements Remembered {}
 
     /// The request_id was used for a request with other content.

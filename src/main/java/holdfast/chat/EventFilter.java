@@ -5,8 +5,8 @@ import java.util.Map;
 
 /// Decides which missed events an account gets, by what it may see now: those of its direct
 /// conversations, those of the rooms that it is in, since it last joined, and the changes of rooms
-/// that concern the account itself. Events carry the present texts of messages, so whoever has left
-/// a room, or was removed, must get nothing more of it.
+/// that concern the account itself. Events carry the present texts of messages, so an account that
+/// has left a room, or was removed, must get nothing more of it.
 ///
 /// @param joined the account's rooms, each with the id of the command by which it joined. A join
 ///   before the first event in question may be any earlier id.

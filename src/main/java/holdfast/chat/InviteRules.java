@@ -69,7 +69,7 @@ final class InviteRules {
     return change.done();
   }
 
-  /// Removes a code, whoever made it: owners those of their room, operators any.
+  /// Removes an invite code. Owners may remove any code of their room, operators any code at all.
   private Outcome end(ChatChange change, long actor, Command.SetInviteCode set) {
     // A digest that is an id has no second half.
     boolean isId = set.code().low() == 0;

@@ -123,7 +123,7 @@ final class RoomRules {
     changed(change, roomId, RoomChange.JOINED, account, account);
   }
 
-  /// Makes an account an owner for an operator, whoever owns the room. A ban does not keep it out.
+  /// Makes an account an owner of a room at an operator's request. A ban does not keep it out.
   Outcome give(ChatChange change, Command.GiveRoom give) {
     long room = give.room();
     long account = give.account();
@@ -158,7 +158,7 @@ final class RoomRules {
     }
   }
 
-  /// Returns why an account, perhaps a new one, cannot enter, whoever invited it, or empty.
+  /// Returns why an account, perhaps a new one, cannot enter even with an invitation, or empty.
   Optional<Outcome> entryRefusal(ChatChange change, long account, long roomId) {
     Optional<Room> room = openRoom(roomId);
     if (room.isEmpty()) {

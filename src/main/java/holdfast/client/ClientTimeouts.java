@@ -39,7 +39,7 @@ public record ClientTimeouts(
     Duration searchNotice,
     Duration repeatFor) {
 
-  /// So many PINGs may be late or lost before a server takes the client for gone.
+  /// The number of PINGs that may be late or lost before a server considers the client gone.
   private static final int PINGS_LOST_MAX = 4;
 
   /// Timeouts for servers with default settings.

@@ -43,7 +43,7 @@ final class ServerFinder {
     LEAVE
   }
 
-  /// The first search may take so many times longer until the user is told.
+  /// Multiplies the time after which the user is told that the first search is still running.
   private static final int FIRST_NOTICES = 5;
 
   private static final Logger log = LoggerFactory.getLogger(ServerFinder.class);

@@ -24,10 +24,11 @@ import java.util.stream.Collectors;
 final class StartWatch {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /// A reason to wait is said once it has lasted this long: servers do not start at once.
+  /// A reason to wait is printed once it has lasted this long: servers do not start at once.
   private static final Duration REASON_MIN = Duration.ofMillis(1_500);
 
-  /// The same for servers that do not answer or lack data, which is usual for a while.
+  /// A server that does not answer or has no data is reported after this long. Both are normal
+  /// during a start.
   private static final Duration SILENT_MAX = Duration.ofSeconds(5);
 
   private static final int LINES_SHOWN = 5;

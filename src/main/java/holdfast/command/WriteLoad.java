@@ -40,7 +40,7 @@ final class WriteLoad {
   /// How long a refused registration or login is repeated.
   private static final Duration SIGN_IN_MAX = Duration.ofMinutes(1);
 
-  /// The same in every run, so that servers which are measured often keep only one set of accounts.
+  /// Constant, so that repeated runs reuse one set of accounts.
   private static final String PASSWORD = "measure twice, cut once";
 
   private static final String RECEIVER = "bench-receiver";

@@ -1,4 +1,5 @@
 /// The command line, one class for each subcommand.
 ///
-/// Start with [HoldfastCommand].
+/// Start with [HoldfastCommand]. [MemberCommands] has all that change the members, [StatusTable]
+/// formats `status`, and [WriteLoad] is the load of `bench`.
 package holdfast.command;

@@ -74,7 +74,7 @@ final class ConfigReader {
                   line.substring(0, equals).strip(), line.substring(equals + 1).strip(), where));
       if (value.value().endsWith("\\")) {
         throw value.refusedWithoutValue(
-            "a value is one line; it cannot go on in the next with '\\'");
+            "a value must be on one line; it cannot be continued with '\\'");
       }
       ConfigValue before = given.putIfAbsent(value.key(), value);
       if (before != null) {

@@ -38,7 +38,7 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     }
   }
 
-  /// The line. Whoever has it can join the cluster and read everything.
+  /// The line. Anybody who has it can join the cluster and read everything.
   public String line() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     // Shorter, and damage is noticed.

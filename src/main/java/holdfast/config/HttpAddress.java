@@ -35,7 +35,8 @@ public record HttpAddress(String host, OptionalInt port, int above) {
     return portFor(clientPort, false);
   }
 
-  /// The same for a server that may have a port of its own beside the given one.
+  /// Returns the port of the server with this client port, which may differ from the configured
+  /// one.
   ///
   /// @param isShared the port that is given is for several servers, and each has one of its own
   public int portFor(int clientPort, boolean isShared) {

@@ -101,9 +101,7 @@ public final class MemberReader {
                 () -> entry.refused("'" + text + "' is not a host name or address; " + FORM));
     if (literal(host).map(InetAddress::isAnyLocalAddress).orElse(false)) {
       throw entry.refused(
-          "the others cannot dial "
-              + text
-              + "; name the address under which this machine is reached");
+          "the others cannot dial " + text + "; use the address at which this machine is reached");
     }
     return host;
   }

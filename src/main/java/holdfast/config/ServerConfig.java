@@ -458,9 +458,9 @@ public record ServerConfig(
       }
       if (SHELL_PREFIX.matcher(value).lookingAt()) {
         throw entry.refused(
-            "only a shell replaces ~, $ and quotes; write the whole path, or ./"
+            "only a shell replaces ~, $ and quotes; write the full path, or ./"
                 + value
-                + " if the name really begins so");
+                + " if the name really starts that way");
       }
       if (COMMENT.matcher(value).find()) {
         throw entry.refused("a comment needs a line of its own");
@@ -502,8 +502,7 @@ public record ServerConfig(
       }
       if (min.compareTo(max) >= 0) {
         throw entry.refused(
-            "the first time must be shorter than the second: servers that wait equally long stand"
-                + " against each other");
+            "the first time must be shorter than the second: servers with equal timeouts split the vote");
       }
       return new Duration[] {min, max};
     }

@@ -48,7 +48,7 @@ public final class ConsoleStart {
       return Console.USAGE_ERROR;
     }
     try (Screen screen = screen(options, environment)) {
-      // Whoever types at a terminal stays signed in; what a program sends on a pipe says who it is.
+      // Sessions are saved only at a terminal. A program on a pipe signs in each time.
       Optional<SavedSessions> sessions =
           screen.echoes()
               ? Optional.of(SavedSessions.ofUser(environment, settings.servers()))

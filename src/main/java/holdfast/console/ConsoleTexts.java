@@ -69,7 +69,9 @@ public final class ConsoleTexts {
     return where
         + (over.unknown() == 0
             ? "; nothing lost"
-            : "; " + TextTable.count(over.unknown(), "request") + " may have been done or not");
+            : "; "
+                + TextTable.count(over.unknown(), "request")
+                + " may or may not have taken effect");
   }
 
   /// Formats `0.2 s`, and at least 0.1 s.

@@ -114,8 +114,8 @@ final class TerminalScreen implements Screen {
     }
   }
 
-  /// Reads a line that begins with `begun`. It is erased afterwards: whoever handles it prints what
-  /// is to stay.
+  /// Reads a line that begins with `begun`. It is erased afterwards: the caller prints what should
+  /// remain.
   Optional<Entered> readLine(String prompt, String begun) {
     editor.option(LineReader.Option.ERASE_LINE_ON_FINISH, true);
     return editor.read(prompt, null, begun);

@@ -1,5 +1,6 @@
 /// The `demo` command and parts shared with tests: a cluster of real processes, a steady load, and
 /// the check that nothing was lost.
 ///
-/// Start with [Demo].
+/// Start with [Demo], or [WebDemo] for `demo --web`. [LocalCluster] runs the processes,
+/// [FaultProxy] cuts and delays their links, and [LossCheck] verifies the result.
 package holdfast.demo;

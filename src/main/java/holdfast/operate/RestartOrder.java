@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Which server may stop next, so that the cluster goes on without it.
 public final class RestartOrder {
-  /// A cluster of so many voters cannot do without one: it accepts no writes meanwhile.
+  /// A cluster with at most this many voters accepts no writes while one of them restarts.
   private static final int ALONE_MAX = 2;
 
   /// A server that lacks more than this is not in sync.

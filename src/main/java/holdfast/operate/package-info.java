@@ -1,3 +1,5 @@
-/// Operation of a cluster: start, supervise and stop servers, ask for their status, make backups,
-/// and restore a cluster.
+/// What the operator's commands do outside a server: start and stop processes ([BackgroundProcess],
+/// [Supervisor], [Systemd], [RestartOrder]), talk to running servers ([OperatorClient],
+/// [ClusterStatus]), and restore a cluster ([Recovery], [NewCluster], [RestoreTrial]). `command`
+/// parses the arguments and prints the results.
 package holdfast.operate;

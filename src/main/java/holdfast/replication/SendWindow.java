@@ -27,11 +27,11 @@ public final class SendWindow {
   /// How long a measured rate counts, as a multiple of `queueTime`: at least 1 s.
   private static final int RATE_QUEUE_TIMES = 10;
 
-  /// The same for the round trip without a queue: 10 s.
+  /// How long the lowest measured round trip counts, as a multiple of `queueTime`: 10 s.
   private static final int ROUND_TRIP_QUEUE_TIMES = 100;
 
-  /// The same where little in flight is late all the same: 1 s. A slow disk or another route may be
-  /// the cause, and less in flight would only cost throughput.
+  /// Replaces `ROUND_TRIP_QUEUE_TIMES` if answers are late although little is in flight: 1 s. A
+  /// slow disk or another route may be the cause, and a smaller window would only cost throughput.
   private static final int DOUBTED_QUEUE_TIMES = 10;
 
   private static final long NONE = Long.MAX_VALUE;

@@ -3,5 +3,6 @@
 /// out.
 ///
 /// Start with [Replica]: `step` takes an [Event] and returns [Effects]. [Elections] and [VoteRules]
-/// decide votes; [Primary] and [Progress] replicate the log.
+/// decide votes; [Primary] and [Progress] replicate the log, at the pace of [SendWindow].
+/// [PeerMessage] lists what replicas send to each other.
 package holdfast.replication;

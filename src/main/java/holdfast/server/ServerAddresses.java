@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /// Where this server listens, and where it looks for the others.
 ///
 /// Members are dialled at the addresses of the cluster's member list. A server that has another one
-/// in its own file listens there and says so. Whoever reaches it there, with the key that it had
-/// before, uses that address from then on, and the member list follows (`MembershipManager`).
+/// in its own file listens there and says so. A server that reaches it there, with the key that it
+/// had before, uses that address from then on, and the member list follows (`MembershipManager`).
 /// Addresses that a machine merely has, such as those of a VPN or of containers, change nothing.
 /// While a member answers nowhere, it is also looked for at the address in the file, for the case
 /// that all have moved.

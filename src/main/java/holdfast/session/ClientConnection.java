@@ -268,7 +268,7 @@ public final class ClientConnection {
     return window.awaitAtMost(0, Duration.ZERO);
   }
 
-  /// Runs `last` as soon as at most `left` requests are responder, or after `LAST_REPLIES_MAX`.
+  /// Runs `last` as soon as at most `left` requests are open, or after `LAST_REPLIES_MAX`.
   public void endAfterReplies(int left, Runnable last) {
     if (window.awaitAtMost(left, Duration.ZERO)) {
       last.run();
@@ -327,7 +327,7 @@ public final class ClientConnection {
   /// Answers an open request.
   void answer(Answer answer, Function<Answer, byte[]> encoder) {
     push(encode(answer, encoder));
-    // After queuing the frame: once no request is responder, the connection may close its queue.
+    // After queuing the frame: once no request is open, the connection may close its queue.
     resumeIf(window.end(1));
   }
 

@@ -24,8 +24,8 @@ final class GuestRegistry {
   /// client whose server died, goes on with its token.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// The same while somebody else wants to enter under the name. It is often the same person: IRC
-  /// clients cannot keep a token.
+  /// Replaces `AWAY_NANOS_MAX` while somebody else wants the guest's name. It is often the same
+  /// person: IRC clients cannot keep a token.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -2,6 +2,7 @@
 /// events pushed to them, each once and in log order.
 ///
 /// [Clients] assembles what any thread may use, [SessionRegistry] what the replica thread owns.
-/// Start with [ClientConnection] and [EventPublisher]. [CatchUp] brings a client up to date after a
-/// reconnect. Imports no other part of a server.
+/// Start with [ClientConnection] and [EventPublisher]. [CatchUp] and [RecentEvents] bring a client
+/// up to date after a reconnect. [Presence], [TypingNotifier] and [GuestRegistry] track who is
+/// online, who types, and which guests have left. Imports no other part of a server.
 package holdfast.session;

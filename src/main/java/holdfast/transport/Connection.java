@@ -12,7 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// The writing side of one blocking socket, for a client, which has one and may have a thread for
 /// it. Frames wait in a queue that is bounded in bytes; a virtual thread takes all that waits and
-/// writes it. Whoever reads the socket learns of its end there. For any number of threads.
+/// writes it. The socket's reader sees the end of the stream when it closes. For any number of
+/// threads.
 public final class Connection implements AutoCloseable {
   private final Socket socket;
   private final WritableByteChannel out;

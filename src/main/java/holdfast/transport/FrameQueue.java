@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.ArrayDeque;
 
-/// Frames on their way into one non-blocking socket, in order. Whoever owns it guards it, and keeps
-/// it within its bound.
+/// Frames on their way into one non-blocking socket, in order. Its owner synchronizes access and
+/// enforces the bound.
 final class FrameQueue {
   /// Bytes of one socket write.
   private static final int WRITE_BYTES_MAX = 128 * 1_024;

@@ -55,9 +55,9 @@ final class Handshake {
   private static final String OTHER_PROTOCOL = "OTHER_PROTOCOL";
   private static final String NOT_PROVEN = "NOT_PROVEN";
   private static final String OTHER_PROTOCOL_REASON =
-      "its version of Holdfast speaks another protocol between servers: run the same version on all. Builds before 1.0 cannot be upgraded one by one; see CHANGELOG";
+      "its version of Holdfast uses a different protocol between servers: run the same version on all. Builds before 1.0 cannot be upgraded one by one; see CHANGELOG";
   private static final String OTHER_SECRET_REASON =
-      "its secret is another: give both the same cluster.secret or, on one machine, the same data.dir";
+      "its secret differs: give both the same cluster.secret or, on one machine, the same data.dir";
   private static final String NOT_PROVEN_REASON =
       "it did not prove the secret; wrong cluster.secret?";
 
@@ -140,8 +140,9 @@ final class Handshake {
     return dial(peer, () -> true).orElseThrow();
   }
 
-  /// The same, which stops once the peer has proven itself if the link is not wanted any more. Only
-  /// later does the peer give up an older link for this one.
+  /// Performs the dialling side of the handshake. Returns empty if the link is no longer wanted
+  /// once the peer has proven itself: at that point the peer has not yet given up an older link for
+  /// this one.
   Optional<PeerIdentity> dial(int peer, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     prove(OptionalInt.of(peer));
@@ -278,7 +279,7 @@ final class Handshake {
       return unexpected();
     }
     return switch (refused.code()) {
-      case OTHER_NAME -> new HandshakeException("its cluster.name is another");
+      case OTHER_NAME -> new HandshakeException("its cluster.name differs");
       case OTHER_PROTOCOL -> new HandshakeException(OTHER_PROTOCOL_REASON);
       case NOT_PROVEN -> new HandshakeException(OTHER_SECRET_REASON);
       default -> unexpected();

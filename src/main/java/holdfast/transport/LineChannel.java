@@ -54,7 +54,8 @@ public final class LineChannel implements ClientChannel, AutoCloseable {
   /// Lines in a row of one connection before the others' turn.
   static final int LINES_MAX = 256;
 
-  /// The same for a connection that has not signed in: many of them must not delay those who have.
+  /// Lines in a row of a connection that has not signed in. Many such connections must not delay
+  /// signed-in users.
   static final int STRANGER_LINES_MAX = 16;
 
   /// Up to this many bytes are encrypted by the thread that calls `flush`: one TLS record.

@@ -51,7 +51,8 @@ public final class PeerInbox implements AutoCloseable {
     }
   }
 
-  /// What becomes of a link. Called on the reading thread, `onEnd` by whoever closes, too.
+  /// Receives the frames and the end of a link. Called on the reading thread; `onEnd` also on a
+  /// thread that closes the link.
   interface Receiver {
     /// What came on older links of the same peer has been received; they have ended.
     void onBegin();

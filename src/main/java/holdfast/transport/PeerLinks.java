@@ -229,7 +229,7 @@ public final class PeerLinks implements AutoCloseable {
     this(settings, identity, handler, inbox, NO_OTHERS);
   }
 
-  /// The same, with further addresses.
+  /// Creates links that also try other addresses than those of the members.
   public PeerLinks(
       Settings settings,
       Supplier<PeerIdentity> identity,
@@ -454,7 +454,7 @@ public final class PeerLinks implements AutoCloseable {
       @Override
       public void onBegin() {
         handler.onInbound(peer, Optional.of(from));
-        // Whoever dials here listens again, too.
+        // A peer that dials this server is listening again, so dial it at once.
         hurry(peer);
       }
 

@@ -33,7 +33,7 @@ public final class Utf8 {
     return firstBad(line, 0, line.length);
   }
 
-  /// The same for the bytes from `start` to before `end`.
+  /// Returns the offset of the first invalid byte in [`start`, `end`), or -1.
   static int firstBad(byte[] line, int start, int end) {
     int i = start;
     while (i < end) {

@@ -248,7 +248,7 @@ final class WebPageIT {
   }
 
   @Test
-  void whatIsWrittenOfflineIsSentLater() throws Exception {
+  void aMessageWrittenOfflineIsSentLater() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
       BrowserContext laptop = browsers.visitor();
       ChatPage alice = enter(laptop, address(servers, 1), "alice");
@@ -494,7 +494,7 @@ final class WebPageIT {
   }
 
   @Test
-  void whatWaitsIsShownAfterAReloadWithoutAnyServer() throws Exception {
+  void unsentMessagesAreShownAfterAReloadWithoutAnyServer() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       ChatPage alice = enter(browsers.visitor(), address(servers, 1), "alice");
       alice.enterRoom("#town");
@@ -523,7 +523,7 @@ final class WebPageIT {
       """;
 
   @Test
-  void whatIsMeantForAllRingsOnceAndMovesNothingUnderThePointer() throws Exception {
+  void aMessageToAllRingsOnceAndMovesNothingUnderThePointer() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       BrowserContext visitor = browsers.visitor();
       visitor.addInitScript(RINGS);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 public final class PayloadDigestTest {
   /// The request as it was released.
   public interface Old {
-    record Post(String text, List<Part> parts) {}
+    record Post(String text, List<Old.Part> parts) {}
 
     record Part(String name) {}
   }
@@ -24,7 +24,7 @@ public final class PayloadDigestTest {
   public interface New {
     record Post(
         String text,
-        List<Part> parts,
+        List<New.Part> parts,
         @Since(2) Optional<String> thread,
         @Since(2) @As(absent = "") String tag) {}
 

@@ -69,7 +69,7 @@ class TokensTest {
         "i2.3fa9c012.1",
         "\ud800"
       })
-  void whatNoServerGaveOutIsNoCursor(String text) {
+  void aMalformedCursorIsRefused(String text) {
     InvalidRequestException e =
         assertThrows(InvalidRequestException.class, () -> EventCursor.check(text));
     assertTrue(e.getMessage().contains("`cursor`"));
@@ -89,7 +89,7 @@ class TokensTest {
         "i2.3fa9c012",
         "c2.3fa9c012.1.1"
       })
-  void whatNoServerGaveOutIsNoIndex(String text) {
+  void aMalformedIndexTokenIsRefused(String text) {
     InvalidRequestException e =
         assertThrows(InvalidRequestException.class, () -> IndexToken.check("min_index", text));
     assertTrue(e.getMessage().contains("`min_index`"));

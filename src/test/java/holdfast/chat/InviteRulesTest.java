@@ -99,7 +99,7 @@ final class InviteRulesTest {
 
   /// A command can mark one conversation as read.
   @Test
-  void whoSignsUpWithARoomsCodeIsInThatRoomAndInGeneral() {
+  void signingUpWithARoomsCodeJoinsThatRoomAndGeneral() {
     long general = chat.create(owner, "#general").outcome().id();
     chat.send(owner, ConversationId.room(general), "welcome");
     chat.send(owner, ConversationId.room(room), "psst");
@@ -148,7 +148,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void whoWasKickedNeedsACodeThatWasMadeSince() {
+  void aKickedAccountNeedsANewerInviteCode() {
     set(owner, CODE, room, 9, 7);
     long kicked = chat.account("kicked");
     use(kicked, CODE);
@@ -161,7 +161,7 @@ final class InviteRulesTest {
   }
 
   @Test
-  void whoIsInTheRoomUsesNothingUp() {
+  void aMemberDoesNotUseUpAnInviteCode() {
     set(owner, CODE, room, 1, 7);
     assertEquals(Optional.empty(), use(owner, CODE));
     assertEquals(Optional.empty(), register("a", Optional.of(CODE)));

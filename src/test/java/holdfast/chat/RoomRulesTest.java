@@ -74,7 +74,7 @@ final class RoomRulesTest {
   }
 
   @Test
-  void whoIsInvitedCanDecline() {
+  void anInvitationCanBeDeclined() {
     makeDen();
     chat.invite(owner, DEN, stranger);
     assertQuietlyDone(chat.leave(stranger, DEN));

@@ -58,7 +58,7 @@ final class FloodIT {
 
   @ParameterizedTest
   @EnumSource(Flood.Kind.class)
-  void nobodyWhoIsSignedInIsDisturbedByAFlood(Flood.Kind kind) throws Exception {
+  void aFloodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
     assumeTrue(kind != Flood.Kind.HANDSHAKES || server.encrypts(), "no TLS here");
     try (RawClient ann = server.connect()) {
       ann.ok("REGISTER", ACCOUNT);

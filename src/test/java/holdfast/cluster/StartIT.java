@@ -61,7 +61,7 @@ final class StartIT {
       refused(servers, 2, 2, "servers-2.properties");
       servers.start(1);
       servers.awaitPrimary();
-      // The same directory, with other ports.
+      // A second server with the first one's directory, but other ports.
       ServerProcesses other =
           ServerProcesses.create(1, "data.dir=" + servers.folder().resolve("data"));
       try (other) {

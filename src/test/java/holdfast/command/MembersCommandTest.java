@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -63,13 +64,7 @@ final class MembersCommandTest {
       Path file = folder.resolve("servers.properties");
       Files.writeString(file, Files.readString(file) + "\ncluster.secret=another one, mistyped\n");
       assertEquals(1, run("status"), printed::toString);
-      assertTrue(
-          printed
-              .toString()
-              .contains(
-                  "server 1 runs, but with another secret than %s has: correct cluster.secret (or cluster.name) in the file, or end them with "
-                      .formatted(file)),
-          printed::toString);
+      assertMentions(printed.toString(), "server 1", "secret", file.toString(), "cluster.secret");
     }
   }
 

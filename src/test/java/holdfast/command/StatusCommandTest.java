@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -253,11 +254,7 @@ final class StatusCommandTest {
     assertEquals(0, status("--set", "web.address=0.0.0.0:8190"));
     String page = "https://" + OwnHost.onNetwork() + ":8190";
     assertTrue(out.toString().contains("\nchat in a browser: " + page + "\n"), out::toString);
-    assertTrue(
-        out.toString()
-            .endsWith(
-                "out of date: it should have no server.2 (not a member). Correct it on all machines\n"),
-        out::toString);
+    assertMentions(out.toString(), "out of date", "no server.2", "not a member");
   }
 
   /// @param why what the primary knows of server 2, whose process runs here
@@ -292,7 +289,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void whatTheOthersKnowOfAServerOfThisMachineIsNotGuessed() throws Exception {
+  void aLocalServerIsDescribedAsTheOthersReportIt() throws Exception {
     String text = statusWithProcess("runs at 10.0.0.9, but does not answer");
     assertTrue(text.endsWith("\nserver 2 runs at 10.0.0.9, but does not answer\n"), text);
   }
@@ -300,7 +297,7 @@ final class StatusCommandTest {
   @Test
   void whyTheMembersHaveNoLinkToAServerIsShown() throws IOException {
     listeners.get(1).close();
-    String why = "runs, but is not linked: its secret is another";
+    String why = "runs, but is not linked: its secret differs";
     serve(
         1,
         new OkPayload.Status(

@@ -106,7 +106,7 @@ final class LocalSecretTest {
   }
 
   @Test
-  void whatRootMakesBelongsToTheServersUser() throws Exception {
+  void filesCreatedByRootBelongToTheServersUser() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"));
     UserPrincipal other =
         folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");

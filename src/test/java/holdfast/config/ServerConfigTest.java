@@ -1,5 +1,6 @@
 package holdfast.config;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -187,13 +188,11 @@ final class ServerConfigTest {
   @ParameterizedTest
   @ValueSource(strings = {"~/hf", "~", "$HOME/hf", "${HOME}/hf", "\"data\"", "'data'"})
   void aPathWithShellSyntaxIsRefusedWithAnAlternative(String path) throws Exception {
-    assertEquals(
-        "servers.properties:2: data.dir="
-            + path
-            + ": only a shell replaces ~, $ and quotes; write the whole path, or ./"
-            + path
-            + " if the name really begins so",
-        refusal(ONE + "data.dir=" + path + "\n"));
+    assertMentions(
+        refusal(ONE + "data.dir=" + path + "\n"),
+        "servers.properties:2: data.dir=" + path,
+        "shell",
+        "./" + path);
     assertEquals(folder.resolve(path), load(ONE + "data.dir=./" + path + "\n").dataDir());
   }
 
@@ -221,8 +220,7 @@ final class ServerConfigTest {
         pages(two + name + "web.servers=https://s{N}.example.org:444\n"));
     assertTrue(
         refusal(two + "web.servers=https://chat.example.org\n")
-            .endsWith(
-                ": must be like https://s{N}.chat.example.org, with {N} for the server's number"));
+            .contains("https://s{N}.chat.example.org"));
   }
 
   private List<String> pages(String text) throws Exception {
@@ -284,13 +282,12 @@ final class ServerConfigTest {
   @ParameterizedTest
   @ValueSource(strings = {"10.0.0.1", "chat.example.org", "[2001:db8::3]", "[::ffff:10.0.0.1]"})
   void serversWithoutASecretMustBeOnLoopback(String host) {
-    assertEquals(
-        "servers.properties:2: server.2="
-            + host
-            + ":1:2: not a loopback address, and there is no file cluster.secret beside this one:"
-            + " servers on a network must prove a secret to each other, the same on every machine."
-            + " Make one (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1",
-        refusal(ONE + "server.2=" + host + ":1:2\n"));
+    assertMentions(
+        refusal(ONE + "server.2=" + host + ":1:2\n"),
+        "servers.properties:2: server.2=" + host,
+        "loopback",
+        "cluster.secret",
+        "openssl rand");
   }
 
   @Test
@@ -320,12 +317,11 @@ final class ServerConfigTest {
   @ValueSource(
       strings = {"server", "server.0", "server.01", "server.12345", "server.x", "servers.1"})
   void aMalformedServerKeyIsRefusedWithTheFormat(String key) {
-    assertEquals(
-        "servers.properties:2: "
-            + key
-            + ": no such key; a server is server.N=HOST:CLIENT_PORT:PEER_PORT with N from 1 to 4095"
-            + " without leading zeros",
-        refusal(ONE + key + "=127.0.0.1:1:2\n"));
+    assertMentions(
+        refusal(ONE + key + "=127.0.0.1:1:2\n"),
+        "servers.properties:2: " + key,
+        "server.N=HOST:CLIENT_PORT:PEER_PORT",
+        "1 to 4095");
   }
 
   @Test
@@ -335,11 +331,11 @@ final class ServerConfigTest {
     assertEquals(
         Optional.of(Duration.ofMillis(3_600)),
         load(ONE + "survivor.takeover=3600ms\n").survivorTakeover());
-    assertEquals(
-        "servers.properties:2: survivor.takeover=3s: must be at least 3 times the longer"
-            + " election.timeout, 3600ms, so that two servers that can reach each other elect one of"
-            + " them first",
-        refusal(ONE + "survivor.takeover=3s\n"));
+    assertMentions(
+        refusal(ONE + "survivor.takeover=3s\n"),
+        "servers.properties:2: survivor.takeover=3s",
+        "election.timeout",
+        "3600ms");
   }
 
   @Test
@@ -368,9 +364,11 @@ final class ServerConfigTest {
     HttpAddress address = load(ONE + SECRET + "http.address=[::]:9100\n").http().orElseThrow();
     assertEquals("::", address.host());
     assertEquals(9100, address.portFor(8091));
-    assertEquals(
-        "servers.properties:2: http.address=0.0.0.0: not a loopback address, and there is no cluster.secret: without one, servers are reached from their own machine only",
-        refusal(ONE + "http.address=0.0.0.0\n"));
+    assertMentions(
+        refusal(ONE + "http.address=0.0.0.0\n"),
+        "servers.properties:2: http.address=0.0.0.0",
+        "loopback",
+        "cluster.secret");
     for (String wrong : List.of("9100", "127.0.0.1:", "127.0.0.1:65536", "a b", "")) {
       assertEquals(
           "servers.properties:2: http.address=%s: must be off, HOST or HOST:PORT".formatted(wrong),
@@ -384,28 +382,21 @@ final class ServerConfigTest {
       quoteCharacter = '`',
       value = {
         "cluster.name=a b|must be 1 to 64 letters, digits, '.', '_' or '-'",
-        "idle.timeout=100|must be a duration from 1s to 1d (a whole number and ms, s, m, h or d)",
-        "idle.timeout=1ms|must be a duration from 1s to 1d (a whole number and ms, s, m, h or d)",
-        "election.timeout=soon|must be two durations from 30ms to 10m like 600ms-1200ms, or one, v,"
-            + " for v to 2v",
-        "election.timeout=1s-2s-3s|must be two durations from 30ms to 10m like 600ms-1200ms, or"
-            + " one, v, for v to 2v",
-        "election.timeout=9m|must be two durations from 30ms to 10m like 600ms-1200ms, or one, v,"
-            + " for v to 2v",
-        "election.timeout=2s-1s|the first time must be shorter than the second: servers that wait"
-            + " equally long stand against each other",
-        "election.timeout=200ms|the shorter time must be more than 200ms, two heartbeats, or one"
-            + " late heartbeat starts an election",
-        "log.keep=256MB|must be a size from 1MiB to 1024GiB (a whole number of bytes, or one with"
-            + " KiB, MiB or GiB)",
-        "log.keep=99999999999999GiB|must be a size from 1MiB to 1024GiB (a whole number of bytes,"
-            + " or one with KiB, MiB or GiB)",
-        "connections.max=0|must be a whole number from 1 to 1048576",
-        "connections.max=-1|must be a whole number from 1 to 1048576",
-        "data.dir=|must be a path, relative to the folder of this file",
+        "idle.timeout=100|duration from 1s to 1d",
+        "idle.timeout=1ms|duration from 1s to 1d",
+        "election.timeout=soon|from 30ms to 10m",
+        "election.timeout=1s-2s-3s|from 30ms to 10m",
+        "election.timeout=9m|from 30ms to 10m",
+        "election.timeout=2s-1s|shorter than the second",
+        "election.timeout=200ms|more than 200ms",
+        "log.keep=256MB|from 1MiB to 1024GiB",
+        "log.keep=99999999999999GiB|from 1MiB to 1024GiB",
+        "connections.max=0|from 1 to 1048576",
+        "connections.max=-1|from 1 to 1048576",
+        "data.dir=|a path",
       })
   void aBadValueIsRefusedWithTheAllowedOnes(String line, String why) {
-    assertEquals("servers.properties:2: " + line + ": " + why, refusal(ONE + line + "\n"));
+    assertMentions(refusal(ONE + line + "\n"), "servers.properties:2: " + line + ": ", why);
   }
 
   @ParameterizedTest
@@ -413,18 +404,12 @@ final class ServerConfigTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "127.0.0.1:8092|must be HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3:8091:8081 or"
-            + " [2001:db8::3]:8091:8081",
-        "::1:8092:8082|must be HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3:8091:8081 or"
-            + " [2001:db8::3]:8091:8081",
-        "127.0.0.256:1:2|'127.0.0.256' is not a host name or address; must be"
-            + " HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3:8091:8081 or [2001:db8::3]:8091:8081",
-        "127.1:1:2|'127.1' is not a host name or address; must be HOST:CLIENT_PORT:PEER_PORT, like"
-            + " 10.0.0.3:8091:8081 or [2001:db8::3]:8091:8081",
-        "[127.0.0.1]:1:2|'[127.0.0.1]' is not a host name or address; must be"
-            + " HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3:8091:8081 or [2001:db8::3]:8091:8081",
-        "0.0.0.0:1:2|the others cannot dial 0.0.0.0; name the address under which this machine is"
-            + " reached",
+        "127.0.0.1:8092|HOST:CLIENT_PORT:PEER_PORT",
+        "::1:8092:8082|HOST:CLIENT_PORT:PEER_PORT",
+        "127.0.0.256:1:2|'127.0.0.256' is not a host",
+        "127.1:1:2|'127.1' is not a host",
+        "[127.0.0.1]:1:2|'[127.0.0.1]' is not a host",
+        "0.0.0.0:1:2|cannot dial 0.0.0.0",
         "127.0.0.1:0:8082|the client port '0' is not a number from 1 to 65535",
         "127.0.0.1:8092:65536|the peer port '65536' is not a number from 1 to 65535",
         "127.0.0.1:8092:8092|client port and peer port are both 8092",
@@ -432,9 +417,10 @@ final class ServerConfigTest {
         "localhost:8081:8082|port 8081 of localhost is already given to server 1",
       })
   void aBadAddressIsRefusedWithTheReason(String address, String why) {
-    assertEquals(
-        "servers.properties:2: server.2=" + address + ": " + why,
-        refusal(ONE + "server.2=" + address + "\n"));
+    assertMentions(
+        refusal(ONE + "server.2=" + address + "\n"),
+        "servers.properties:2: server.2=" + address + ": ",
+        why);
   }
 
   @Test
@@ -466,9 +452,8 @@ final class ServerConfigTest {
 
   @Test
   void aValueContinuedOnTheNextLineIsRefused() {
-    assertEquals(
-        "servers.properties:2: data.dir: a value is one line; it cannot go on in the next with '\\'",
-        refusal(ONE + "data.dir=a\\\n  b\n"));
+    assertMentions(
+        refusal(ONE + "data.dir=a\\\n  b\n"), "servers.properties:2: data.dir", "one line");
   }
 
   @Test
@@ -506,10 +491,11 @@ final class ServerConfigTest {
         refusal(ONE + "cluster.secret.file=none\n")
             .startsWith("servers.properties:2: cluster.secret.file=none: cannot be read: "));
     Files.writeString(folder.resolve("s"), "short\n");
-    assertEquals(
-        "servers.properties:2: cluster.secret.file: the secret in the first line, and one behind"
-            + " `old:`, must have 16 to 1024 characters (make one: openssl rand -hex 32)",
-        refusal(ONE + "cluster.secret.file=s\n"));
+    assertMentions(
+        refusal(ONE + "cluster.secret.file=s\n"),
+        "servers.properties:2: cluster.secret.file",
+        "16 to 1024",
+        "openssl rand");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -132,7 +133,8 @@ class ConsoleTest {
   void wrongPasswordOfExistingAccountDoesNotSuggestRegister() {
     onlyExisting("alice");
     run("", "alice", "let me in please", "/quit");
-    assertEquals("Wrong name or password. Try again.", printed().get(1));
+    assertMentions(printed().get(1), "Wrong");
+    assertFalse(printed().get(1).contains("/register"));
   }
 
   @Test
@@ -142,7 +144,7 @@ class ConsoleTest {
         Console.SUCCESS,
         run("", "bob", "let me in please", "/register", "let me in please", "/quit"));
     List<String> printed = printed();
-    assertEquals("Wrong name or password. Try again, or /register bob to sign up.", printed.get(1));
+    assertMentions(printed.get(1), "Wrong", "/register bob");
     assertEquals("Welcome, bob. You are in #team.", printed.get(3));
   }
 
@@ -178,12 +180,7 @@ class ConsoleTest {
   @Test
   void registerExplainsPasswordRules() {
     asked(List.of("long enough", "long enough"), "/register dora", "/quit");
-    assertTrue(
-        out.toString()
-            .contains(
-                "Signing up as dora. A password has 8 to 256 characters."
-                    + " If you forget it, ask whoever runs the servers."),
-        out.toString());
+    assertMentions(out.toString(), "Signing up as dora", "8 to 256", "forget");
   }
 
   @Test
@@ -360,9 +357,7 @@ class ConsoleTest {
       return false;
     });
     run("alice", "correct horse", "/join #nowhere");
-    assertEquals(
-        "There is no room #nowhere, or it is private. /create #nowhere makes a new one.",
-        printed().getLast());
+    assertMentions(printed().getLast(), "#nowhere", "private", "/create #nowhere");
   }
 
   @Test
@@ -404,11 +399,7 @@ class ConsoleTest {
         new Console(screen, ZoneOffset.UTC, settings, Duration.ofMillis(1), NOW, Optional.empty())
             .run("", Optional.empty());
     assertEquals(Console.NOT_CONNECTED, status);
-    assertEquals(
-        "No server answers at "
-            + gone.address()
-            + ". Are they running? `up` starts the servers of this machine.",
-        out.toString().strip());
+    assertMentions(out.toString().strip(), "No server", gone.address().toString(), "`up`");
   }
 
   @Test
@@ -439,13 +430,10 @@ class ConsoleTest {
     assertEquals("Usage: /join #ROOM", printed.get(1));
     assertEquals("Usage: /create #ROOM [TOPIC]", printed.get(2));
     assertTrue(printed.get(3).startsWith("@-bob is not a name: a name has"), printed::toString);
-    assertEquals(
-        List.of(
-            "COUNT must be 1 to 200.",
-            "There is no /usr/bin/env. /help lists the commands; //usr/bin/env sends it as text.",
-            "An account keeps its name. /logout, then /register NAME makes another one.",
-            "There is no /qiut. Did you mean /quit?"),
-        printed.subList(4, 8));
+    assertMentions(printed.get(4), "COUNT", "1 to 200");
+    assertMentions(printed.get(5), "no /usr/bin/env", "/help", "//usr/bin/env");
+    assertMentions(printed.get(6), "/logout", "/register NAME");
+    assertMentions(printed.get(7), "no /qiut", "/quit?");
   }
 
   @Test

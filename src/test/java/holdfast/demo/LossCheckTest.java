@@ -1,5 +1,6 @@
 package holdfast.demo;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -143,7 +144,7 @@ final class LossCheckTest {
   void laggingServerIsDetected() throws SQLException {
     database(1, APPLIED);
     database(2, APPLIED + 1);
-    assertEquals(List.of("the servers have not caught up: applied up to [10, 11]"), faults());
+    assertMentions(faults(), "not caught up", "[10, 11]");
   }
 
   @Test

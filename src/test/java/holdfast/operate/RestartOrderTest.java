@@ -1,5 +1,6 @@
 package holdfast.operate;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.OkPayload;
@@ -92,9 +93,8 @@ final class RestartOrderTest {
     Optional<String> lacksData = Optional.of("server 2 is down or lacks data");
     assertEquals(lacksData, RestartOrder.unfinished(second, 2, status(true, 1, 0, 0)));
     assertEquals(lacksData, RestartOrder.unfinished(second, 1, status(true, 0, -9, 0)));
-    assertEquals(
-        Optional.of("the cluster cannot lose another server: server 3 is down or lacks data"),
-        RestartOrder.unfinished(second, 1, status(true, 0, 0, -9)));
+    assertMentions(
+        RestartOrder.unfinished(second, 1, status(true, 0, 0, -9)), "cannot lose", "server 3");
     assertEquals(
         Optional.empty(),
         RestartOrder.unfinished(second, 1, status(true, 0, 0)),

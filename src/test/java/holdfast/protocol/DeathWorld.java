@@ -162,7 +162,7 @@ record DeathWorld(
     return writes().stream().filter(ask -> !endLogins.contains(ask.type())).toList();
   }
 
-  /// The same writes again, after all were done, from accounts that have logged in since.
+  /// Repeats of all writes, after all were done, from accounts that have logged in since.
   /// DELETE_ACCOUNT is missing, because nobody is left to repeat it.
   List<Ask> repeats(TestServers servers, int number) throws IOException {
     Person changed = signIn(servers, number, changer, NEW_PASSWORD);

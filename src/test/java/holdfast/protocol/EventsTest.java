@@ -323,7 +323,7 @@ final class EventsTest {
         String later = second.ok("LOGIN", withCursor(bob, cursor)).path("cursor").asString();
         assertEquals("a", second.event("MESSAGE").path("text").asString());
         assertEquals("b", second.event("MESSAGE").path("text").asString());
-        // The same connection may also go back.
+        // A connection may also log in again with an older cursor.
         second.ok("LOGIN", withCursor(bob, cursor));
         assertEquals("a", second.event("MESSAGE").path("text").asString());
         assertEquals("b", second.event("MESSAGE").path("text").asString());

@@ -79,7 +79,7 @@ final class EveryRequestAcrossADeathTest {
   private static Map<String, JsonNode> madeBefore;
   private static Map<String, JsonNode> madeDuring;
 
-  /// The same requests, sent to the other server at the same time.
+  /// The replies of the other server, which got the same requests at the same time.
   private static Map<String, JsonNode> madeElsewhere;
 
   private static Map<String, JsonNode> refusedDuring;

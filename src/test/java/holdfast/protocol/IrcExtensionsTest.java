@@ -259,7 +259,7 @@ class IrcExtensionsTest {
   }
 
   @Test
-  void whoSharesARoomOrWatchesSeesPeopleComeAndGo() throws Exception {
+  void roomMembersAndWatchersSeePresenceChanges() throws Exception {
     String alice = servers.person("alice").name();
     String bob = servers.person("bob").name();
     String carol = servers.person("carol").name();

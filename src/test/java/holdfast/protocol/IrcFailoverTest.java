@@ -54,7 +54,7 @@ class IrcFailoverTest {
   }
 
   @Test
-  void whoseServerStopsIsToldAndDisconnected(@TempDir Path folder) throws Exception {
+  void clientsOfAStoppingServerAreToldAndDisconnected(@TempDir Path folder) throws Exception {
     int port = FreePorts.take(1).getFirst();
     try (TestServers servers = TestServers.start(folder, 1, "irc.port=" + port)) {
       String alice = servers.person("alice").name();

@@ -93,7 +93,7 @@ class IrcFloodTest {
 
   @Tag("slow")
   @Test
-  void whoDoesNotReadIsDisconnected() throws Exception {
+  void aClientThatDoesNotReadIsDisconnected() throws Exception {
     TestServers.Person alice = servers.person("alice");
     String bob = servers.person("bob").name();
     String text = "\ud83d\ude00".repeat(LONG_TEXT);

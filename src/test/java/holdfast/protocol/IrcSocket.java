@@ -37,7 +37,7 @@ public final class IrcSocket implements AutoCloseable {
     return signIn(port, who, TestServers.PASSWORD, capabilities);
   }
 
-  /// The same for an account with another password.
+  /// Connects and signs in with this password.
   public static IrcSocket signIn(int port, String who, String password, String capabilities)
       throws IOException {
     IrcSocket irc = new IrcSocket(port);

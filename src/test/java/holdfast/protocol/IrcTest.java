@@ -136,7 +136,7 @@ class IrcTest {
   }
 
   @Test
-  void whatNoRequestMayHoldIsRefused() throws Exception {
+  void inputThatNoRequestAllowsIsRefused() throws Exception {
     String alice = servers.person("alice").name();
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "")) {
       client.send("JOIN #" + alice);
@@ -330,7 +330,7 @@ class IrcTest {
 
   /// Clients ask for the bans of each room that they join, and would show an error in its window.
   @Test
-  void whoMayNotSeeBansIsShownNone() throws Exception {
+  void banListIsEmptyWithoutPermission() throws Exception {
     String alice = servers.person("alice").name();
     String bob = servers.person("bob").name();
     try (IrcSocket owner = IrcSocket.signIn(irc, alice, "");
@@ -345,7 +345,7 @@ class IrcTest {
   }
 
   @Test
-  void whatWasMissedComesOnce() throws Exception {
+  void missedEventsArriveOnce() throws Exception {
     TestServers.Person alice = servers.person("alice");
     TestServers.Person bob = servers.person("bob");
     try (RawClient json = servers.as(bob, 1)) {

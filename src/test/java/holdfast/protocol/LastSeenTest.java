@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// When somebody was seen last, if their server dies and cannot tell.
 final class LastSeenTest {
   @Test
-  void whoWasAtAServerThatDiesIsSeenThen(@TempDir Path folder) throws Exception {
+  void usersOfADeadServerWereLastSeenAtItsDeath(@TempDir Path folder) throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       int dying = servers.backup();
       int other = 6 - dying - servers.primary();

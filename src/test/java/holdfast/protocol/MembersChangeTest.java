@@ -193,7 +193,7 @@ final class MembersChangeTest {
       StartException refused =
           assertThrows(StartException.class, () -> servers.join(servers.primary()));
       assertEquals(4, refused.exitCode());
-      assertTrue(refused.getMessage().contains("never given twice"), refused::getMessage);
+      assertTrue(refused.getMessage().contains("reused"), refused::getMessage);
     }
   }
 }

@@ -37,7 +37,7 @@ final class OtherLocalUserTest {
               "127.0.0.1:" + his.server(new ServerId(1)).peerPort());
       StartException refusal =
           assertThrows(StartException.class, () -> Server.join(his, join).close());
-      assertTrue(refusal.getMessage().contains("its secret is another"), refusal::getMessage);
+      assertTrue(refusal.getMessage().contains("its secret differs"), refusal::getMessage);
       try (RawClient client = servers.client(1)) {
         assertEquals(1, client.ok("STATUS", "{}").path("servers").size());
       }

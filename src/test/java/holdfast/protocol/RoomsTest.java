@@ -65,7 +65,7 @@ final class RoomsTest {
   }
 
   @Test
-  void whoLeavesARoomBetweenTwoPagesMissesNoConversation() throws IOException {
+  void leavingARoomBetweenTwoPagesSkipsNoConversation() throws IOException {
     Person dora = servers.person("dora");
     try (RawClient owner = servers.as(alice, 1);
         RawClient client = servers.as(dora, 1)) {

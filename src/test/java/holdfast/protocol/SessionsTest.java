@@ -64,7 +64,7 @@ final class SessionsTest {
 
   /// Of many sessions the oldest are forgotten, but valid.
   @Test
-  void whoHasSignedInOftenCanStillSignOut() throws Exception {
+  void signingOutWorksAfterManySignIns() throws Exception {
     TestServers.Person alice = servers.person("alice");
     try (RawClient laptop = servers.client(1);
         RawClient script = servers.client(2)) {

@@ -54,7 +54,7 @@ final class SilenceTest {
   /// A closed laptop does not sign out. Its client has told how long it is silent at most.
   @Tag("slow")
   @Test
-  void whoIsSilentForLongerThanAnnouncedIsOffline() throws Exception {
+  void aClientSilentForLongerThanAnnouncedIsOffline() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {
       TestServers.Person alice = servers.person("alice");
       TestServers.Person bob = servers.person("bob");

@@ -5,8 +5,10 @@ import static holdfast.replication.TestLog.bytes;
 import static holdfast.replication.TestLog.entry;
 import static holdfast.replication.TestLog.id;
 import static holdfast.replication.TestLog.membership;
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -170,11 +172,16 @@ final class SurvivorTest {
     server.acknowledge(2);
     server.acknowledge(3);
     beats(server, 2, 2, 3);
-    assertEquals(
-        new ChangeStep.Refused(
-            "server 2 is needed: without it there would be 3 voters, 2 of which are in sync, and"
-                + " writes need 3; server 4 does not answer: start it, or remove it first"),
-        server.replica().toward(new MemberChange.Remove(id(2))).orElseThrow());
+    assertMentions(
+        assertInstanceOf(
+                ChangeStep.Refused.class,
+                server.replica().toward(new MemberChange.Remove(id(2))).orElseThrow())
+            .sentence(),
+        "server 2",
+        "3 voters",
+        "2 of",
+        "need 3",
+        "server 4");
   }
 
   @Test

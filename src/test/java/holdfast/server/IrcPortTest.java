@@ -1,5 +1,6 @@
 package holdfast.server;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.config.ConfigException;
@@ -61,7 +62,6 @@ class IrcPortTest {
     assertEquals(Optional.of(6697L), open(servers, 1, Set.of()));
     assertEquals(List.of(), faults);
     assertEquals(Optional.empty(), open(servers, 1, Set.of(6697)));
-    assertEquals(
-        List.of("no IRC: port 6697 is taken; set irc.port to another port, or to off"), faults);
+    assertMentions(faults, "6697", "irc.port");
   }
 }

@@ -95,7 +95,7 @@ final class GuestRegistryTest {
   }
 
   @Test
-  void whoComesBackInTimeStays() {
+  void aGuestThatReturnsInTimeIsKept() {
     long anna = guest("anna", THERE);
     presence.serverGone(THERE);
     pass(AWAY_SECONDS - 5);
@@ -178,7 +178,7 @@ final class GuestRegistryTest {
   }
 
   @Test
-  void whoCannotComeBackIsDeletedAtOnceByTheirServer() {
+  void aGuestThatCannotReturnIsDeletedAtOnceByItsServer() {
     registry.setPrimary(false, false);
     long anna = guest("anna", HERE);
     registry.onLeft(anna);

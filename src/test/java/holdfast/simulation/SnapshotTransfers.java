@@ -183,7 +183,7 @@ final class SnapshotTransfers implements SnapshotStore {
     return ready ? Optional.of(arriving()) : Optional.empty();
   }
 
-  /// The same, which waits no more.
+  /// Removes and returns the snapshot that is ready to be installed.
   Snapshot takeReady() {
     Snapshot snapshot = ready().orElseThrow();
     arrived.clear();

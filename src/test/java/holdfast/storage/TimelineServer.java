@@ -33,7 +33,7 @@ import java.util.Optional;
 /// A server's store with real commands in its log. The test sets their terms, so that servers can
 /// write in different timelines and move between them.
 public final class TimelineServer implements AutoCloseable {
-  /// The same founding for all servers, so that they belong to one cluster.
+  /// All servers get one founding entry, so that they belong to one cluster.
   private static final CommandCodec CODEC = new CommandCodec();
 
   public final Path directory;

@@ -45,7 +45,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
 
   /// Whatever it answers, and whatever salt it names.
   @Test
-  void whoAnswersInAServersPlaceGetsNoProofToTestGuessesWith() throws Exception {
+  void anImpostorGetsNoProofForOfflineGuessing() throws Exception {
     Duration within = Duration.ofSeconds(20);
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (ServerSocketChannel port = ServerSocketChannel.open().bind(anyPort);
@@ -76,7 +76,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
               settings(1, "secret", "home"),
               () -> identity);
       HandshakeException refusal = assertThrows(HandshakeException.class, () -> handshake.dial(2));
-      assertTrue(refusal.getMessage().startsWith("its secret is another"), refusal::getMessage);
+      assertTrue(refusal.getMessage().startsWith("its secret differs"), refusal::getMessage);
       channel.shutdownOutput();
       assertEquals(new LineReader.End(), heard.get().getLast());
     }
@@ -131,7 +131,7 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
                 () -> identity);
         HandshakeException refusal =
             assertThrows(HandshakeException.class, () -> handshake.dial(2));
-        assertTrue(refusal.getMessage().startsWith("its secret is another"), refusal::getMessage);
+        assertTrue(refusal.getMessage().startsWith("its secret differs"), refusal::getMessage);
       }
     }
   }

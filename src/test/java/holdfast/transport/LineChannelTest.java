@@ -454,7 +454,7 @@ final class LineChannelTest {
   }
 
   @Test
-  void whatWaitsOnAllConnectionsTogetherIsBounded() throws Exception {
+  void queuedOutputOfAllConnectionsIsBounded() throws Exception {
     byte[] frame = frame(0, 100_000);
     LineChannel first = open();
     fill(first, frame);
@@ -498,7 +498,7 @@ final class LineChannelTest {
 
   /// Whoever waits for answers may have said something that nobody has read yet.
   @Test
-  void whatIsNotReadIsNoSilence() throws Exception {
+  void unreadInputDoesNotCountAsSilence() throws Exception {
     LineChannel channel = open();
     channel.closeAfterSilence(Duration.ofSeconds(40));
     sayOn(far, "stop\n");

@@ -58,7 +58,7 @@ final class LineCutterTest {
   }
 
   @Test
-  void whatComesBehindALineThatIsEnoughForNowWaits() {
+  void inputAfterALineThatPausesReadingWaits() {
     assertFalse(add("one\ntwo!\nthree!\nfour\nfi"));
     assertEquals(List.of("one", "two!"), lines.read);
     assertFalse(cutter.again(lines));

@@ -86,7 +86,7 @@ class LineReaderTest {
   }
 
   @Test
-  void whatWasReadAheadIsGivenBack() throws IOException {
+  void bytesReadAheadAreReturned() throws IOException {
     LineReader reader = reader("one\ntwo\nthr");
     assertEquals("one", next(reader));
     assertEquals("two\nthr", new String(reader.rest(), UTF_8));

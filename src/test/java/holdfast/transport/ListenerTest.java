@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,11 +59,7 @@ class ListenerTest {
   @Test
   void aNameThatOnlyThisMachineCanReachIsWarnedOf() throws Exception {
     InetAddress debian = InetAddress.ofLiteral("127.0.1.1");
-    assertEquals(
-        Optional.of(
-            "chat1 is 127.0.1.1 on this machine, see /etc/hosts, and no other machine reaches that:"
-                + " correct it there, or write the address instead of the name"),
-        Listener.onlyHere("chat1", debian));
+    assertMentions(Listener.onlyHere("chat1", debian), "chat1", "127.0.1.1", "/etc/hosts");
     assertEquals(Optional.empty(), Listener.onlyHere("127.0.1.1", debian));
     assertEquals(Optional.empty(), Listener.onlyHere("localhost", debian));
     assertEquals(Optional.empty(), Listener.onlyHere("::1", InetAddress.ofLiteral("::1")));

@@ -64,7 +64,7 @@ class PeerJoinTest {
   }
 
   @Test
-  void whoeverProvesTheSecretIsAnsweredWithTheMembersHoweverMany() throws Exception {
+  void anAuthenticatedCallerGetsAMemberListOfAnySize() throws Exception {
     List<Member> members = new ArrayList<>();
     for (int i = 1; i <= 64; i++) {
       members.add(
@@ -82,7 +82,7 @@ class PeerJoinTest {
   }
 
   @Test
-  void whoeverTakesTheNumberOfTheOneItAsksIsAnsweredLikeAnybody() throws Exception {
+  void aCallerWithTheServersOwnIdGetsTheUsualAnswer() throws Exception {
     ask(1, "secret");
     assertEquals("join 1/key-6 at 10.0.0.6:8096:8086", handler.next());
   }
@@ -90,7 +90,7 @@ class PeerJoinTest {
   @Test
   void withoutTheSecretNobodyAsks() {
     IOException failure = assertThrows(IOException.class, () -> ask(6, "another secret"));
-    assertTrue(failure.getMessage().contains("its secret is another"), failure::getMessage);
+    assertTrue(failure.getMessage().contains("its secret differs"), failure::getMessage);
     assertTrue(handler.reports.isEmpty());
   }
 }

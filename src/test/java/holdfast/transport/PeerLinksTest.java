@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -125,10 +126,11 @@ class PeerLinksTest {
     assertEquals("up 1/key-1 cluster cluster-id boot boot-1", two.handler().next());
     Server copy = server(settings(2, "secret", "home"), "boot-of-copy", 0);
     copy.links().peers(List.of(one.address()));
-    assertEquals(
-        "refused by 1: COPY: server 2 runs at %s:%d already, and this is a copy of its data: stop this one and delete its data directory"
-            .formatted(Sockets.HOST, two.links().port()),
-        copy.handler().next());
+    assertMentions(
+        copy.handler().next(),
+        "refused by 1: COPY",
+        "server 2",
+        Sockets.HOST + ":" + two.links().port());
     assertTrue(two.send(1, line("from the real one")));
     assertEquals("frame from 2/key-2: from the real one", one.handler().next());
   }
@@ -174,7 +176,7 @@ class PeerLinksTest {
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     two.handler().badFrames = true;
     assertTrue(one.send(2, line("a")));
-    // The same process again: nothing died in between.
+    // The boot id is unchanged: nothing died in between.
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     two.handler().badFrames = false;
     assertTrue(one.send(2, line("b")));

@@ -23,7 +23,7 @@ final class RepeatedLinesTest {
   }
 
   @Test
-  void ofTooManyLinesTheOldestIsForgotten() {
+  void theOldestLineIsForgottenAtTheLimit() {
     for (int i = 0; i <= RepeatedLines.LINES_MAX; i++) {
       assertEquals(Optional.of("line " + i), lines.next("line " + i, 0));
     }

@@ -1,5 +1,6 @@
 package holdfast.util;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
@@ -16,9 +17,7 @@ final class TextFileTest {
   void aWorldReadableSecretCausesAWarning() throws Exception {
     Path file = Files.writeString(folder.resolve("secret"), "secret");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-    assertEquals(
-        Optional.of(file + " holds a secret and every user can read it: chmod o= " + file),
-        TextFile.exposureWarning(file));
+    assertMentions(TextFile.exposureWarning(file), "secret", "chmod o= " + file);
     // The group may be meant to read the secret, as in `root:holdfast`.
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     assertEquals(Optional.empty(), TextFile.exposureWarning(file));

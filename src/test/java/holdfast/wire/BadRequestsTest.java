@@ -84,7 +84,7 @@ class BadRequestsTest {
         "{\"type\":[\"PING\"]}",
         "{\"type\":\"PING\",\"type\":\"PING\"}",
       })
-  void whatIsNoFrameIsABadFrame(String line) {
+  void aLineThatIsNoFrameGetsBadFrame(String line) {
     assertFails(ErrorCode.BAD_FRAME, Optional.empty(), line);
   }
 
@@ -142,7 +142,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void whatIsNoUtf8IsABadFrame() {
+  void invalidUtf8GetsBadFrame() {
     for (int[] bytes :
         new int[][] {
           {0x80},

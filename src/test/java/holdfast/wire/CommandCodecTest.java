@@ -312,7 +312,7 @@ public class CommandCodecTest {
         "[]",
         ""
       })
-  void whatThisVersionCannotReadIsSaid(String command) {
+  void anUnreadableCommandIsReported(String command) {
     assertThrows(
         UnreadableCommandException.class, () -> CommandCodec.decode(command.getBytes(UTF_8)));
   }

@@ -126,7 +126,7 @@ class HostileInputTest {
   }
 
   @Test
-  void whatIsTakenCanBeWrittenAndReadAgain() {
+  void acceptedInputSurvivesARoundTrip() {
     List<byte[]> valid = withoutNewlines(SampleLines.all());
     attack(
         valid,

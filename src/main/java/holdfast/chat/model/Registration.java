@@ -10,7 +10,7 @@ public enum Registration {
   GUESTS,
   /// Everybody.
   OPEN,
-  /// Whoever has an invite code.
+  /// Anybody with an invite code.
   INVITE,
   /// Operators only.
   CLOSED;

@@ -80,7 +80,7 @@ final class IrcClient {
       String token,
       String cursor,
       boolean guest) {
-    /// The same account after its user has chosen a password.
+    /// Returns a copy for a guest who has now chosen a password.
     SignedIn registered() {
       return new SignedIn(username, device, connection, token, cursor, false);
     }

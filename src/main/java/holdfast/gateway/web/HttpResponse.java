@@ -58,7 +58,7 @@ public record HttpResponse(int status, Map<String, String> headers, byte[] body)
     return new HttpResponse(status, more, body);
   }
 
-  /// The same for HEAD, which tells the length only.
+  /// Returns the response to a HEAD request: the headers and the body's length.
   public HttpResponse withoutBody() {
     return new HttpResponse(status, headers, NOTHING).with("Content-Length", "" + body.length);
   }

@@ -327,7 +327,7 @@ public final class WebConnection implements LineHandler {
     String origin = request.headers().getOrDefault("origin", "");
     if (!origin.isEmpty() && !site.origins().allows(origin, request.host())) {
       String why =
-          "pages from %s may not connect to %s: set web.url to the first, or have the proxy between pass on the host"
+          "pages from %s may not connect to %s: set web.url to the first, or have the proxy pass on the host"
               .formatted(WebOrigins.printable(origin), request.host());
       site.logRefusal(why);
       return Optional.of(HttpResponse.text(403, why));
@@ -335,7 +335,7 @@ public final class WebConnection implements LineHandler {
     boolean isCut = !request.has("upgrade", "websocket") && !origin.isEmpty();
     if (isCut) {
       String why =
-          "a proxy between does not pass on WebSockets: have it pass on the headers Upgrade and Connection at /ws";
+          "a proxy in between does not forward WebSockets: have it pass on the headers Upgrade and Connection at /ws";
       site.logRefusal(why);
       return Optional.of(HttpResponse.text(426, why).with("Upgrade", "websocket"));
     }

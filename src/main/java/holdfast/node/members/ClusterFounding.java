@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
 /// `FoundingDecision` allows it. Owned by the replica thread.
 ///
 /// A server without data stands for election only if it may found a cluster. It votes for another
-/// such server unless it knows of a cluster. Whoever is elected then writes the founding entry.
+/// such server unless it knows of a cluster. The first primary then writes the founding entry.
 public final class ClusterFounding {
   /// Time for an operator's order; then it is withdrawn.
   static final long ORDER_NANOS_MAX = 10_000_000_000L;

@@ -35,8 +35,8 @@ public final class SnapshotManager {
   /// A transfer without an answer for this long is aborted.
   private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  /// The same if the receiver cannot be reached and another member waits for a snapshot, which a
-  /// quorum may need. Longer than the restart that installs one.
+  /// A transfer to an unreachable receiver is aborted after this long if another member waits for a
+  /// snapshot, which a quorum may need. Longer than the restart that installs one.
   private static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   /// A receiver that is ahead waits for so long while nothing is applied.

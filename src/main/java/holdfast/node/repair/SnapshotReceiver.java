@@ -29,10 +29,10 @@ final class SnapshotReceiver implements Workers.Work {
   /// How often the room on the disk is checked.
   private static final long ROOM_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The number of these checks without a frame after which nothing is being received: 10 s.
+  /// A transfer counts as inactive after this many checks without a frame: 10 s.
   private static final int SILENT_CHECKS_MAX = 10;
 
-  /// The same until what has arrived is deleted: an hour.
+  /// A partial snapshot is deleted after this many checks without a frame: an hour.
   private static final int KEPT_CHECKS = 3_600;
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);

@@ -246,7 +246,7 @@ public sealed interface Condition {
       implements SeenByPrimary {
     @Override
     public String text() {
-      return "server %s catches up from the log: %d %% done, %d entries left%s"
+      return "server %s is catching up from the log: %d %% done, %d entries left%s"
           .formatted(server, percent, entries, fullLineBits > 0 ? fullLine(fullLineBits) : "");
     }
   }

@@ -138,7 +138,7 @@ public record MemberRules(
   private Optional<String> refusalToAdd(Member wanted) {
     if (now.isRetired(wanted.id())) {
       return Optional.of(
-          "the id %s was another server's: an id is never given twice. Take one that was never used"
+          "the id %s belonged to another server: ids are never reused; choose a new one"
               .formatted(wanted.id()));
     }
     if (now.members().size() >= Membership.MEMBERS_MAX) {
@@ -147,7 +147,7 @@ public record MemberRules(
     for (Member member : now.members()) {
       if (wanted.key().isPresent() && wanted.key().equals(member.key())) {
         return Optional.of(
-            "this data directory is that of server %s: a new server begins with an empty one"
+            "this data directory belongs to server %s: a new server needs an empty one"
                 .formatted(member.id()));
       }
     }
@@ -230,7 +230,7 @@ public record MemberRules(
   private ChangeStep toReplace(ServerId id, Member successor) {
     if (id.equals(successor.id())) {
       return new ChangeStep.Refused(
-          "server %s cannot follow itself: an id is never given twice".formatted(id));
+          "server %s cannot replace itself: ids are never reused".formatted(id));
     }
     if (now.member(id).isEmpty()) {
       return now.isRetired(id) ? toAdd(successor) : noMember(id);

@@ -237,7 +237,7 @@ public record AcmeState(
         .findFirst();
   }
 
-  /// The same with the key encrypted under these secrets.
+  /// Returns a copy that holds `key`, encrypted once with each of these secrets.
   AcmeState encrypted(PrivateKey key, List<byte[]> secrets) {
     List<byte[]> all = secrets.stream().map(secret -> encrypted(key, secret)).toList();
     return new AcmeState(chain, all, domain, failures, next, fault, challenged, answer);

@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// The keys of this server, derived from the cluster's secret and salt. The salt is part of the
-/// replicated state. Until this server has that, it uses a random one of its own: whoever connects
-/// is told, so that two servers need not agree on one before they have talked. The founder's
-/// becomes the cluster's, and all others have computed the keys for it by then. Thread-safe.
+/// replicated state. Until this server has that, it uses a random one of its own: every peer that
+/// connects is told, so that two servers need not agree on one before they have talked. The
+/// founder's becomes the cluster's, and all others have computed the keys for it by then.
+/// Thread-safe.
 public final class ServerKeys implements ServiceKeys {
   /// Bytes queued for one peer; beyond, the link is closed. Greater than the core's replication
   /// window, so that the window slows a slow backup down first.

@@ -20,7 +20,7 @@ final class HashingThread implements AutoCloseable {
   /// Tasks that may wait in each queue. Beyond, the address with the most is refused.
   static final int QUEUE_MAX = 64;
 
-  /// Every so many tasks one new password goes first, even while sign-ins wait.
+  /// Once per this many tasks a new password goes first, even while sign-ins wait.
   private static final int NEW_EVERY = 4;
 
   /// Time until a password's turn comes; then BUSY. Shorter than the limit for answering a request.

@@ -95,7 +95,7 @@ public final class LoginHandler {
     return registrations;
   }
 
-  /// Issues a token to whoever just gave the password.
+  /// Issues a token to a client that has just given the password.
   ///
   /// @param login the one to go on with, after a change of the password; `Login.NONE`: a new one
   /// @param isRepeat the change was made earlier, so that nobody has given a password now: the

@@ -51,7 +51,7 @@ public final class PasswordVerifier {
   /// counts as a wrong one, so that a refusal does not tell which names exist.
   public void compareWithNobody(String password, String username, String origin)
       throws RequestRefused, InterruptedException {
-    // Under another name: whoever signs up with this one next must not find it locked.
+    // Throttled under another key, so that a later sign-up with this name does not find it locked.
     try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
       hasher.verify(password, HASH_OF_NOBODY, origin);
       attempt.failed();

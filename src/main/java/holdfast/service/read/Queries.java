@@ -380,7 +380,7 @@ public final class Queries {
   private OkPayload members(ClientRequest.Members request, Login login) throws RequestRefused {
     long room = names.room(request.room(), login);
     Page<MemberRow> page = reads.members(room, request.after(), request.limit());
-    // Whoever may join may see who is there.
+    // An account that may join may also list the members.
     boolean mayJoin =
         !reads.room(room).map(Room::isPrivate).orElse(false)
             && !reads.isBanned(room, login.account());

@@ -57,7 +57,7 @@ public final class FileLinks {
             .putInt(week())
             .put(HexFormat.of().parseHex(file))
             .array();
-    // Whoever is logged in has seen the key.
+    // The caller is logged in, so the key is known.
     return PREFIX + tokens.sign(views.tokenKey().orElseThrow(), fields);
   }
 

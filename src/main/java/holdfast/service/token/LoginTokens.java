@@ -71,7 +71,7 @@ public final class LoginTokens {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(signed.array());
   }
 
-  /// The same authentic token, signed with all valid secrets.
+  /// Signs an authentic token again, with all valid secrets.
   public String renewed(byte[] key, String token) {
     byte[] bytes = Base64.getUrlDecoder().decode(token.substring(PREFIX.length()));
     List<byte[]> macs = macs(key, Arrays.copyOf(bytes, FIELDS_BYTES));

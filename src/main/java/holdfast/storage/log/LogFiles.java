@@ -145,7 +145,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
 
   private LogSummary summary;
 
-  /// That of the newest file.
+  /// The head of the newest file.
   private volatile Head head;
 
   private Cluster cluster;

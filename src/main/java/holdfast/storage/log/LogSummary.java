@@ -22,7 +22,8 @@ public final class LogSummary {
   /// them to find the last common entry.
   private static final int TERMS_KEPT = 10_000;
 
-  /// The same for memberships. A snapshot that is being read may still need an earlier one.
+  /// The number of memberships that are remembered of deleted entries. A snapshot that is being
+  /// read may still need an earlier one.
   private static final int MEMBERSHIPS_KEPT = 4;
 
   /// The first known index of each run of entries with the same term, mapped to that term.

@@ -20,7 +20,7 @@ public interface SnapshotStore {
     /// @param bytes how large it should be, roughly, before it is compressed
     Optional<SnapshotPart> next(String reached, boolean continues, long bytes);
 
-    /// The same, of the size that suits a disk.
+    /// Returns the next part, limited only by the size that suits a disk.
     default Optional<SnapshotPart> next(String reached, boolean continues) {
       return next(reached, continues, Long.MAX_VALUE);
     }

@@ -24,7 +24,7 @@ public record StateFile(
     Path file, String clusterId, LogPosition position, long time, long accounts, long messages) {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// The same copy after it has been moved.
+  /// Describes this copy after it has been moved to `moved`.
   StateFile at(Path moved) {
     return new StateFile(moved, clusterId, position, time, accounts, messages);
   }

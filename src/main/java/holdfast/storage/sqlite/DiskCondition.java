@@ -54,7 +54,7 @@ public final class DiskCondition {
     return hasRoom(directory) && takesMore(directory.resolve("any"));
   }
 
-  /// Returns whether so much can be written beside `file`. A quota does not show in the free space.
+  /// Returns whether a trial write succeeds beside `file`. A quota does not show in the free space.
   /// One thread at a time: the room that a probe takes is room that another one lacks.
   static synchronized boolean takesMore(Path file) {
     Path probe = file.resolveSibling("room-probe");

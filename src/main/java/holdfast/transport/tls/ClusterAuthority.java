@@ -65,7 +65,7 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.util.IPAddress;
 
 /// The certificate authority of a cluster. Its key (P-256) is a function of `cluster.secret` and
-/// the cluster's salt, so that every server has the same authority without an exchange. Whoever
+/// the cluster's salt, so that every server has the same authority without an exchange. Anybody who
 /// knows the secret can issue certificates in the cluster's name.
 public final class ClusterAuthority {
   /// How long an issued certificate is valid.
@@ -75,7 +75,8 @@ public final class ClusterAuthority {
   /// which `status` names, or a client with one bothers nobody.
   static final Duration CLOCK_SKEW = Duration.ofDays(30);
 
-  /// The same for what browsers are shown, whose dates must be the same on all servers for good.
+  /// How long before its issue a certificate for browsers becomes valid. Must never change: all
+  /// servers must derive the same dates.
   private static final Duration BROWSER_CLOCK_SKEW = Duration.ofDays(1);
 
   /// How long browsers are shown the same certificate. Some refuse one that is valid for more than
@@ -206,7 +207,7 @@ public final class ClusterAuthority {
     return root;
   }
 
-  /// The same in PEM.
+  /// Returns the root certificate in PEM format.
   public String pem() {
     try {
       return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
@@ -401,8 +402,8 @@ public final class ClusterAuthority {
     }
   }
 
-  /// This authority, vouched for by the one that it replaces: whoever trusts that trusts this one,
-  /// too, and may remember it.
+  /// Returns this authority, cross-signed by the one that it replaces. A client that trusts the old
+  /// one then trusts this one, too, and may remember it.
   public ClusterAuthority replacing(ClusterAuthority before) {
     try {
       X509Certificate vouched =

@@ -30,7 +30,7 @@ public record KeySalt(String text, boolean isOfCluster) {
     return new KeySalt(new BigInteger(BITS, new SecureRandom()), false);
   }
 
-  /// That of the authority with this certificate, whoever made it.
+  /// Returns the salt of the authority with this certificate.
   static KeySalt of(X509Certificate authority) {
     BigInteger number = authority.getSerialNumber().abs();
     return new KeySalt(number, !number.testBit(BITS));

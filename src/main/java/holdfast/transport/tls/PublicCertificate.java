@@ -36,10 +36,12 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 ///
 /// @param certificate the server's certificate first, then those that vouch for it
 public record PublicCertificate(Path certificate, Path key) {
-  /// An end so near is warned of: whoever renews the certificate should have done so.
+  /// The server warns this long before the certificate expires: it should have been renewed by
+  /// then.
   private static final Duration END_IS_NEAR = Duration.ofDays(21);
 
-  /// The same as a part of a short certificate's life, which is renewed at a third: a quarter.
+  /// For a short-lived certificate the warning begins in the last quarter of its life; renewal is
+  /// due in the last third.
   private static final int LIFE_PARTS = 4;
 
   private static final Pattern KEY =

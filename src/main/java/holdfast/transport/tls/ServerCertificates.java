@@ -202,7 +202,7 @@ public final class ServerCertificates {
     return engine(context, TlsSettings.APPLICATION_PROTOCOL);
   }
 
-  /// The same at a port for browsers.
+  /// Creates the server's side of a new connection from a browser.
   SSLEngine browserEngine() {
     return engine(browserContext, "http/1.1");
   }

@@ -220,7 +220,7 @@ public final class ServerTrust {
     }
   }
 
-  /// The same for a channel, which is blocking and may cease to be.
+  /// Secures a connected channel. It must be blocking now, and may be made non-blocking afterwards.
   public SocketStream secure(SocketChannel connected, String address) throws IOException {
     if (isPlain(connected.socket().getInetAddress(), address)) {
       return new PlainStream(connected);

@@ -17,7 +17,7 @@ final class TlsSettings {
   /// certificate of the cluster's authority, who does not the public one, if there is one.
   static final String APPLICATION_PROTOCOL = "holdfast";
 
-  /// That of a public authority that asks whether a name leads here (RFC 8737).
+  /// The ALPN protocol with which a public authority validates a domain name (RFC 8737).
   static final String PROOF_PROTOCOL = "acme-tls/1";
 
   private static final List<String> CIPHER_SUITES =

@@ -53,7 +53,7 @@ public record PeerIdentity(
     this(clusterId, memberKey, bootId, ALL_COMMANDS, DirectoryContent.NOTHING);
   }
 
-  /// The same, which listens at `own`; empty: not told.
+  /// Returns a copy that announces `own` as this server's address; empty: none is announced.
   public PeerIdentity at(Optional<Address> own) {
     return new PeerIdentity(
         clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);

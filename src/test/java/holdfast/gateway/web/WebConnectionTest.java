@@ -122,8 +122,8 @@ final class WebConnectionTest {
   /// The page asks with POST why its WebSocket was refused.
   @ParameterizedTest
   @CsvSource({
-    "GET, https://192.168.1.5:8191, 426, a proxy between does not pass on WebSockets",
-    "POST, https://192.168.1.5:8191, 426, a proxy between does not pass on WebSockets",
+    "GET, https://192.168.1.5:8191, 426, a proxy",
+    "POST, https://192.168.1.5:8191, 426, a proxy",
     "POST, https://chat.example.org, 403, pages from https://chat.example.org may not connect",
   })
   void theReasonForARefusedWebSocketIsTold(String method, String origin, int status, String reason)

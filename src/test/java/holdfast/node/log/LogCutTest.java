@@ -22,7 +22,7 @@ final class LogCutTest {
   }
 
   @Test
-  void whatEveryMemberHasAppliedIsDeletedWhenItIsOld() {
+  void oldEntriesAreDeletedOnceEveryMemberHasAppliedThem() {
     assertEquals(new LogCut(50, Reason.APPLIED_BY_ALL), cut(1, UNPINNED, 50, 90, 0));
     assertEquals(new LogCut(40, Reason.APPLIED_BY_ALL), cut(1, UNPINNED, 50, 40, 0));
   }

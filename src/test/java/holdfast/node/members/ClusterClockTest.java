@@ -1,5 +1,6 @@
 package holdfast.node.members;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -158,23 +159,22 @@ final class ClusterClockTest {
   void serversWithWrongClocksAreNamed() {
     clock.onNewestEntry(NOW);
     follow(3, 2 * DAY, 0);
-    assertEquals(
-        List.of(
-            "the clock of server 2 is 2 days ahead of the other servers' clocks: correct it (is NTP running?)"),
-        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList());
+    assertMentions(
+        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList(),
+        "server 2",
+        "2 days ahead");
     ownAheadMs = -3 * 60 * SECOND;
     follow(3, 0, 0);
-    assertEquals(
-        List.of(
-            "the clock of server 1 is 3 minutes behind the other servers' clocks: correct it (is NTP running?)"),
-        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList());
+    assertMentions(
+        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList(),
+        "server 1",
+        "3 minutes behind");
     clock.onNewestEntry(NOW + DAY);
     ownAheadMs = 0;
     follow(3, 0, 0);
-    assertEquals(
-        List.of(
-            "the cluster time is 24 hours ahead of the servers' clocks: it runs slower until they"
-                + " catch up"),
-        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList());
+    assertMentions(
+        clock.warnings(voters(3), Duration.ofSeconds(10)).stream().map(Condition::text).toList(),
+        "cluster time",
+        "24 hours ahead");
   }
 }

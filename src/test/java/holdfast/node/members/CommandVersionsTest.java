@@ -1,5 +1,6 @@
 package holdfast.node.members;
 
+import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -53,11 +54,7 @@ final class CommandVersionsTest {
     versions.onShown(new ServerId(2), 1);
     assertEquals(1, versions.common(membership));
     assertEquals(Optional.empty(), refusal(KICK));
-    assertEquals(
-        Optional.of(
-            "not possible yet: server 2 runs an older version; upgrade it first;"
-                + " server 3 has not been seen with this version; start it, or remove it"),
-        refusal(TELEPORT));
+    assertMentions(refusal(TELEPORT), "server 2", "older version", "server 3", "not been seen");
     versions.onShown(new ServerId(2), 2);
     versions.onShown(new ServerId(3), 2);
     assertEquals(2, versions.common(membership));

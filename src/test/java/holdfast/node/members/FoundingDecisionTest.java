@@ -67,11 +67,11 @@ final class FoundingDecisionTest {
   @Test
   void aServerWithAnotherSecretIsNamedAndNoOrderIsAdvised() {
     PeerLinks.NoLink why =
-        new PeerLinks.NoLink(true, "runs, but is not linked: its secret is another");
+        new PeerLinks.NoLink(true, "runs, but is not linked: its secret differs");
     conditions.onNoLink(new ServerId(1), why);
     conditions.onNoLink(new ServerId(3), why);
     assertEquals(
-        "no cluster yet: server 2 waits: server 1 runs, but is not linked: its secret is another (the same with server 3)",
+        "no cluster yet: server 2 waits: server 1 runs, but is not linked: its secret differs (the same with server 3)",
         sentence());
   }
 

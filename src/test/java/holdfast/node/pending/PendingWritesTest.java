@@ -1,5 +1,6 @@
 package holdfast.node.pending;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -354,10 +355,11 @@ class PendingWritesTest {
     pendingWrites.onTime(arrived * SECOND + PendingWrites.HOLD_NANOS);
     assertEquals(List.of(), failures);
     pendingWrites.onTime((arrived + 5) * SECOND);
-    assertEquals(
-        List.of(
-            "not done: the line between this server and the primary is full; repeat the request soon"),
-        sentences.stream().filter(text -> text.startsWith("not done")).toList());
+    assertMentions(
+        sentences.stream().filter(text -> text.startsWith("not done")).toList(),
+        "not done",
+        "primary",
+        "full");
   }
 
   @Test

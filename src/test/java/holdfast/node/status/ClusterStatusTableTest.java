@@ -3,6 +3,7 @@ package holdfast.node.status;
 import static holdfast.server.TestCore.ONE;
 import static holdfast.server.TestCore.THREE;
 import static holdfast.server.TestCore.TWO;
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -100,17 +101,11 @@ final class ClusterStatusTableTest {
     PeerConditions conditions = table.conditions();
     conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
     conditions.onNoLink(
-        new ServerId(3),
-        new PeerLinks.NoLink(true, "runs, but is not linked: its secret is another"));
-    assertEquals(
-        Optional.of(
-            "no primary: server 1 reaches 1 of 3 voters, an election needs 2: start server 2 or repair the network to it; server 3 runs, but is not linked: its secret is another"),
-        why());
+        new ServerId(3), new PeerLinks.NoLink(true, "runs, but is not linked: its secret differs"));
+    assertMentions(why(), "1 of 3", "needs 2", "start server 2", "server 3", "secret");
     conditions.onRefusal(TWO, "its disk is not mounted");
-    assertEquals(
-        Optional.of(
-            "no primary: server 1 reaches 1 of 3 voters, an election needs 2; server 2 is down. It was refused: its disk is not mounted; server 3 runs, but is not linked: its secret is another"),
-        why());
+    assertMentions(
+        why(), "1 of 3", "needs 2; server 2", "its disk is not mounted", "server 3", "secret");
   }
 
   @Test

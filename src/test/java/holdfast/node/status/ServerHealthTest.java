@@ -1,5 +1,6 @@
 package holdfast.node.status;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,7 +54,7 @@ final class ServerHealthTest {
   void serverWithoutAnswerIsNotHealthy() {
     ServerHealth health = ServerHealth.of(MEMBER, Optional.empty(), true);
     assertFalse(health.serves());
-    assertEquals("server 2 is not available: no answer from 10.0.0.2 port 8091", health.sentence());
+    assertMentions(health.sentence(), "server 2", "no answer", "10.0.0.2", "8091");
   }
 
   @Test

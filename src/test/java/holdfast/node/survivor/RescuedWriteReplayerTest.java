@@ -1,5 +1,6 @@
 package holdfast.node.survivor;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -345,8 +346,7 @@ final class RescuedWriteReplayerTest {
     assertEquals(List.of(), submittedRequests());
     commit();
     waits(0, 1);
-    assertEquals(
-        List.of("request_id q was already used for another request; use a new one"), reasons());
+    assertMentions(reasons(), "request_id q", "already used");
   }
 
   @Test

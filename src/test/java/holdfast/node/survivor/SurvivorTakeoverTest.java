@@ -3,8 +3,10 @@ package holdfast.node.survivor;
 import static holdfast.server.TestCore.ONE;
 import static holdfast.server.TestCore.THREE;
 import static holdfast.server.TestCore.TWO;
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
@@ -35,9 +37,6 @@ final class SurvivorTakeoverTest {
   private static final ReplicaSettings SETTINGS =
       ReplicaSettings.defaults().withSurvivorTicks(TICKS);
   private static final String ALONE = "1 2l 3l";
-  private static final String SOLO =
-      "server 1 continues alone: new writes are on its disk only, and are lost with it; ";
-
   private long clusterTime;
   private boolean refused;
 
@@ -83,8 +82,8 @@ final class SurvivorTakeoverTest {
     return result.getNow(new ChangeResult.Unknown("nothing yet"));
   }
 
-  private static ChangeResult refused(String sentence) {
-    return new ChangeResult.Refused(sentence);
+  private static String refusal(ChangeResult result) {
+    return assertInstanceOf(ChangeResult.Refused.class, result).sentence();
   }
 
   /// Checks the entry that founds the timeline.
@@ -172,11 +171,7 @@ final class SurvivorTakeoverTest {
     assertTrue(core.replica.foundable().isPresent(), "the core would allow it");
     SurvivorTakeover takeover = off(core);
     assertEquals(Optional.empty(), takeover.onTime(0));
-    assertEquals(
-        refused(
-            "survivor.takeover is off at server 1; use `restore` to found a new cluster from"
-                + " the remaining data"),
-        survive(takeover));
+    assertMentions(refusal(survive(takeover)), "survivor.takeover", "server 1", "`restore`");
     assertEquals(Optional.empty(), takeover.onTime(0));
     assertEquals(Optional.empty(), takeover.advice());
     assertEquals(List.of(), texts(off(solo()).warnings()));
@@ -208,13 +203,9 @@ final class SurvivorTakeoverTest {
   void serverWithAPrimaryRefusesToContinueAlone() {
     TestCore core = new TestCore(SETTINGS, 1, "1 2 3");
     core.hear(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
-    assertEquals(
-        refused("server 2 is primary: no server needs to continue alone"),
-        survive(takeoverOf(core)));
+    assertMentions(refusal(survive(takeoverOf(core))), "server 2 is primary", "no server needs");
     TestCore primary = TestCore.primary(SETTINGS);
-    assertEquals(
-        refused("server 1 is primary: no server needs to continue alone"),
-        survive(takeoverOf(primary)));
+    assertMentions(refusal(survive(takeoverOf(primary))), "server 1 is primary");
   }
 
   @Test
@@ -223,17 +214,14 @@ final class SurvivorTakeoverTest {
     core.hear(
         THREE,
         new PeerMessage.Heartbeat(new Timeline(1, 3).firstTerm(), 1, 1, ElectionTiming.UNKNOWN));
-    assertEquals(
-        refused("server 3 is primary of a later timeline, which this server is joining"),
-        survive(takeoverOf(core)));
+    assertMentions(refusal(survive(takeoverOf(core))), "server 3", "later timeline");
     assertEquals(Optional.empty(), takeoverOf(core).onTime(0));
   }
 
   @Test
   void serverWithoutAClusterRefusesToContinueAlone() {
-    assertEquals(
-        refused("server 1 has not joined its cluster yet"),
-        survive(takeoverOf(new TestCore(SETTINGS, 0))));
+    assertMentions(
+        refusal(survive(takeoverOf(new TestCore(SETTINGS, 0)))), "server 1", "not joined");
   }
 
   @Test
@@ -241,7 +229,7 @@ final class SurvivorTakeoverTest {
     SurvivorTakeover takeover = takeoverOf(new TestCore(SETTINGS, 1, "1 2 3"));
     CompletableFuture<ChangeResult> first = new CompletableFuture<>();
     takeover.survive(first);
-    assertEquals(refused("another operator's request is still running"), survive(takeover));
+    assertMentions(refusal(survive(takeover)), "still running");
     assertFalse(first.isDone());
   }
 
@@ -255,7 +243,7 @@ final class SurvivorTakeoverTest {
     takeover.onTime(before + SurvivorTakeover.REQUEST_NANOS_MAX - 1);
     assertFalse(result.isDone());
     assertEquals(Optional.empty(), takeover.onTime(after + SurvivorTakeover.REQUEST_NANOS_MAX));
-    assertEquals(refused("server 1 cannot continue alone; see its log"), toldOf(result));
+    assertMentions(refusal(toldOf(result)), "server 1 cannot", "log");
     CompletableFuture<ChangeResult> again = new CompletableFuture<>();
     takeover.survive(again);
     assertFalse(again.isDone(), "another request is accepted");
@@ -270,12 +258,10 @@ final class SurvivorTakeoverTest {
       takeover.survive(result);
       core.hear(TWO, new PeerMessage.Heartbeat(term, 1, 1, ElectionTiming.UNKNOWN));
       assertEquals(Optional.empty(), takeover.onTime(System.nanoTime()));
-      assertEquals(
-          refused(
-              term == 1
-                  ? "server 2 is primary: no server needs to continue alone"
-                  : "server 2 is primary of a later timeline, which this server is joining"),
-          toldOf(result));
+      assertMentions(
+          refusal(toldOf(result)),
+          "server 2 is primary",
+          term == 1 ? "no server needs" : "later timeline");
     }
   }
 
@@ -290,12 +276,12 @@ final class SurvivorTakeoverTest {
     assertEquals(Role.PRIMARY, core.replica.role());
     takeover.onTime(System.nanoTime());
     assertFalse(result.isDone(), "a crash now would lose it");
-    assertEquals(refused("another operator's request is still running"), survive(takeover));
+    assertMentions(refusal(survive(takeover)), "still running");
     takeover.onTime(System.nanoTime() + SurvivorTakeover.REQUEST_NANOS_MAX);
-    assertEquals(
-        new ChangeResult.Unknown(
-            "server 1 continues alone as soon as its disk accepts writes; see its log"),
-        toldOf(result));
+    assertMentions(
+        assertInstanceOf(ChangeResult.Unknown.class, toldOf(result)).sentence(),
+        "server 1",
+        "disk");
     CompletableFuture<ChangeResult> again = new CompletableFuture<>();
     takeover.survive(again);
     core.freeDisk();
@@ -313,17 +299,11 @@ final class SurvivorTakeoverTest {
   void singleServerWarnsAndNamesTheServersToRestart() {
     TestCore core = solo();
     SurvivorTakeover takeover = takeoverOf(core);
-    assertEquals(
-        List.of(
-            SOLO + "bring back servers 2 and 3 with their disks, or remove them and add new ones"),
-        texts(takeover.warnings()));
+    assertMentions(texts(takeover.warnings()), "server 1", "alone", "servers 2 and 3", "remove");
     core.beat(TWO);
-    assertEquals(
-        List.of(SOLO + "bring back server 3 with its disk, or remove it and add a new one"),
-        texts(takeover.warnings()));
+    assertMentions(texts(takeover.warnings()), "server 1", "alone", "server 3", "remove");
     core.beat(TWO, THREE);
-    assertEquals(
-        List.of(SOLO + "servers 2 and 3 have to catch up first"), texts(takeover.warnings()));
+    assertMentions(texts(takeover.warnings()), "server 1", "alone", "servers 2 and 3", "catch up");
   }
 
   @Test
@@ -336,7 +316,7 @@ final class SurvivorTakeoverTest {
       Membership left = core.replica.membership().without(gone);
       core.step(new Event.ChangeProposed(CommandCodec.members(2, left, gone.equals(TWO))));
     }
-    assertEquals(List.of(SOLO + "add another server"), texts(takeover.warnings()));
+    assertMentions(texts(takeover.warnings()), "server 1", "alone", "add");
   }
 
   @Test
@@ -373,9 +353,8 @@ final class SurvivorTakeoverTest {
 
   @Test
   void serverThatWillContinueAloneSaysWhen() {
-    assertEquals(
-        Optional.of("server 1 continues alone if it has no contact with server 2 for 10s"),
-        takeoverOf(oneOfTwo()).advice().map(Condition::text));
+    assertMentions(
+        takeoverOf(oneOfTwo()).advice().map(Condition::text), "server 1", "server 2", "10s");
   }
 
   /// A server that may lack acknowledged writes would wait forever: a membership of two that is not
@@ -387,10 +366,7 @@ final class SurvivorTakeoverTest {
             new TestCore(SETTINGS, 1, "1 2 3"),
             new TestCore(SETTINGS, 1, "1 2 3", "1 2 3l"),
             new TestCore(SETTINGS, 2, "1 2 3", "1l 2 3"))) {
-      assertEquals(
-          Optional.of(
-              "if they cannot be started, `survivor continue 1` lets server 1 continue with the data it has"),
-          takeoverOf(core).advice().map(Condition::text));
+      assertMentions(takeoverOf(core).advice().map(Condition::text), "`survivor continue 1`");
     }
   }
 

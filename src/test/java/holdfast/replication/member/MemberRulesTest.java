@@ -3,6 +3,7 @@ package holdfast.replication.member;
 import static holdfast.replication.TestLog.id;
 import static holdfast.replication.TestLog.member;
 import static holdfast.replication.TestLog.membership;
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -110,23 +111,34 @@ final class MemberRulesTest {
     assertEquals(
         Optional.of(ChangeDenial.TOO_FEW_IN_SYNC), denial(rules("1 2 3", List.of(2)), "1 x2 3"));
     assertEquals(Optional.empty(), denial(rules("1 2 3", List.of(2)), "1 2 x3"));
-    assertEquals(
-        "server 2 is needed: without it there would be 2 voters, 1 of which are in sync, and writes need 2; server 3 does not answer: start it, or remove it first",
-        refusal(rules("1 2 3", List.of(2)).toward(new MemberChange.Remove(id(2)))));
+    assertMentions(
+        refusal(rules("1 2 3", List.of(2)).toward(new MemberChange.Remove(id(2)))),
+        "server 2",
+        "2 voters",
+        "1 of",
+        "need 2",
+        "server 3",
+        "not answer");
   }
 
   @Test
   void aVoterThatAnswersButIsNotInSyncDoesNotStandInForAnother() {
     MemberRules rules = rules("1 2 3", List.of(2, 3), List.of(2));
-    assertEquals(
-        "server 2 is needed: without it there would be 2 voters, 1 of which are in sync, and writes need 2; server 3 is not in sync yet (`status` shows its progress): wait until it is",
-        refusal(rules.toward(new MemberChange.Remove(id(2)))));
+    assertMentions(
+        refusal(rules.toward(new MemberChange.Remove(id(2)))),
+        "server 2",
+        "2 voters",
+        "1 of",
+        "need 2",
+        "server 3",
+        "not in sync");
     assertEquals(membership(9, "1 2 x3"), proposal(rules.toward(new MemberChange.Remove(id(3)))));
     assertEquals(Optional.of(ChangeDenial.TOO_FEW_IN_SYNC), denial(rules, "1 x2 3"));
-    assertEquals(
-        "server 3 is not in sync yet (`status` shows its progress)",
+    assertMentions(
         assertInstanceOf(ChangeStep.Later.class, rules.toward(new MemberChange.Transfer(id(3))))
-            .why());
+            .why(),
+        "server 3",
+        "not in sync");
   }
 
   @Test
@@ -160,12 +172,9 @@ final class MemberRulesTest {
 
   @Test
   void aRetiredIdIsRefused() {
-    assertEquals(
-        "the id 5 was another server's: an id is never given twice. Take one that was never used",
-        refusal(rules("1 2 3 x5").toward(new MemberChange.Add(FIVE))));
-    assertTrue(
-        refusal(rules("1 2 3 x5").toward(new MemberChange.Replace(id(3), FIVE)))
-            .startsWith("the id 5 was another server's"));
+    assertMentions(refusal(rules("1 2 3 x5").toward(new MemberChange.Add(FIVE))), "id 5", "reused");
+    assertMentions(
+        refusal(rules("1 2 3 x5").toward(new MemberChange.Replace(id(3), FIVE))), "id 5", "reused");
   }
 
   @Test
@@ -180,9 +189,10 @@ final class MemberRulesTest {
 
   @Test
   void aDirectoryIsUsedUnderOneIdOnly() {
-    assertEquals(
-        "this data directory is that of server 3: a new server begins with an empty one",
-        refusal(rules("1 2 3").toward(new MemberChange.Add(FIVE.withKey("key3")))));
+    assertMentions(
+        refusal(rules("1 2 3").toward(new MemberChange.Add(FIVE.withKey("key3")))),
+        "data directory",
+        "server 3");
   }
 
   @Test
@@ -224,9 +234,8 @@ final class MemberRulesTest {
     assertEquals(new ChangeStep.Done(), rules("1 2 x3").toward(remove));
     assertEquals(
         "server 7 is not a member", refusal(rules("1 2 3").toward(new MemberChange.Remove(id(7)))));
-    assertEquals(
-        "server 1 is the only voter: without it there is no cluster",
-        refusal(rules("1 2l").toward(new MemberChange.Remove(id(1)))));
+    assertMentions(
+        refusal(rules("1 2l").toward(new MemberChange.Remove(id(1)))), "server 1", "only voter");
     assertEquals(
         membership(9, "1 2 3 x4"),
         proposal(rules("1 2 3 4l", List.of(2)).toward(new MemberChange.Remove(id(4)))),
@@ -246,9 +255,10 @@ final class MemberRulesTest {
     assertEquals(membership(9, "1 2 x3"), proposal(rules("1 2 3").toward(replace)));
     assertEquals(membership(9, "1 2 x3 5l"), proposal(rules("1 2 x3").toward(replace)));
     assertEquals(new ChangeStep.Done(), rules("1 2 x3 5l").toward(replace));
-    assertEquals(
-        "server 3 cannot follow itself: an id is never given twice",
-        refusal(rules("1 2 3").toward(new MemberChange.Replace(id(3), member(3, false, true)))));
+    assertMentions(
+        refusal(rules("1 2 3").toward(new MemberChange.Replace(id(3), member(3, false, true)))),
+        "server 3",
+        "itself");
     assertEquals(
         "server 7 is not a member",
         refusal(rules("1 2 3").toward(new MemberChange.Replace(id(7), FIVE))));

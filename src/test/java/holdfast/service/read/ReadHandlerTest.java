@@ -13,7 +13,7 @@ final class ReadHandlerTest {
   private final Turns turns = new Turns();
 
   @Test
-  void whoReadsMuchDelaysOnlyItself() {
+  void aHeavyReaderDelaysOnlyItself() {
     List<CompletableFuture<Boolean>> flood = new ArrayList<>();
     for (int i = 0; i < Turns.RUNNING_MAX + Turns.WAITING_MAX; i++) {
       flood.add(turns.await("127.0.0.9"));

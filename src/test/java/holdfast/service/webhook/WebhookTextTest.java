@@ -71,7 +71,7 @@ final class WebhookTextTest {
   }
 
   @Test
-  void whatScriptsSendIsUnderstood() throws Exception {
+  void typicalBodiesFromScriptsAreAccepted() throws Exception {
     assertEquals("100% done: a+b &lt; c", text("100% done: a+b &lt; c\r\n"));
     assertEquals("failed", text("\u001b[1;31mfailed\u001b[0m\u0000"));
     assertEquals("two\nlines", text("{\"text\":\"two\nlines\\ud800\"}"));

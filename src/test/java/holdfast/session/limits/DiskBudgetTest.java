@@ -92,7 +92,7 @@ final class DiskBudgetTest {
   }
 
   @Test
-  void whoWasLetInHasNoLimit() {
+  void accountsThatAreNoStrangersHaveNoLimit() {
     for (int i = 0; i < 10_000; i++) {
       write(member(1, true), MB);
       write(member(2, false), MB);

@@ -41,7 +41,7 @@ final class RateLimitsTest {
   }
 
   @Test
-  void whoLooksUpNamesKeepsOnlyTheirOwnAddressFromSigningUp() throws Exception {
+  void probingForNamesThrottlesSignUpsFromThatAddressOnly() throws Exception {
     assertLimited(() -> {
       RateLimits.Allowance oneOfMany = limits.allowance("attacker");
       limits.checkNames(oneOfMany);

@@ -183,7 +183,7 @@ final class DirectorySeederTest {
   }
 
   @Test
-  void ofADirectoryWithoutItsLogOnlyTheDatabaseCanBeRestored() throws Exception {
+  void aDirectoryWithoutItsLogRestoresOnlyTheDatabase() throws Exception {
     Path killed = Files.createDirectories(temp.resolve("killed"));
     try (StoreBench _ = source()) {
       for (String name : List.of("holdfast.db", "holdfast.db-wal")) {

@@ -147,7 +147,7 @@ final class SqliteRescuedWritesTest {
 
   /// Who was locked out in the lost timeline stays locked out.
   @Test
-  void whatVoidsTokensAndDisablesAccountsHolds() throws Exception {
+  void rescuedWritesThatRevokeAccessStayInForce() throws Exception {
     loser.write(
         TERM,
         new Command.Sessions(1, List.of(new Command.SeenSession(ALICE, 0, 77, "phone", 1))),

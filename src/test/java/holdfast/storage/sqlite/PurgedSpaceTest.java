@@ -133,7 +133,7 @@ final class PurgedSpaceTest {
 
   /// That a request was forgotten is known from the rows, and all servers must agree on it.
   @Test
-  void whatWasForgottenStaysForgottenAfterARestart() {
+  void forgottenRequestsStayForgottenAfterARestart() {
     long last = closedRoom("#one");
     purge();
     ConversationId notes = ConversationId.direct(ALICE, ALICE);

@@ -53,7 +53,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void ofOneAddressTheLargestConnectionGivesWay() {
+  void theLargestConnectionOfAnAddressIsEvicted() {
     for (int i = 0; i < 1_000; i++) {
       open("school", "pupil").add(1_000);
     }
@@ -92,7 +92,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void whatAClosedConnectionHoldsIsCountedUntilItIsFree() {
+  void memoryOfAClosedConnectionCountsUntilItIsReleased() {
     ConnectionBudget.Account account = member("a", "one");
     account.add(MB);
     account.close();
@@ -102,7 +102,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void whatIsFreeAgainIsNotCountedAfterAWhile() {
+  void releasedMemoryStopsCountingAfterAWhile() {
     ConnectionBudget.Account account = member("a", "one");
     account.add(MB);
     account.add(-MB);

@@ -35,7 +35,7 @@ final class FairQueueTest {
   }
 
   @Test
-  void whatNeedNotWaitLeavesTheQueue() {
+  void aRemovedItemLeavesTheQueue() {
     queue.add("a", "a1");
     queue.remove("a", "a1");
     queue.remove("b", "b1");

@@ -63,7 +63,7 @@ final class HandshakeSlotsTest {
   }
 
   @Test
-  void whatThisServerComputesForOthersDoesNotEndAHandshake() {
+  void timeSpentOnOtherConnectionsDoesNotExpireAHandshake() {
     HandshakeSlots.Slot honest = takeAll().getFirst();
     slot("home");
     long begin = System.nanoTime();

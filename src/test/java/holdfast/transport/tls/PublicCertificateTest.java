@@ -84,7 +84,7 @@ final class PublicCertificateTest {
   }
 
   @Test
-  void whatCannotBeUsedIsNamed() throws Exception {
+  void anUnusableCertificateIsReported() throws Exception {
     assertWarns("ended at 2027-03-21T12:00:00Z", certificates(NOW.plus(Duration.ofDays(91))));
     assertWarns("is yet to come", certificates(NOW.minus(Duration.ofDays(31))));
     Files.writeString(certificate, "hello");

@@ -335,7 +335,7 @@ final class TlsPortTest {
   }
 
   @Test
-  void whoKnowsTheSecretAsksNobody() throws Exception {
+  void aClientWithTheSecretTrustsTheServerWithoutAsking() throws Exception {
     ServerTrust trust =
         ServerTrust.derived(
             salt -> List.of(authority("a secret of this test", salt).fingerprint()));
