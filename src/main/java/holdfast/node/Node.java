@@ -190,17 +190,13 @@ public final class Node {
 
   /// Ends the replica thread and waits for it. Halts the process if it does not end.
   public void stop() {
-    try {
-      if (!executor.stop(REPLICA_END_MAX)) {
-        // Only the replica thread may use the store. Its writes are in the log.
-        log.error(
-            "the replica thread has not stopped within {} s, probably because the disk does not"
-                + " respond: halting the process",
-            REPLICA_END_MAX.toSeconds());
-        ProcessEnd.halt(1);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!executor.stop(REPLICA_END_MAX)) {
+      // Only the replica thread may use the store. Its writes are in the log.
+      log.error(
+          "the replica thread has not stopped within {} s, probably because the disk does not"
+              + " respond: halting the process",
+          REPLICA_END_MAX.toSeconds());
+      ProcessEnd.halt(1);
     }
   }
 

@@ -165,10 +165,23 @@ public final class ReplicaExecutor {
     thread.start();
   }
 
-  /// Accepts no more tasks, and waits for the thread to end. Returns false if it still runs.
-  boolean stop(Duration within) throws InterruptedException {
+  /// Accepts no more tasks, and waits for the thread to end. Returns false if it still runs. An
+  /// interrupt does not end the wait, because the caller then closes what the thread uses.
+  boolean stop(Duration within) {
     tasks.close();
-    return !thread.isAlive() || thread.join(within);
+    long deadlineNanos = System.nanoTime() + within.toNanos();
+    boolean interrupted = false;
+    while (thread.isAlive() && deadlineNanos - System.nanoTime() > 0) {
+      try {
+        thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return !thread.isAlive();
   }
 
   /// Restarts the server if a damaged file can be discarded, and the next start can do without it.
