@@ -19,14 +19,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import picocli.CommandLine;
 
 /// The `join` command on a machine that is new, or has run a cluster of its own.
-@Timeout(120)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class JoinCommandTest {
   private static final Enrollment GIVEN =

@@ -1,6 +1,7 @@
 package holdfast.command;
 
 import static holdfast.util.Facts.assertMentions;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,15 +12,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// Membership commands with servers in this process.
-@Timeout(120)
 final class MembersCommandTest {
   @TempDir private Path folder;
 
@@ -104,10 +104,13 @@ final class MembersCommandTest {
       assertTrue(lines.contains("server.4=" + there + "\n"), lines);
       assertFalse(lines.contains("server." + gone + "="), lines);
       servers.server(gone).close();
-      while (!printed.toString().contains("LEARNER")) {
-        // The servers update the status a few times a second.
-        assertEquals(0, run("status"), printed::toString);
-      }
+      // The servers update the status a few times a second.
+      await()
+          .pollInterval(Duration.ofMillis(100))
+          .until(() -> {
+            assertEquals(0, run("status"), printed::toString);
+            return printed.toString().contains("LEARNER");
+          });
 
       String elsewhere = "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(2));
       assertEquals(0, run("move", "4", elsewhere), printed::toString);

@@ -24,14 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import picocli.CommandLine;
 
 /// The `restore` command with a backup, or with a damaged database.
-@Timeout(120)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class RestoreCommandTest {
   @TempDir private Path folder;

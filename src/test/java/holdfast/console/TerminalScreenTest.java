@@ -22,17 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.jline.terminal.Size;
 import org.jline.terminal.impl.LineDisciplineTerminal;
 import org.jline.utils.ScreenTerminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Keys and output on a virtual terminal, with a fake server.
-@Timeout(60)
 class TerminalScreenTest {
   private static final String ALT = "\u001b";
   private static final int COLUMNS = 80;
@@ -43,12 +42,6 @@ class TerminalScreenTest {
 
   /// What a terminal makes of the output. Tests can wait for a text on it.
   private static final class Shown extends ByteArrayOutputStream {
-    @Override
-    public synchronized void write(int b) {
-      super.write(b);
-      notifyAll();
-    }
-
     /// Returns the screen, one line after the other.
     synchronized String picture() {
       ScreenTerminal screen = new ScreenTerminal(COLUMNS, ROWS);
@@ -65,14 +58,12 @@ class TerminalScreenTest {
       return text.toString();
     }
 
-    void await(String text) throws InterruptedException {
+    void await(String text) {
       await(text, true);
     }
 
-    synchronized void await(String text, boolean there) throws InterruptedException {
-      while (picture().contains(text) != there) {
-        wait();
-      }
+    void await(String text, boolean there) {
+      Awaitility.await().until(this::picture, picture -> picture.contains(text) == there);
     }
   }
 

@@ -1,5 +1,6 @@
 package holdfast.node;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,13 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
-@Timeout(60)
 final class TaskQueueTest {
   /// Never reached: a test that waits that long fails by its timeout.
   private static final long EVER = Duration.ofHours(1).toNanos();
@@ -136,9 +134,7 @@ final class TaskQueueTest {
   /// Returns once `waiting` has given up its timed wait.
   private String interruptAndReturn(Thread waiting) {
     waiting.interrupt();
-    while (waiting.isAlive() && waiting.getState() != Thread.State.WAITING) {
-      LockSupport.parkNanos(1_000_000);
-    }
+    await().until(() -> !waiting.isAlive() || waiting.getState() == Thread.State.WAITING);
     ran.add("task");
     return "answered";
   }

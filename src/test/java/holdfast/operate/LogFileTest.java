@@ -27,6 +27,7 @@ final class LogFileTest {
         LogFile log = new LogFile(appending, file, BYTES_MAX)) {
       int lines = 0;
       while (Files.notExists(folder.resolve("server.log.1"))) {
+        assertTrue(lines < BYTES_MAX, "the log is not rotated");
         log.write(("line " + lines++ + "\n").getBytes(UTF_8));
       }
       log.write("new\n".getBytes(UTF_8));

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.protocol.TestServers.Person;
@@ -117,14 +118,22 @@ final class Asking implements AutoCloseable {
     Map<String, JsonNode> replies = new LinkedHashMap<>();
     for (Asking each : asked) {
       JsonNode reply = each.client.reply(each.id);
-      while (reply.path("payload").path("retry").asBoolean(false)) {
-        each.ask();
-        reply = each.client.reply(each.id);
+      if (isRetry(reply)) {
+        reply = await().until(each::askAgain, next -> !isRetry(next));
       }
       replies.put(each.ask.name(), reply);
     }
     assertEquals(asked.size(), replies.size(), "two have the same name");
     return replies;
+  }
+
+  private static boolean isRetry(JsonNode reply) {
+    return reply.path("payload").path("retry").asBoolean(false);
+  }
+
+  private JsonNode askAgain() throws IOException {
+    ask();
+    return client.reply(id);
   }
 
   private void ask() throws IOException {

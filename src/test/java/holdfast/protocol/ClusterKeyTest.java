@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -27,12 +28,12 @@ final class ClusterKeyTest {
   @TempDir Path folder;
 
   /// The key that a server shows once it has a cluster. Its operators know it by the secret alone.
-  private static String key(ServerConfig config, Member server) throws InterruptedException {
-    Optional<String> key = Optional.empty();
-    while (key.isEmpty()) {
-      key = ClusterStatus.ask(List.of(server), OperatorClient.trust(config), LONG).key();
-    }
-    return key.get();
+  private static String key(ServerConfig config, Member server) {
+    return await()
+        .until(
+            () -> ClusterStatus.ask(List.of(server), OperatorClient.trust(config), LONG).key(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   private static String key(TestServers servers, int number) throws Exception {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,16 +35,15 @@ final class DailyBackupTest {
     try (TestServers servers =
         TestServers.start(folder, 3, "backup.dir=backups", "backup.keep=2")) {
       try (RawClient client = servers.client(1)) {
-        Optional<JsonNode> maker = Optional.empty();
-        while (maker.isEmpty()) {
-          maker =
-              client
-                  .ok("STATUS", "{}")
-                  .path("servers")
-                  .valueStream()
-                  .filter(row -> row.path("last_backup").asLong() > 0)
-                  .findAny();
-        }
+        Callable<Optional<JsonNode>> withBackup =
+            () ->
+                client
+                    .ok("STATUS", "{}")
+                    .path("servers")
+                    .valueStream()
+                    .filter(row -> row.path("last_backup").asLong() > 0)
+                    .findAny();
+        Optional<JsonNode> maker = await().until(withBackup, Optional::isPresent);
         assertEquals("BACKUP", maker.get().path("role").asString());
       }
     }
@@ -64,9 +64,11 @@ final class DailyBackupTest {
     List<Integer> ports = FreePorts.take(2);
     try (TestServers servers = TestServers.startAt(folder, ports, "backup.dir=backups");
         RawClient client = servers.client(1)) {
-      while (Files.exists(outdated)) {
-        client.ok("STATUS", "{}");
-      }
+      await()
+          .until(() -> {
+            client.ok("STATUS", "{}");
+            return Files.notExists(outdated);
+          });
     }
     assertTrue(FileClient.copyIn(backups, id).isPresent());
   }

@@ -21,12 +21,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// Servers with one wrong bit in their log.
-@Timeout(300)
 final class DamagedLogTest {
   private static final String LAST = "acknowledged last";
   private static final int HEAD_AT = 4_096;

@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +35,6 @@ import tools.jackson.databind.JsonNode;
 
 /// A single server with a wrong value in a row or an index shows no message to a stranger, deletes
 /// no file, and says so.
-@Timeout(180)
 final class DamagedRowsTest {
   private static final String TOWN = "(SELECT id FROM room WHERE name = '#town')";
   private static final String SECRET = "(SELECT id FROM message WHERE text = 'word secret')";

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.charset.StandardCharsets;
@@ -51,11 +52,12 @@ final class DeletedTextTest {
         client.ok("DELETE", "{" + own + ",'seqs':[1,2]}");
         ahead.set(Duration.ofDays(4));
         // The cluster's time follows the clock within seconds, and the next writes cut the log.
-        long until = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-        while (Files.exists(folder.resolve("data/server-1/log/0000000001"))
-            && System.nanoTime() < until) {
-          client.ok("SET_PREFERENCE", "{'name':'x','value':'y'}");
-        }
+        await()
+            .pollInterval(Duration.ofMillis(100))
+            .until(() -> {
+              client.ok("SET_PREFERENCE", "{'name':'x','value':'y'}");
+              return Files.notExists(folder.resolve("data/server-1/log/0000000001"));
+            });
       }
       servers.endAll();
       servers.restart(1);

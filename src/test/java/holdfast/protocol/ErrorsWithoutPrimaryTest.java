@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Four servers, two of which die. Tests the answers of the other two, one of which was primary:
 /// while one server is missing, while a majority is missing, and without a primary.
+@Order(1)
 final class ErrorsWithoutPrimaryTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
 

@@ -2,6 +2,7 @@ package holdfast.protocol;
 
 import static holdfast.protocol.TestServers.credentials;
 import static java.util.stream.Collectors.groupingBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -102,9 +103,8 @@ final class EveryErrorTest {
     operator.ok("ISSUE_INVITE_CODE", "{'invite_code':'of-an-operator-of-all'}");
     as("alice").ok("SET_INVITE_CODE", "{'invite_code':'to-the-secret-room','room':'#secret'}");
     operator.ok("RESET_PASSWORD", "{'username':'lost','password':'one-time password'}");
-    while (as("curious").ok("SESSIONS", "{}").path("sessions").isEmpty()) {
-      // Sessions are logged up to a second after the login.
-    }
+    // Sessions are logged up to a second after the login.
+    await().until(() -> !as("curious").ok("SESSIONS", "{}").path("sessions").isEmpty());
     JsonNode primary = checkers.get(Door.PRIMARY).ok("CHECK", "{}");
     String same = "{'log_index':%d}".formatted(primary.path("log_index").asLong());
     checkers.get(Door.BACKUP).ok("CHECK", same);
@@ -236,11 +236,10 @@ final class EveryErrorTest {
     if (row.who().equals("hurried")) {
       return meet(client, clients.get(door).get("operator"), row);
     }
-    JsonNode reply = ask(client, row);
-    while (row.who().equals("patient") && code(reply).equals("TIMEOUT")) {
-      reply = ask(client, row);
+    if (row.who().equals("patient")) {
+      return await().until(() -> ask(client, row), reply -> !code(reply).equals("TIMEOUT"));
     }
-    return reply;
+    return ask(client, row);
   }
 
   private static String code(JsonNode reply) {
@@ -274,10 +273,10 @@ final class EveryErrorTest {
   /// Sends wrong passwords until they are refused unchecked. AccountsTest and SignInTest test how
   /// many that takes.
   private static void guess(RawClient client) throws IOException {
-    String code = "BAD_CREDENTIALS";
-    while (code.equals("BAD_CREDENTIALS")) {
-      code = code(client.ask("LOGIN", "{'username':'guessed','password':'a guess'}"));
-    }
+    String guess = "{'username':'guessed','password':'a guess'}";
+    String code =
+        await()
+            .until(() -> code(client.ask("LOGIN", guess)), told -> !told.equals("BAD_CREDENTIALS"));
     assertEquals("RATE_LIMITED", code);
   }
 

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -48,10 +50,13 @@ public final class FileClient {
   /// Uploads `content`, and waits until a majority has it. Returns its id.
   static String upload(RawClient client, byte[] content) throws IOException {
     String id = newId();
-    JsonNode progress = client.ok("UPLOAD", piece(id, content, 0));
-    while (progress.path("copies").asInt() < progress.path("needed").asInt()) {
-      progress = client.ok("UPLOAD", piece(id, content, progress.path("held").asInt()));
-    }
+    AtomicInteger held = new AtomicInteger();
+    await()
+        .until(() -> {
+          JsonNode progress = client.ok("UPLOAD", piece(id, content, held.get()));
+          held.set(progress.path("held").asInt());
+          return progress.path("copies").asInt() >= progress.path("needed").asInt();
+        });
     return id;
   }
 
@@ -75,14 +80,11 @@ public final class FileClient {
   static HttpResponse<byte[]> get(TestServers servers, int number, String path) throws Exception {
     URI address = URI.create(servers.server(number).web().orElseThrow() + path);
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      while (true) {
-        HttpResponse<byte[]> response =
-            http.send(
-                HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofByteArray());
-        if (response.statusCode() != 503) {
-          return response;
-        }
-      }
+      HttpRequest request = HttpRequest.newBuilder(address).build();
+      return await()
+          .until(
+              () -> http.send(request, HttpResponse.BodyHandlers.ofByteArray()),
+              response -> response.statusCode() != 503);
     }
   }
 

@@ -9,6 +9,7 @@ import static holdfast.protocol.FileClient.picture;
 import static holdfast.protocol.FileClient.piece;
 import static holdfast.protocol.FileClient.send;
 import static holdfast.protocol.FileClient.upload;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -29,18 +30,15 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// The files of messages: who gets them, and what they survive.
-@Timeout(180)
+@Order(1)
 final class FilesTest {
   private static final String WEB = "web.address=127.0.0.1:0";
 
@@ -62,15 +60,6 @@ final class FilesTest {
   private static Optional<Path> copyAt(TestServers cluster, int number, String id)
       throws IOException {
     return FileClient.copyIn(cluster.config().directory(new ServerId(number)), id);
-  }
-
-  private static void await(Callable<Boolean> condition) throws Exception {
-    while (!condition.call()) {
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
   }
 
   private static String begin(long size) {
@@ -115,7 +104,7 @@ final class FilesTest {
       assertEquals(404, get(servers, 1, ofAlice).statusCode());
       assertTrue(owner.ok("HISTORY", history).at("/messages/0/files").isMissingNode());
       for (int number : List.of(1, 2, 3)) {
-        await(() -> copyAt(servers, number, id).isEmpty());
+        await().until(() -> copyAt(servers, number, id).isEmpty());
       }
     }
   }
@@ -184,7 +173,7 @@ final class FilesTest {
           client.send("JOIN #photos");
           client.until(" 366 ");
         }
-        await(() -> sender.ok("HELLO", "{}").at("/servers/0/web").isString());
+        await().until(() -> sender.ok("HELLO", "{}").at("/servers/0/web").isString());
         send(sender, "#photos", photo);
         List<String> paths = new ArrayList<>();
         for (IrcSocket client : List.of(ofAlice, ofBob)) {
@@ -234,14 +223,16 @@ final class FilesTest {
         assertTrue(refusal.path("message").asString().contains("1 of the 2"), refusal::toString);
 
         cluster.restart(2);
-        await(() -> client.ask("SEND", note, "'request_id':'photo'").at("/payload/seq").isNumber());
+        await()
+            .until(() ->
+                client.ask("SEND", note, "'request_id':'photo'").at("/payload/seq").isNumber());
         assertTrue(copyAt(cluster, 2, id).isPresent());
         path = link(client, id);
       }
       cluster.server(1).close();
       cluster.restart(3);
       // Nobody asks server 3 for it.
-      await(() -> copyAt(cluster, 3, id).isPresent());
+      await().until(() -> copyAt(cluster, 3, id).isPresent());
       cluster.server(2).close();
       assertArrayEquals(photo, download(cluster, 3, path));
     }
@@ -257,7 +248,7 @@ final class FilesTest {
       }
       List<Path> copies = new ArrayList<>();
       for (int number : List.of(1, 2, 3)) {
-        await(() -> copyAt(cluster, number, id).isPresent());
+        await().until(() -> copyAt(cluster, number, id).isPresent());
         cluster.as(alice, number).close();
         copies.add(copyAt(cluster, number, id).orElseThrow());
       }
@@ -273,9 +264,10 @@ final class FilesTest {
         awaitStatus(cluster, number, "servers 2 and 3 have fetched", 0, 1);
       }
       List<Member> members = cluster.config().servers();
-      await(() ->
-          RestartOrder.next(members, members, ClusterStatus.askCluster(cluster.config()))
-              .isPresent());
+      await()
+          .until(() ->
+              RestartOrder.next(members, members, ClusterStatus.askCluster(cluster.config()))
+                  .isPresent());
 
       Files.delete(copies.get(1).getParent());
       awaitStatus(cluster, 1, "", 1, 0);
@@ -300,12 +292,13 @@ final class FilesTest {
       TestServers cluster, int number, String warning, int tolerated, int awaitingFiles)
       throws Exception {
     try (RawClient operator = cluster.operator(number)) {
-      await(() -> {
-        JsonNode status = operator.ok("STATUS", "{}");
-        return status.path("warning").asString("").contains(warning)
-            && status.path("failures_tolerated").asInt() == tolerated
-            && status.path("failures_awaiting_files").asInt(0) == awaitingFiles;
-      });
+      await()
+          .until(() -> {
+            JsonNode status = operator.ok("STATUS", "{}");
+            return status.path("warning").asString("").contains(warning)
+                && status.path("failures_tolerated").asInt() == tolerated
+                && status.path("failures_awaiting_files").asInt(0) == awaitingFiles;
+          });
     }
   }
 
@@ -318,7 +311,7 @@ final class FilesTest {
         id = send(client, "@" + alice.name(), picture(1_000));
       }
       for (int number : List.of(1, 2, 3)) {
-        await(() -> copyAt(cluster, number, id).isPresent());
+        await().until(() -> copyAt(cluster, number, id).isPresent());
       }
       cluster.endAll();
       for (int number : List.of(1, 2)) {
@@ -326,16 +319,22 @@ final class FilesTest {
         cluster.restart(number);
       }
       try (RawClient operator = cluster.operator(1)) {
-        await(() ->
-            operator.ok("STATUS", "{}").path("warning").asString("").contains("1 lacks 1 file "));
+        await()
+            .until(() ->
+                operator
+                    .ok("STATUS", "{}")
+                    .path("warning")
+                    .asString("")
+                    .contains("1 lacks 1 file "));
         JsonNode refusal = operator.error("BAD_REQUEST", "REMOVE_SERVER", "{'server_id':'3'}");
         assertTrue(refusal.path("message").asString().contains("last copy"), refusal::toString);
-        await(() ->
-            operator
-                .ask("REMOVE_SERVER", "{'server_id':'3','lose_files':true}")
-                .path("type")
-                .asString()
-                .equals("OK"));
+        await()
+            .until(() ->
+                operator
+                    .ask("REMOVE_SERVER", "{'server_id':'3','lose_files':true}")
+                    .path("type")
+                    .asString()
+                    .equals("OK"));
       }
     }
   }
@@ -347,7 +346,7 @@ final class FilesTest {
         RawClient operator = one.operator(1);
         RawClient guest = one.client(1)) {
       operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
-      await(() -> guest.ok("HELLO", "{}").path("guests").asBoolean(false));
+      await().until(() -> guest.ok("HELLO", "{}").path("guests").asBoolean(false));
       guest.ok("LOGIN", "{'username':'visitor','guest':true}");
       guest.error("FORBIDDEN", "UPLOAD", begin(1));
 
@@ -360,7 +359,7 @@ final class FilesTest {
         for (String id : List.of(sent, unsent)) {
           Files.setLastModifiedTime(copyAt(one, 1, id).orElseThrow(), FileTime.fromMillis(1_000));
         }
-        await(() -> copyAt(one, 1, unsent).isEmpty());
+        await().until(() -> copyAt(one, 1, unsent).isEmpty());
         client.ok("UPLOAD", begin(60_000));
         assertTrue(copyAt(one, 1, sent).isPresent());
       }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Ports for the servers of a test, below the range of outgoing connections. Each test JVM has its
-/// own block of ports, because several run at the same time and a stopped server does not hold its
+/// own blocks of ports, because several run at the same time and a stopped server does not hold its
 /// port. The JVM owns a block while it listens on the block's first port.
 public final class FreePorts {
   private static final int FIRST = 10_000;
@@ -17,12 +17,24 @@ public final class FreePorts {
   /// The end of each block is for web pages, whose ports are 100 above those of clients.
   private static final int GIVEN_PORTS = BLOCK_PORTS - 101;
 
-  private static final ServerSocket OWNED = ownBlock();
+  /// Enough for a whole run: a port that is given again may belong to another test's stopped
+  /// server.
+  private static final int OWNED_BLOCKS_MAX = 6;
+
+  private static final List<ServerSocket> owned = new ArrayList<>();
 
   /// Ports are used in turn, so that one is reused as late as possible.
   private static int given;
 
   private FreePorts() {}
+
+  private static int nextPort() {
+    int block = given / GIVEN_PORTS % OWNED_BLOCKS_MAX;
+    if (block == owned.size()) {
+      owned.add(ownBlock());
+    }
+    return owned.get(block).getLocalPort() + 1 + given++ % GIVEN_PORTS;
+  }
 
   private static ServerSocket ownBlock() {
     for (int block = 0; block < BLOCKS; block++) {
@@ -46,8 +58,7 @@ public final class FreePorts {
       if (tried == GIVEN_PORTS) {
         throw new IllegalStateException("fewer than " + count + " ports are free");
       }
-      int port = OWNED.getLocalPort() + 1 + given++ % GIVEN_PORTS;
-      try (ServerSocket free = listen(port)) {
+      try (ServerSocket free = listen(nextPort())) {
         ports.add(free.getLocalPort());
       } catch (IOException e) {
         // Taken: try the next one.

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,12 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Guesses at a password, and tokens after the secret was changed.
-@Timeout(120)
 final class GuessingTest {
   private static final String SECRET = "cluster.secret=0123456789abcdef";
 
@@ -130,9 +129,7 @@ final class GuessingTest {
         home.ok("LOGIN", login(alice.name(), TestServers.PASSWORD));
       }
       Path known = servers.config().directory(new ServerId(1)).resolve("known-addresses");
-      while (!Files.exists(known)) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> Files.exists(known));
     }
     try (TestServers servers = TestServers.startAt(folder, ports)) {
       for (int address = 3; address < 8; address++) {
@@ -168,10 +165,7 @@ final class GuessingTest {
         try (RawClient client = servers.client(1)) {
           String login = "{'token':'%s'}".formatted(token);
           // The server looks at the cluster's time now and then.
-          JsonNode reply = client.ask("LOGIN", login);
-          while (reply.path("type").asString().equals("OK")) {
-            reply = client.ask("LOGIN", login);
-          }
+          JsonNode reply = await().until(() -> client.ask("LOGIN", login), RawClient::isError);
           RawClient.errorPayload("BAD_CREDENTIALS", reply);
         }
       }
@@ -185,9 +179,7 @@ final class GuessingTest {
     ahead.set(Duration.ofDays(days).toMillis());
     long now = clock.millis();
     String send = "{'to':'@%s','text':'x'}".formatted(name);
-    while (writer.ok("SEND", send).path("time").asLong() < now) {
-      // Again.
-    }
+    await().until(() -> writer.ok("SEND", send).path("time").asLong() >= now);
   }
 
   private static void expectOk(TestServers servers, String login) throws IOException {

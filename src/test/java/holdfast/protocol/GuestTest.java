@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.protocol.TestServers.Person;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,10 +56,9 @@ final class GuestTest {
     return event;
   }
 
-  private static void awaitFree(RawClient client, String name) throws Exception {
-    while (isTaken(client, name)) {
-      Thread.sleep(1_000);
-    }
+  private static void awaitFree(RawClient client, String name) {
+    // Look-ups of names are rate-limited.
+    await().pollInterval(Duration.ofSeconds(1)).until(() -> !isTaken(client, name));
   }
 
   @Test

@@ -1,10 +1,12 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -89,10 +91,9 @@ class IrcExtensionsTest {
         String line = client.until(" PRIVMSG ").getLast();
         ids.add(tag(line, "msgid"));
         times.add(tag(line, "time"));
-        // The clock of messages has milliseconds.
-        while (System.currentTimeMillis() % 5 != 0) {
-          Thread.onSpinWait();
-        }
+        // Times have milliseconds, and the next message needs a later one.
+        Instant later = Instant.parse(times.getLast()).plusMillis(5);
+        await().until(() -> Instant.now().isAfter(later));
       }
       assertEquals("45", history(client, "LATEST %s * 2".formatted(bob.name())));
       assertEquals(

@@ -1,9 +1,10 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +25,9 @@ class IrcFloodTest {
   private static final int EMOJI_BYTES = 4;
   private static final int LINE_BYTES = 512;
   private static final long IRSSI_QUIET_MS = 2_200;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /// Shorter than the timers run, so that they cannot end by themselves meanwhile.
+  private static final Duration TIMERS_END_MAX = Duration.ofSeconds(10);
 
   private static TestServers servers;
   private static int irc;
@@ -51,13 +54,11 @@ class IrcFloodTest {
         client.until("PONG holdfast :1");
       }
     }
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    long left = CONNECTIONS;
-    while (left > CONNECTIONS / 2 && System.nanoTime() < end) {
-      Thread.sleep(20);
-      left = ForkJoinPool.commonPool().getDelayedTaskCount() - before;
-    }
-    assertTrue(left <= CONNECTIONS / 2, left + " timers are left");
+    await()
+        .atMost(TIMERS_END_MAX)
+        .until(
+            () -> ForkJoinPool.commonPool().getDelayedTaskCount() - before,
+            left -> left <= CONNECTIONS / 2);
   }
 
   /// irssi holds back what its user writes until it has been quiet for 2.2 s, and a PONG is no
@@ -72,14 +73,12 @@ class IrcFloodTest {
       Thread writing =
           Thread.ofVirtual()
               .start(() -> {
-                while (!isOver.get()) {
-                  try {
-                    writer.ok("SEND", "{'to':'@" + bob + "','text':'and another thing'}");
-                    Thread.sleep(50);
-                  } catch (IOException | InterruptedException e) {
-                    throw new IllegalStateException(e);
-                  }
-                }
+                await()
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(() -> {
+                      writer.ok("SEND", "{'to':'@" + bob + "','text':'and another thing'}");
+                      return isOver.get();
+                    });
               });
       reader.confirm();
       long first = System.nanoTime();

@@ -1,22 +1,19 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.operate.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 /// The IRC protocol over raw sockets, with others on the JSON protocol.
 class IrcTest {
@@ -37,14 +34,12 @@ class IrcTest {
   @Test
   void statusSaysWhereClientsConnect() throws Exception {
     try (RawClient client = servers.client(1)) {
-      Optional<Integer> told =
-          Poll.until(
-              Duration.ofMillis(RawClient.PATIENCE_MS),
-              () ->
-                  Optional.of(client.ok("STATUS", "{}").path("servers").path(0).path("irc_port"))
-                      .map(JsonNode::asInt)
-                      .filter(port -> port != 0));
-      assertEquals(Optional.of(irc), told);
+      int told =
+          await()
+              .until(
+                  () -> client.ok("STATUS", "{}").at("/servers/0/irc_port").asInt(0),
+                  port -> port != 0);
+      assertEquals(irc, told);
     }
   }
 
@@ -388,9 +383,11 @@ class IrcTest {
   /// Waits until the place of the account's device is stored.
   private static void awaitPlace(TestServers.Person person) throws Exception {
     try (RawClient json = servers.as(person, 1)) {
-      while (!json.ok("PREFERENCES", "{}").path("preferences").has("irc.irc")) {
-        json.ok("ROOMS", "{}", "'read':'linearizable'");
-      }
+      await()
+          .until(() ->
+              json.ok("PREFERENCES", "{}", "'read':'linearizable'")
+                  .path("preferences")
+                  .has("irc.irc"));
     }
   }
 }

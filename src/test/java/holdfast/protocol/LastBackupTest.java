@@ -3,6 +3,7 @@ package holdfast.protocol;
 import static holdfast.protocol.FileClient.download;
 import static holdfast.protocol.FileClient.link;
 import static holdfast.protocol.FileClient.picture;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,13 +20,11 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
 /// Moving a cluster with `backup --last` and `restore`, also from the last build before version 1.
-@Timeout(180)
 final class LastBackupTest {
   private static final String WEB = "web.address=127.0.0.1:0";
   private static final String LINEARIZABLE = "'read':'linearizable'";
@@ -114,9 +113,8 @@ final class LastBackupTest {
       }
     }
     try (RawClient client = servers.client(servers.primary())) {
-      while (!client.ok("STATUS", "{}").path("warning").asString("").contains("--resume")) {
-        Thread.sleep(20);
-      }
+      await()
+          .until(() -> client.ok("STATUS", "{}").path("warning").asString("").contains("--resume"));
     }
   }
 
@@ -143,9 +141,7 @@ final class LastBackupTest {
           "Alice Liddell",
           bob.ok("PROFILES", "{'usernames':['alice']}").at("/profiles/0/name").asString());
       assertEquals("on", bob.ok("PREFERENCES", "{}").at("/preferences/mute.#garden").asString());
-      while (bob.ok("SEARCH", "{'query':'tomatoes'}").path("messages").isEmpty()) {
-        Thread.sleep(20);
-      }
+      await().until(() -> !bob.ok("SEARCH", "{'query':'tomatoes'}").path("messages").isEmpty());
 
       assertEquals(5, alice.ok("SEND", "{'to':'#garden','text':'we moved'}").path("seq").asInt());
       FileClient.send(alice, "#garden", picture(3_000));

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.TestServers.Person;
@@ -30,16 +31,12 @@ final class LastSeenTest {
     }
   }
 
-  private static void awaitOnline(RawClient client, Person who) throws IOException {
-    while (!user(client, who).contains("\"online\":true")) {
-      Thread.onSpinWait();
-    }
+  private static void awaitOnline(RawClient client, Person who) {
+    await().until(() -> user(client, who).contains("\"online\":true"));
   }
 
-  private static void awaitSeenAfter(long time, RawClient client, Person who) throws IOException {
-    while (lastSeen(client, who) <= time) {
-      Thread.onSpinWait();
-    }
+  private static void awaitSeenAfter(long time, RawClient client, Person who) {
+    await().until(() -> lastSeen(client, who) > time);
   }
 
   private static String user(RawClient client, Person who) throws IOException {

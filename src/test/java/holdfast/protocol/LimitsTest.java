@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,12 +13,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Low limits at a backup: at a limit the caller gets a clear error, and everybody else is served.
 /// `EachProtocolTest` tests a slow reader at a primary.
+@Order(1)
 final class LimitsTest {
   private static final int CONNECTIONS_MAX = 12;
 
@@ -48,18 +51,27 @@ final class LimitsTest {
     return servers.client(number);
   }
 
+  /// Returns the first frame on a new connection: the reply, or the reason for closing it.
+  private static JsonNode askOnce(String type) throws IOException {
+    try (RawClient client = client()) {
+      client.frame("{'type':'%s'}".formatted(type));
+      return client.next();
+    }
+  }
+
   /// Waits until the connections of the previous test are closed, because the next test counts
   /// them.
   @AfterEach
-  void everybodyHasLeft() throws IOException {
-    boolean isAlone = false;
-    while (!isAlone) {
-      try (RawClient client = client()) {
-        client.frame("{'type':'STATUS'}");
-        JsonNode rows = client.next().path("payload").path("servers");
-        isAlone = rows.path(number - 1).path("clients").asInt(-1) == 1;
-      }
-    }
+  void everybodyHasLeft() {
+    await()
+        .until(() ->
+            askOnce("STATUS")
+                    .path("payload")
+                    .path("servers")
+                    .path(number - 1)
+                    .path("clients")
+                    .asInt(-1)
+                == 1);
   }
 
   @Test
@@ -83,13 +95,7 @@ final class LimitsTest {
       }
       clients.getFirst().ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
       clients.removeLast().close();
-      boolean served = false;
-      while (!served) {
-        try (RawClient client = client()) {
-          client.frame("{'type':'PING'}");
-          served = client.next().path("type").asString().equals("OK");
-        }
-      }
+      await().until(() -> askOnce("PING"), RawClient::isOk);
     } finally {
       for (RawClient client : clients) {
         client.close();
@@ -151,12 +157,6 @@ final class LimitsTest {
       client.bytes("{\"type\":\"PI".getBytes(java.nio.charset.StandardCharsets.UTF_8));
       client.close();
     }
-    boolean served = false;
-    while (!served) {
-      try (RawClient client = client()) {
-        client.frame("{'type':'PING'}");
-        served = client.next().path("type").asString().equals("OK");
-      }
-    }
+    await().until(() -> askOnce("PING"), RawClient::isOk);
   }
 }

@@ -1,15 +1,12 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.operate.Poll;
 import holdfast.protocol.TestServers.Person;
 import holdfast.server.Server;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -55,13 +52,8 @@ final class LogLimitTest {
     }
   }
 
-  private static void awaitVoter(RawClient client, int number, boolean isVoter) throws Exception {
-    assertTrue(
-        Poll.until(
-                Duration.ofMillis(RawClient.PATIENCE_MS),
-                () -> Optional.of(isVoter(client, number)).filter(voter -> voter == isVoter))
-            .isPresent(),
-        () -> "server " + number + (isVoter ? " gets no vote" : " keeps its vote"));
+  private static void awaitVoter(RawClient client, int number, boolean isVoter) {
+    await().until(() -> isVoter(client, number) == isVoter);
   }
 
   private static boolean isVoter(RawClient client, int number) throws IOException {

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,12 +16,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers that lose their database after older log files were deleted.
-@Timeout(300)
+@Order(1)
 final class LostDatabaseTest {
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
 
@@ -34,9 +35,12 @@ final class LostDatabaseTest {
   void start() throws Exception {
     servers = TestServers.start(folder, 3, "log.keep=1MiB");
     alice = servers.person("alice");
-    while (Stream.of(1, 2, 3).anyMatch(n -> Files.exists(directory(n).resolve("log/0000000001")))) {
-      send(LONG_TEXT, 1);
-    }
+    await()
+        .until(() -> {
+          send(LONG_TEXT, 1);
+          return Stream.of(1, 2, 3)
+              .noneMatch(n -> Files.exists(directory(n).resolve("log/0000000001")));
+        });
   }
 
   @AfterEach

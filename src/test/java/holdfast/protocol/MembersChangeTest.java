@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,12 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Servers that join and leave, as clients and operators see it.
-@Timeout(120)
 final class MembersChangeTest {
   private static final long WAIT_SECONDS = 60;
 
@@ -53,11 +52,10 @@ final class MembersChangeTest {
   private static void awaitUp(TestServers servers, int asked, int subject, boolean expected)
       throws Exception {
     try (RawClient client = servers.client(asked)) {
-      boolean up = !expected;
-      while (up != expected) {
-        JsonNode rows = client.ok("STATUS", "{}").path("servers");
-        up = rows.get(subject - 1).path("up").asBoolean();
-      }
+      await()
+          .until(() ->
+              client.ok("STATUS", "{}").path("servers").get(subject - 1).path("up").asBoolean()
+                  == expected);
     }
   }
 
@@ -66,9 +64,7 @@ final class MembersChangeTest {
       throws Exception {
     try (RawClient client = servers.client(number)) {
       String login = "{'token':'%s'}".formatted(person.token());
-      while (client.ask("LOGIN", login).path("type").asString().equals("ERROR")) {
-        // Asks again.
-      }
+      await().until(() -> client.ask("LOGIN", login), RawClient::isOk);
     }
   }
 
@@ -83,11 +79,11 @@ final class MembersChangeTest {
         try (RawClient there = servers.as(alice, 4)) {
           JsonNode sent = there.ok("SEND", "{'to':'@%s','text':'hi'}".formatted(alice.name()));
           assertEquals(1, sent.path("seq").asInt());
-          JsonNode status = there.ok("STATUS", "{}");
-          while (status.path("failures_tolerated").asInt() != 1) {
-            // The primary has not reported yet who is up.
-            status = there.ok("STATUS", "{}");
-          }
+          JsonNode status =
+              await()
+                  .until(
+                      () -> there.ok("STATUS", "{}"),
+                      told -> told.path("failures_tolerated").asInt() == 1);
           assertEquals("4", status.path("servers").get(3).path("server_id").asString());
         }
       }

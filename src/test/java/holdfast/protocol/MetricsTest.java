@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,12 +111,10 @@ final class MetricsTest {
   @Test
   void serverWithoutPrimaryIsAliveButNotReady() throws Exception {
     try (TestServers servers = TestServers.start(folder, 2, ANY_PORT)) {
-      assertEquals(200, get(servers, 1, "/readyz").statusCode());
+      await().until(() -> get(servers, 1, "/readyz").statusCode(), status -> status == 200);
       servers.server(2).close();
-      HttpResponse<String> ready = get(servers, 1, "/readyz");
-      while (ready.statusCode() == 200) {
-        ready = get(servers, 1, "/readyz");
-      }
+      HttpResponse<String> ready =
+          await().until(() -> get(servers, 1, "/readyz"), response -> response.statusCode() != 200);
       assertEquals(503, ready.statusCode());
       assertTrue(ready.body().startsWith("server 1 answers but accepts no writes: "), ready.body());
       HttpResponse<String> alive = get(servers, 1, "/healthz");

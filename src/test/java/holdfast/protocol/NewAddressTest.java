@@ -1,10 +1,12 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,11 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers get another address by their file alone.
-@Timeout(120)
 final class NewAddressTest {
   @TempDir private Path folder;
 
@@ -53,23 +53,22 @@ final class NewAddressTest {
     }
     for (int port : wanted) {
       try (RawClient client = RawClient.connect(port)) {
-        List<Integer> told = new ArrayList<>();
-        while (!told.equals(wanted)) {
-          told.clear();
-          client
-              .ok("HELLO", "{}")
-              .path("servers")
-              .forEach(server -> told.add(server.path("client_port").asInt()));
-        }
-        assertEquals(wanted, told);
+        await().untilAsserted(() -> assertEquals(wanted, clientPorts(client)));
       }
     }
   }
 
+  private static List<Integer> clientPorts(RawClient client) throws IOException {
+    return client
+        .ok("HELLO", "{}")
+        .path("servers")
+        .valueStream()
+        .map(server -> server.path("client_port").asInt())
+        .toList();
+  }
+
   private void awaitServing() {
-    while (!servers.stream().allMatch(Server::isServing)) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> servers.stream().allMatch(Server::isServing));
   }
 
   @Test

@@ -1,23 +1,23 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.server.Server;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Operators' requests about members, sent to any server.
-@Timeout(120)
 final class OperatorsMembersTest {
   @TempDir private Path folder;
 
@@ -27,14 +27,16 @@ final class OperatorsMembersTest {
   }
 
   /// The row of a server in the status, once the asked server knows it.
-  private static JsonNode row(RawClient client, String id) throws IOException {
-    while (true) {
-      for (JsonNode row : client.ok("STATUS", "{}").path("servers").values()) {
-        if (row.path("server_id").asString().equals(id)) {
-          return row;
-        }
-      }
-    }
+  private static JsonNode row(RawClient client, String id) {
+    Callable<Optional<JsonNode>> row =
+        () ->
+            client
+                .ok("STATUS", "{}")
+                .path("servers")
+                .valueStream()
+                .filter(each -> each.path("server_id").asString().equals(id))
+                .findAny();
+    return await().until(row, Optional::isPresent).orElseThrow();
   }
 
   @Test
@@ -53,9 +55,7 @@ final class OperatorsMembersTest {
         assertFalse(row(operator, "4").path("voter").asBoolean());
         assertEquals(ports.get(0), row(operator, "4").path("client_port").asInt());
         servers.join(primary);
-        while (!row(operator, "4").path("voter").asBoolean()) {
-          // It is catching up.
-        }
+        await().until(() -> row(operator, "4").path("voter").asBoolean());
         JsonNode status = operator.ok("STATUS", "{}");
         assertEquals(3, status.path("servers").size());
         operator.error("BAD_REQUEST", "ADD_SERVER", server(gone + "", "127.0.0.1", 7, 9));
@@ -71,13 +71,9 @@ final class OperatorsMembersTest {
       String page = servers.server(removed).web().orElseThrow();
       URI address = URI.create(servers.server(other).web().orElseThrow());
       try (RawClient operator = servers.operator(other)) {
-        while (!row(operator, "" + removed).hasNonNull("web")) {
-          // The servers tell each other their addresses.
-        }
+        await().until(() -> row(operator, "" + removed).hasNonNull("web"));
         operator.ok("REMOVE_SERVER", "{'server_id':'%d'}".formatted(removed));
-        while (operator.ok("STATUS", "{}").path("servers").size() > 2) {
-          // This server has not heard of it yet.
-        }
+        await().until(() -> operator.ok("STATUS", "{}").path("servers").size() <= 2);
       }
       Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort());
       RawWebSocket.open(socket, address, page).close();

@@ -1,8 +1,8 @@
 package holdfast.protocol;
 
 import static holdfast.protocol.TestServers.credentials;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.chat.model.ChatLimits;
 import java.nio.file.Path;
@@ -10,14 +10,15 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The primary has the messages of a closed room deleted on all servers.
 final class PurgeByServersTest {
-  /// More than two slices.
-  private static final int MESSAGES = 500;
+  /// More than ten slices.
+  private static final int MESSAGES = 250;
 
   @TempDir Path temp;
 
@@ -31,7 +32,6 @@ final class PurgeByServersTest {
   }
 
   @Test
-  @Timeout(60)
   void theMessagesOfAClosedRoomGoAndOthersStay() throws Exception {
     ChatLimits limits = new ChatLimits(2_000, 1_000_000, 100, 100);
     try (TestServers servers = TestServers.startWithLimits(temp, 3, limits);
@@ -44,10 +44,10 @@ final class PurgeByServersTest {
         alice.ok("SEND", "{'to':'#hall','text':'hello'}");
       }
       alice.ok("LEAVE_ROOM", "{'room':'#hall'}");
-      for (int server = 1; server <= 3; server++) {
-        while (messages(server) > 1) {
-          assertFalse(Thread.interrupted(), "server %d still has them".formatted(server));
-        }
+      for (int server : List.of(1, 2, 3)) {
+        await("server " + server)
+            .pollInterval(Duration.ofMillis(100))
+            .until(() -> messages(server) <= 1);
       }
       assertEquals(
           "a note",

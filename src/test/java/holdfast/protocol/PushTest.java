@@ -1,6 +1,7 @@
 package holdfast.protocol;
 
 import static holdfast.protocol.TestServers.credentials;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -22,13 +23,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Push notifications, from SET_PUSH to the device. An account gets them in the order of the
 /// messages, so a later one shows that an earlier message caused none.
-@Timeout(300)
 final class PushTest {
   /// A connected account is never notified here; `PushQueueTest` has the 20 seconds.
   private static final PushSender.Settings SETTINGS =
@@ -204,9 +203,7 @@ final class PushTest {
     send(ann, bob, "gone");
     assertGets(phone, "gone");
     try (RawClient client = servers.as(bob, Door.PRIMARY)) {
-      while (client.ok("PUSH", "{}", "'read':'linearizable'").has("endpoint")) {
-        // The primary removes it.
-      }
+      await().until(() -> !client.ok("PUSH", "{}", "'read':'linearizable'").has("endpoint"));
     }
     assertFalse(elsewhere.hasRequests());
   }
@@ -255,14 +252,14 @@ final class PushTest {
     }
     for (int backup : backups) {
       try (RawClient client = servers.client(backup)) {
-        while (client
-            .ok("STATUS", "{}")
-            .path("servers")
-            .valueStream()
-            .filter(row -> row.path("server_id").asString().equals("" + primary))
-            .noneMatch(row -> row.path("applied_index").asLong() >= index)) {
-          Thread.sleep(50);
-        }
+        await()
+            .until(() ->
+                client
+                    .ok("STATUS", "{}")
+                    .path("servers")
+                    .valueStream()
+                    .filter(row -> row.path("server_id").asString().equals("" + primary))
+                    .anyMatch(row -> row.path("applied_index").asLong() >= index));
       }
     }
   }

@@ -1,7 +1,10 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
+
 import holdfast.protocol.TestServers.Door;
 import holdfast.protocol.TestServers.Person;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
@@ -14,19 +17,19 @@ final class RatesTest {
     TestServers servers = TestServers.shared();
     Person alice = servers.person("order");
     try (RawClient client = servers.as(alice, door)) {
-      JsonNode reply;
-      do {
-        // Uses up the look-ups of names, which CREATE_ROOM needs, too.
-        for (int i = 0; i < 20; i++) {
-          client.ask("EXISTS", "{'username':'nobody'}");
-        }
-        String room = TestServers.freshName("order");
-        reply =
-            client.ask(
+      Callable<JsonNode> createRoom =
+          () -> {
+            // Uses up the look-ups of names, which CREATE_ROOM needs, too.
+            for (int i = 0; i < 20; i++) {
+              client.ask("EXISTS", "{'username':'nobody'}");
+            }
+            String room = TestServers.freshName("order");
+            return client.ask(
                 "CREATE_ROOM",
                 "{'room':'#%s'}".formatted(room),
                 "'request_id':'%s'".formatted(room));
-      } while (reply.path("type").asString().equals("OK"));
+          };
+      JsonNode reply = await().until(createRoom, RawClient::isError);
       RawClient.errorPayload("RATE_LIMITED", reply);
       client.error(
           "BUSY",

@@ -295,6 +295,14 @@ public final class RawClient implements AutoCloseable {
     return okPayload(reply);
   }
 
+  static boolean isOk(JsonNode reply) {
+    return reply.path("type").asString().equals("OK");
+  }
+
+  static boolean isError(JsonNode reply) {
+    return reply.path("type").asString().equals("ERROR");
+  }
+
   private static boolean isBusy(JsonNode reply) {
     String code = reply.path("payload").path("code").asString("");
     return code.equals("BUSY") || code.equals("RATE_LIMITED");

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -104,10 +105,7 @@ final class ReloadTest {
       throws IOException {
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
-      JsonNode reply = client.ask("ROOMS", "{}", "'read':'linearizable'");
-      while (!reply.path("type").asString().equals("OK")) {
-        reply = client.ask("ROOMS", "{}", "'read':'linearizable'");
-      }
+      await().until(() -> client.ask("ROOMS", "{}", "'read':'linearizable'"), RawClient::isOk);
     }
   }
 
@@ -224,15 +222,14 @@ final class ReloadTest {
   private static void awaitTwoVoters(TestServers servers, Person alice, int primary)
       throws IOException {
     try (RawClient client = servers.as(alice, primary)) {
-      long tolerated = -1;
-      while (tolerated != 1) {
-        client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
-        JsonNode status = client.ok("STATUS", "{}");
-        tolerated =
-            status.path("quorum").asInt() == 2 && votersOf(status) == 2
-                ? status.path("failures_tolerated").asInt()
-                : -1;
-      }
+      await()
+          .until(() -> {
+            client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
+            JsonNode status = client.ok("STATUS", "{}");
+            return status.path("quorum").asInt() == 2
+                && votersOf(status) == 2
+                && status.path("failures_tolerated").asInt() == 1;
+          });
     }
   }
 

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,12 +15,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// A cluster restored on one machine, while the other machines have empty directories or those of
 /// the previous cluster.
+@Order(1)
 final class RestoredElsewhereTest {
   @TempDir Path folder;
 
@@ -43,16 +46,20 @@ final class RestoredElsewhereTest {
       servers.server(2).stop();
       servers.restart(2);
       try (RawClient client = servers.client(2)) {
-        client.patience(30_000);
-        client.ok("LOGIN", TestServers.credentials(alice.name()));
-        client.ok("ROOMS", "{}", "'read':'linearizable'");
-        String warning = "";
-        while (!warning.contains("server 3 belongs to cluster ")) {
-          client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
-          try (RawClient primary = servers.client(1)) {
-            warning = primary.ok("STATUS", "{}").path("warning").asString();
-          }
-        }
+        // The election after the restart may take longer than a request waits for a primary.
+        await()
+            .until(
+                () -> client.ask("LOGIN", TestServers.credentials(alice.name())), RawClient::isOk);
+        await().until(() -> client.ask("ROOMS", "{}", "'read':'linearizable'"), RawClient::isOk);
+        await()
+            .until(
+                () -> {
+                  client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
+                  try (RawClient primary = servers.client(1)) {
+                    return primary.ok("STATUS", "{}").path("warning").asString();
+                  }
+                },
+                warning -> warning.contains("server 3 belongs to cluster "));
       }
     }
   }
@@ -81,10 +88,12 @@ final class RestoredElsewhereTest {
             }
           });
       try (RawClient client = servers.client(2)) {
-        while (!exit.isDone()) {
-          JsonNode hello = client.ok("HELLO", "{}");
-          assertTrue(hello.path("primary").isNull(), hello::toString);
-        }
+        await()
+            .until(() -> {
+              JsonNode hello = client.ok("HELLO", "{}");
+              assertTrue(hello.path("primary").isNull(), hello::toString);
+              return exit.isDone();
+            });
       }
       assertEquals(Server.REMOVED, exit.get());
     }

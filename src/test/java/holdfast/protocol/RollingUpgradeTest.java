@@ -25,11 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers of other versions that dial a server of this one: 1.0.0, and a made-up next version.
-@Timeout(60)
 final class RollingUpgradeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 

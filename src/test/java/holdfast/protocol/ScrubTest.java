@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.command.HoldfastCommand;
 import holdfast.node.log.Applier;
 import holdfast.node.repair.Scrubber;
-import holdfast.operate.Poll;
 import holdfast.protocol.TestServers.Door;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
@@ -30,7 +30,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -39,9 +38,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +48,7 @@ import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
 /// Rows that change on a disk are found and repaired from the majority, and nothing else is.
-@Timeout(300)
+@Order(1)
 final class ScrubTest {
   private static final Scrubber.Settings OFTEN =
       new Scrubber.Settings(Duration.ZERO, Duration.ofMillis(300), 0);
@@ -61,6 +60,8 @@ final class ScrubTest {
   private static final int MESSAGES = 48;
 
   private static final String FILLER = "\ud83d\ude00".repeat(8_000);
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   @TempDir private Path folder;
   private TestServers servers;
@@ -92,7 +93,7 @@ final class ScrubTest {
     checkUntil("a snapshot", exit::isDone);
     install(backup, exit);
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
-    await("the end of the warning", () -> !warning().contains("differ"));
+    await("the end of the warning").until(() -> !warning().contains("differ"));
   }
 
   @Test
@@ -201,7 +202,7 @@ final class ScrubTest {
     int third = 6 - primary - backup;
     leave(third, state);
     forge(damaged, 1);
-    await("the warning", () -> warning().contains("no majority shows"));
+    await("the warning").until(() -> warning().contains("no majority shows"));
     if (state == Third.REPLACED) {
       servers.replace(third);
       third = 4;
@@ -211,9 +212,9 @@ final class ScrubTest {
     if (state != Third.AWAY) {
       install(third, exit(third));
       assertEquals(state == Third.BEHIND, Files.exists(beside(third, "behind.db")));
-      await("a third voter in sync", () -> status().path("failures_tolerated").asInt() == 1);
+      await("a third voter in sync").until(() -> status().path("failures_tolerated").asInt() == 1);
       long rounds = rounds(Scrubber.Counts::differing);
-      await("rounds with the copy", () -> rounds(Scrubber.Counts::differing) > rounds + 2);
+      await("rounds with the copy").until(() -> rounds(Scrubber.Counts::differing) > rounds + 2);
       assertTrue(warning().contains("no majority shows"), "a copy is no witness");
       choose(intact, damaged);
     }
@@ -228,7 +229,7 @@ final class ScrubTest {
 
   /// Stops a server. Unless it is only away, the log will not bring it up to date.
   private void leave(int number, Third state) throws Exception {
-    await("a compaction", () -> !Files.exists(beside(number, "log/0000000001")));
+    await("a compaction").until(() -> !Files.exists(beside(number, "log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
     servers.server(number).close();
     if (state == Third.WITHOUT_DATABASE) {
@@ -245,7 +246,7 @@ final class ScrubTest {
           client.forgetEvents();
         }
       }
-      await("a compaction", () -> !Files.exists(newest));
+      await("a compaction").until(() -> !Files.exists(newest));
     }
   }
 
@@ -263,9 +264,8 @@ final class ScrubTest {
   /// Restarts the servers that get snapshots until all have the right row and `isDone`.
   private void repairUntil(List<Integer> members, Callable<Boolean> isDone) throws Exception {
     Map<Integer, CompletableFuture<Integer>> exits = new HashMap<>();
-    await(
-        "the repair",
-        () -> {
+    await("the repair")
+        .until(() -> {
           boolean areRight = true;
           for (int number : members) {
             if (exits.computeIfAbsent(number, this::exit).isDone()) {
@@ -282,10 +282,10 @@ final class ScrubTest {
     start(OFTEN, "log.keep=1MiB");
     int damaged = servers.backup();
     int lost = damaged % 3 + 1;
-    await("a compaction", () -> !Files.exists(beside(lost, "log/0000000001")));
+    await("a compaction").until(() -> !Files.exists(beside(lost, "log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
     forge(damaged, 1);
-    await("the mark", () -> Files.exists(beside(damaged, "holdfast.db-untrusted")));
+    await("the mark").until(() -> Files.exists(beside(damaged, "holdfast.db-untrusted")));
     servers.endAll();
     // The others are gone before the snapshot is complete.
     Files.deleteIfExists(beside(damaged, "snapshot-ready.db"));
@@ -294,9 +294,9 @@ final class ScrubTest {
     servers.restart(lost);
     CompletableFuture<Integer> exit = exit(lost);
     try (RawClient operator = servers.operator(damaged)) {
-      await(
-          "the advice",
-          () -> operator.ok("STATUS", "{}").toString().contains("`check --accept " + damaged));
+      await("the advice")
+          .until(
+              () -> operator.ok("STATUS", "{}").toString().contains("`check --accept " + damaged));
     }
     try (RawClient client = servers.as(alice, damaged)) {
       client.ok("SEND", "{'to':'@%s','text':'writes go on'}".formatted(alice.name()));
@@ -336,7 +336,7 @@ final class ScrubTest {
   @Test
   void aCopyThatWasNeverComparedDoesNotOutvoteAServerThatWasAway() throws Exception {
     start(ON_CHECK, "log.keep=1MiB");
-    await("a compaction", () -> !Files.exists(database(3).resolveSibling("log/0000000001")));
+    await("a compaction").until(() -> !Files.exists(database(3).resolveSibling("log/0000000001")));
     assertEquals(List.of("original", "original", "original"), texts(MESSAGES));
     forge(1, 1);
     servers.endAll();
@@ -357,7 +357,7 @@ final class ScrubTest {
     Thread.startVirtualThread(writer);
     try {
       long rounds = rounds(Scrubber.Counts::equal);
-      await("rounds", () -> rounds(Scrubber.Counts::equal) > rounds + 3);
+      await("rounds").until(() -> rounds(Scrubber.Counts::equal) > rounds + 3);
     } finally {
       isOver.set(true);
     }
@@ -398,9 +398,9 @@ final class ScrubTest {
 
   /// Asks the primary for checks until `condition` holds. An election ends a round.
   private void checkUntil(String what, Callable<Boolean> condition) throws Exception {
-    await(
-        what,
-        () -> {
+    await(what)
+        .pollInterval(CHECK_INTERVAL)
+        .until(() -> {
           try (RawClient operator = servers.operator(servers.primary())) {
             operator.ask("CHECK", "{}");
           }
@@ -439,18 +439,10 @@ final class ScrubTest {
 
   /// Waits until the server has a snapshot, and restarts it.
   private void install(int number, CompletableFuture<Integer> exit) throws Exception {
-    await("a snapshot", exit::isDone);
+    await("a snapshot").until(exit::isDone);
     assertEquals(Server.RESTART, exit.get());
     servers.server(number).close();
     servers.restart(number);
-  }
-
-  private static void await(String what, Callable<Boolean> condition) throws Exception {
-    Optional<Boolean> met =
-        Poll.until(
-            Duration.ofMillis(2L * RawClient.PATIENCE_MS),
-            () -> Optional.of(condition.call()).filter(holds -> holds));
-    assertTrue(met.isPresent(), "timed out waiting for " + what);
   }
 
   // ---- their databases
@@ -473,7 +465,7 @@ final class ScrubTest {
     try (Connection connection = connect(number);
         Statement statement = connection.createStatement()) {
       String update = "UPDATE message SET text = 'forged' WHERE seq = " + seq;
-      await("the message", () -> statement.executeUpdate(update) == 1);
+      await("the message").until(() -> statement.executeUpdate(update) == 1);
     }
   }
 
@@ -481,7 +473,7 @@ final class ScrubTest {
   private List<String> texts(int seq) throws Exception {
     String query = "SELECT coalesce(max(text), '') FROM message WHERE seq = " + seq;
     Callable<List<String>> all = () -> List.of(value(1, query), value(2, query), value(3, query));
-    await("the message", () -> !all.call().contains(""));
+    await("the message").until(() -> !all.call().contains(""));
     return all.call();
   }
 

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import holdfast.client.HostPort;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.ServerTrust;
 import java.nio.file.Files;
@@ -21,11 +23,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The secret of a running cluster is replaced, one server after the other.
+@Order(1)
 final class SecretChangeTest {
   private static final int SERVERS = 2;
   private static final String OLD = "correct horse battery\n";
@@ -36,15 +40,13 @@ final class SecretChangeTest {
   private TestServers servers;
 
   private String key(int server) throws Exception {
-    Optional<String> key = Optional.empty();
     ServerConfig config = servers.config();
-    while (key.isEmpty()) {
-      key =
-          ClusterStatus.ask(
-                  List.of(config.server(new ServerId(server))), OperatorClient.trust(config), LONG)
-              .key();
-    }
-    return key.get();
+    List<Member> asked = List.of(config.server(new ServerId(server)));
+    return await()
+        .until(
+            () -> ClusterStatus.ask(asked, OperatorClient.trust(config), LONG).key(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   /// Somebody who was told the cluster's key, and stays connected.

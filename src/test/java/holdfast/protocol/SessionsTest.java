@@ -1,10 +1,13 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -26,15 +29,16 @@ final class SessionsTest {
   }
 
   /// The session of `program`. It is logged a moment after the login: this waits for it.
-  private static JsonNode session(RawClient asker, String request, String payload, String program)
-      throws IOException {
-    while (true) {
-      for (JsonNode session : asker.ok(request, payload).path("sessions")) {
-        if (session.path("client").asString().equals(program)) {
-          return session;
-        }
-      }
-    }
+  private static JsonNode session(RawClient asker, String request, String payload, String program) {
+    Callable<Optional<JsonNode>> session =
+        () ->
+            asker
+                .ok(request, payload)
+                .path("sessions")
+                .valueStream()
+                .filter(each -> each.path("client").asString().equals(program))
+                .findFirst();
+    return await().until(session, Optional::isPresent).orElseThrow();
   }
 
   @Test
@@ -75,7 +79,7 @@ final class SessionsTest {
         script.ok("LOGIN", "{'ticket':'%s'}".formatted(ticket));
       }
       // The last login, too, is logged a moment after its answer.
-      while (laptop.ok("SESSIONS", "{}").toString().contains("laptop/5")) {}
+      await().until(() -> !laptop.ok("SESSIONS", "{}").toString().contains("laptop/5"));
       laptop.ok("LOGOUT", "{'end':true}");
       laptop.error("BAD_CREDENTIALS", "LOGIN", token);
     }

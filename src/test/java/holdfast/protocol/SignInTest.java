@@ -2,6 +2,7 @@ package holdfast.protocol;
 
 import static holdfast.protocol.TestServers.credentials;
 import static holdfast.protocol.TestServers.freshName;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
@@ -387,23 +387,14 @@ final class SignInTest {
         RawClient asker = servers.as(asking, 3)) {
       one.ok("PING", "{}");
       // Servers exchange presence in the background, so it may take a moment.
-      Set<String> online = new HashSet<>();
-      while (!online.contains(here.name())) {
-        online.clear();
-        for (JsonNode user : asker.ok("USERS", "{'pattern':'zz-*'}").path("users")) {
-          assertEquals(Set.of("username", "online", "last_seen"), names(user));
-          if (user.path("online").asBoolean()) {
-            online.add(user.path("username").asString());
-          }
-        }
-      }
+      Set<String> online =
+          await().until(() -> online(asker, "zz-*"), names -> names.contains(here.name()));
       assertTrue(online.contains(asking.name()));
       assertFalse(online.contains(away.name()));
     }
   }
 
   @Test
-  @Timeout(30)
   void lastSeenChangesWhenTheLastConnectionCloses() throws IOException {
     String name = freshName("leaves");
     Person asking = servers.person("asks");
@@ -418,16 +409,23 @@ final class SignInTest {
         assertEquals(registered, lastSeen(asker, name), "it is when one left, not when one came");
       }
       // It enters the log within a second.
-      long left = lastSeen(asker, name);
-      while (left == registered) {
-        assertFalse(Thread.currentThread().isInterrupted(), "the time is over");
-        left = lastSeen(asker, name);
-      }
+      long left = await().until(() -> lastSeen(asker, name), time -> time != registered);
       assertTrue(left >= said, "left at " + left + ", but wrote at " + said);
       try (RawClient back = servers.client(1)) {
         assertEquals(left, back.ok("LOGIN", credentials(name)).path("last_seen").asLong());
       }
     }
+  }
+
+  private static Set<String> online(RawClient asker, String pattern) throws IOException {
+    Set<String> online = new HashSet<>();
+    for (JsonNode user : asker.ok("USERS", "{'pattern':'%s'}".formatted(pattern)).path("users")) {
+      assertEquals(Set.of("username", "online", "last_seen"), names(user));
+      if (user.path("online").asBoolean()) {
+        online.add(user.path("username").asString());
+      }
+    }
+    return online;
   }
 
   private static long lastSeen(RawClient asker, String name) throws IOException {

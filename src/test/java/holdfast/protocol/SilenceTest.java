@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.protocol.TestServers.Door;
@@ -35,14 +36,16 @@ final class SilenceTest {
         pairs.add(pair);
       }
       List<Pair> open = new ArrayList<>(pairs);
-      while (!open.isEmpty()) {
-        for (Pair pair : pairs) {
-          // Any line counts, even an invalid one.
-          pair.speaking().line("");
-          RawClient.errorPayload("BAD_FRAME", pair.speaking().next());
-        }
-        open.removeIf(pair -> hasEnded(pair.silent()));
-      }
+      await()
+          .until(() -> {
+            for (Pair pair : pairs) {
+              // Any line counts, even an invalid one.
+              pair.speaking().line("");
+              RawClient.errorPayload("BAD_FRAME", pair.speaking().next());
+            }
+            open.removeIf(pair -> hasEnded(pair.silent()));
+            return open.isEmpty();
+          });
       for (Pair pair : pairs) {
         pair.speaking().ok("PING", "{}");
         pair.silent().close();

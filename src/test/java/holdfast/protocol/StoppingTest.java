@@ -1,8 +1,10 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.TestServers.Person;
 import java.net.ConnectException;
@@ -74,10 +76,7 @@ final class StoppingTest {
         for (int i = 0; i < 16; i++) {
           waiting.add(slow.send("ROOMS", "{}", ahead));
         }
-        JsonNode reply = late.ask("ROOMS", "{}");
-        while (reply.path("type").asString().equals("OK")) {
-          reply = late.ask("ROOMS", "{}");
-        }
+        JsonNode reply = await().until(() -> late.ask("ROOMS", "{}"), RawClient::isError);
         RawClient.errorPayload("SHUTTING_DOWN", reply);
         late.error("SHUTTING_DOWN", "SEND", say, "'request_id':'2'");
         late.error("SHUTTING_DOWN", "CREATE_ROOM", "{'room':'#late'}");
@@ -96,6 +95,26 @@ final class StoppingTest {
         slow.ended();
         stop.join();
       }
+    }
+  }
+
+  /// A test's timeout is such an interrupt. The replica thread must end before its store is closed.
+  @Test
+  void anInterruptedThreadClosesAServerInOrder(@TempDir Path own) throws Exception {
+    try (TestServers one = TestServers.start(own, 1)) {
+      TestServers.Person alice = one.person("alice");
+      try (RawClient client = one.as(alice, 1)) {
+        for (int i = 0; i < 100; i++) {
+          client.send("SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
+        }
+        client.event("MESSAGE");
+        Thread.currentThread().interrupt();
+        one.endAll();
+        assertTrue(Thread.interrupted());
+      }
+      one.restart(1);
+      one.awaitPrimary();
+      one.as(alice, 1).close();
     }
   }
 }

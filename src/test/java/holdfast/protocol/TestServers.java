@@ -1,5 +1,7 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
+
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ConfigException;
 import holdfast.config.LocalSecret;
@@ -11,6 +13,7 @@ import holdfast.server.JoinClient;
 import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.service.push.PushSender;
+import holdfast.util.TempFolders;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -67,7 +71,7 @@ public final class TestServers implements AutoCloseable {
   /// and work with fresh names.
   static synchronized TestServers shared() throws Exception {
     if (shared.isEmpty()) {
-      Path folder = Files.createTempDirectory("shared-servers");
+      Path folder = TempFolders.create("shared-servers");
       TestServers started = start(folder, 3);
       shared = Optional.of(started);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> started.closeAndDelete(folder)));
@@ -194,18 +198,16 @@ public final class TestServers implements AutoCloseable {
   }
 
   /// Waits until the client's server knows the primary, which it returns.
-  private static String awaitPrimary(RawClient client) throws IOException {
-    String primary = primaryOf(client);
-    long deadline = System.nanoTime() + 2_000_000L * RawClient.PATIENCE_MS;
-    while (primary.isEmpty()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("the server names no primary");
-      }
-      // Any account will do: the read is answered once there is a primary.
-      client.ask("LOGIN", "{'username':'nobody','password':'none'}");
-      primary = primaryOf(client);
-    }
-    return primary;
+  private static String awaitPrimary(RawClient client) {
+    Callable<String> named =
+        () -> {
+          if (primaryOf(client).isEmpty()) {
+            // Any account will do: the read is answered once there is a primary.
+            client.ask("LOGIN", "{'username':'nobody','password':'none'}");
+          }
+          return primaryOf(client);
+        };
+    return await("a primary").until(named, primary -> !primary.isEmpty());
   }
 
   /// The primary that the client's server names. Empty if it knows none.

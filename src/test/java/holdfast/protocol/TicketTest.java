@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,15 +88,16 @@ final class TicketTest {
     }
   }
 
-  private static long own(RawClient client) throws IOException {
-    while (true) {
-      for (JsonNode session : client.ok("SESSIONS", "{}").path("sessions")) {
-        if (session.path("current").asBoolean()) {
-          return session.path("session").asLong();
-        }
-      }
-      Thread.onSpinWait();
-    }
+  private static long own(RawClient client) {
+    Callable<Optional<JsonNode>> current =
+        () ->
+            client
+                .ok("SESSIONS", "{}")
+                .path("sessions")
+                .valueStream()
+                .filter(session -> session.path("current").asBoolean())
+                .findAny();
+    return await().until(current, Optional::isPresent).orElseThrow().path("session").asLong();
   }
 
   @Test
@@ -114,15 +118,11 @@ final class TicketTest {
   @Test
   void ticketHasItsMinuteAlsoWhereNobodyWrites() throws Exception {
     try (RawClient desk = servers.as(servers.person("alice"), 1)) {
-      while (desk.ok("SESSIONS", "{}").path("sessions").isEmpty()) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> !desk.ok("SESSIONS", "{}").path("sessions").isEmpty());
       // Now the login is in the log, and nothing more is written.
       long first = until(desk);
       ahead.addAndGet(QUIET_MS);
-      while (until(desk) < first + QUIET_MS) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> until(desk) >= first + QUIET_MS);
     }
   }
 

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.protocol.TestServers.Person;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -109,12 +112,16 @@ final class UserAdminTest {
           RawClient later = own.client(1)) {
         operator.ok("ANNOUNCE", "{'text':'%s','seconds':1}".formatted(brief));
         operator.ok("ANNOUNCE", "{'text':'%s','seconds':3600}".formatted(lasting));
-        String told = later.ok("LOGIN", login(away, TestServers.PASSWORD)).toString();
-        while (told.contains(brief)) {
-          // The cluster's time is that of its newest write.
-          own.person("clock");
-          told = later.ok("LOGIN", login(away, TestServers.PASSWORD)).toString();
-        }
+        Callable<String> logIn =
+            () -> {
+              // The cluster's time is that of its newest write.
+              own.person("clock");
+              return later.ok("LOGIN", login(away, TestServers.PASSWORD)).toString();
+            };
+        String told =
+            await()
+                .pollInterval(Duration.ofMillis(200))
+                .until(logIn, reply -> !reply.contains(brief));
         assertTrue(told.contains(lasting), told);
       }
     }

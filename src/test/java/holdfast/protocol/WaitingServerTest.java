@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,11 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A new server that runs before the cluster has added it, as a service does.
-@Timeout(120)
 final class WaitingServerTest {
   @TempDir private Path folder;
 
@@ -36,19 +35,22 @@ final class WaitingServerTest {
       Member second = config.server(new ServerId(2));
       try (Server waiting = Server.start(config, second.id());
           RawClient client = RawClient.connect(ports.get(0))) {
-        String why = "";
-        while (!why.contains("add")) {
-          why = client.ok("STATUS", "{}").path("why").asString("");
-        }
+        String why =
+            await()
+                .until(
+                    () -> client.ok("STATUS", "{}").path("why").asString(""),
+                    told -> told.contains("add"));
         assertTrue(why.endsWith("`add 2 " + MemberReader.text(second) + "`"), why);
         assertEquals(
             new ChangeResult.Done(),
             one.server(1)
                 .change(new MemberChange.Add(second.withVote(false)))
                 .get(30, TimeUnit.SECONDS));
-        while (!waiting.isServing()) {
-          client.ok("PING", "{}");
-        }
+        await()
+            .until(() -> {
+              client.ok("PING", "{}");
+              return waiting.isServing();
+            });
         assertEquals("1", client.ok("STATUS", "{}").path("primary").asString(""));
       }
     }

@@ -1,6 +1,7 @@
 package holdfast.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,8 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +25,6 @@ import tools.jackson.databind.JsonNode;
 /// Incoming webhooks over HTTP, at three servers.
 final class WebhookTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
-  private static final Duration POLL = Duration.ofMillis(50);
 
   @TempDir private static Path folder;
   private static TestServers servers;
@@ -56,14 +54,6 @@ final class WebhookTest {
     }
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofMillis(RawClient.PATIENCE_MS).toNanos();
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() - deadline < 0, "waited in vain");
-      Thread.sleep(POLL);
-    }
-  }
-
   /// Posts once; returns the whole answer.
   private String postOnce(int server, String body, String... headers) throws IOException {
     int port = URI.create(servers.server(server).web().orElseThrow()).getPort();
@@ -80,10 +70,11 @@ final class WebhookTest {
   /// Posts as Alertmanager does: again after 503.
   private String post(int server, String body, String... headers) throws Exception {
     String[] answer = new String[1];
-    await(() -> {
-      answer[0] = postOnce(server, body, headers);
-      return !answer[0].contains("HTTP/1.1 503 ");
-    });
+    await()
+        .until(() -> {
+          answer[0] = postOnce(server, body, headers);
+          return !answer[0].contains("HTTP/1.1 503 ");
+        });
     return answer[0];
   }
 
@@ -120,13 +111,13 @@ final class WebhookTest {
   @Test
   void aWrongSecretIsRefusedBeforeTheBodyIsRead() throws Exception {
     assertEquals("HTTP/1.1 400", answerToHead("x"));
-    await(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
+    await().until(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
   }
 
   @Test
   void theRateOfAWebhookIsCheckedBeforeTheBodyIsRead() throws Exception {
-    await(() -> answerToHead(secret).equals("HTTP/1.1 100"));
-    Awaitility.await()
+    await().until(() -> answerToHead(secret).equals("HTTP/1.1 100"));
+    await()
         .pollInterval(Duration.ofMillis(1))
         .until(() -> answerToHead(secret).equals("HTTP/1.1 503"));
     assertEquals(0, messages(1).size());
@@ -162,7 +153,7 @@ final class WebhookTest {
     try (RawClient asker = servers.as(owner, living);
         RawClient _ = servers.as(witness, dying)) {
       // Presence shows whether the two servers are linked.
-      await(() -> isOnline(asker, witness));
+      await().until(() -> isOnline(asker, witness));
       assertOk(post(dying, "backup done"));
       assertOk(post(dying, "backup done"));
       assertOk(post(living, "backup done"));
@@ -171,7 +162,7 @@ final class WebhookTest {
       assertOk(post(dying, "disk full"));
       servers.server(dying).close();
       try {
-        await(() -> !isOnline(asker, witness));
+        await().until(() -> !isOnline(asker, witness));
         assertOk(post(living, "disk full"));
         assertEquals(4, messages(living).size());
         assertOk(post(living, "disk full"));

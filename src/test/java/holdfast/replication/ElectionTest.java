@@ -16,6 +16,7 @@ import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.PeerMessage.VoteResponse;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
+import holdfast.util.Steps;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -46,9 +47,7 @@ final class ElectionTest {
   private static TestServer voterWithoutPrimary() {
     TestServer server = TestServer.founded(3, 1, 2);
     server.tick(MIN - 1);
-    while (server.replica().role() == Role.BACKUP) {
-      server.tick(1);
-    }
+    Steps.until(() -> server.replica().role() != Role.BACKUP, () -> server.tick(1));
     server.takeSent();
     return server;
   }
@@ -88,6 +87,7 @@ final class ElectionTest {
               seed);
       int ticks = 0;
       while (server.replica().role() == Role.BACKUP) {
+        assertTrue(ticks < MAX, "no election");
         server.tick(1);
         ticks++;
       }

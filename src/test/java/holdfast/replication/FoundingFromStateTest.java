@@ -12,6 +12,7 @@ import holdfast.replication.PeerMessage.VoteDenial;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.StoredLog;
+import holdfast.util.Steps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,9 +59,7 @@ final class FoundingFromStateTest {
 
   private Replica elected() {
     Replica replica = replica(1, STATE);
-    while (replica.role() != Role.CANDIDATE) {
-      step(replica, new Event.Tick(1));
-    }
+    Steps.until(() -> replica.role() == Role.CANDIDATE, () -> step(replica, new Event.Tick(1)));
     vote(replica, true, FIRST_TERM + 1);
     vote(replica, false, FIRST_TERM + 1);
     assertEquals(Role.PRIMARY, replica.role());

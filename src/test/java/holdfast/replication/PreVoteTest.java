@@ -293,7 +293,7 @@ final class PreVoteTest {
   /// Server 1, with one entry more than the others. Its primary 2 has been silent for the shortest
   /// election time-out, and its own time-out ends a few ticks later.
   private static TestServer withSilentPrimary(int voters) {
-    for (int seed = 0; ; seed++) {
+    for (int seed = 0; seed < 100; seed++) {
       TestServer patient = follower(voters, seed);
       patient.tick(MIN + 2 * DIED);
       if (patient.replica().role() == Role.BACKUP) {
@@ -302,6 +302,7 @@ final class PreVoteTest {
         return server;
       }
     }
+    throw new AssertionError("every election timeout is short");
   }
 
   private static TestServer follower(int voters, int seed) {

@@ -116,6 +116,7 @@ final class SurvivorTest {
     while (server.replica().ownChange().isEmpty()) {
       beats(server, 1, 2);
       ticks += SETTINGS.heartbeatTicks();
+      assertTrue(ticks <= TAKEOVER, "no demotion");
     }
     assertTrue(
         ticks > SETTINGS.electionTicksMin() && ticks < SETTINGS.electionTicksMax(),

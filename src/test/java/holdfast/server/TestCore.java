@@ -15,6 +15,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
+import holdfast.util.Steps;
 import holdfast.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,9 +157,7 @@ public final class TestCore {
   }
 
   public void winElection() {
-    while (replica.role() != Role.CANDIDATE) {
-      tick(1);
-    }
+    Steps.until(() -> replica.role() == Role.CANDIDATE, () -> tick(1));
     long term = replica.term() + 1;
     hear(TWO, new PeerMessage.VoteResponse(term, true, Optional.empty()));
     hear(TWO, new PeerMessage.VoteResponse(term, false, Optional.empty()));

@@ -1,5 +1,6 @@
 package holdfast.session;
 
+import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyLong;
@@ -7,7 +8,6 @@ import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
-import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 /// logged in without getting events.
 final class CatchUpTest {
   /// Timeout for the catch-up thread.
-  private static final int PATIENCE_MS = 30_000;
 
   private static final int MORE_THAN_SLOTS = 20;
+
   private static final EventCursor.Position FROM = new EventCursor.Position(4, 0);
   private static final Login BOB = new Login(2, "bob", 0);
 
@@ -71,14 +71,19 @@ final class CatchUpTest {
   }
 
   private void awaitCaughtUp() {
-    verify(done, timeout(PATIENCE_MS))
-        .caughtUp(connection, 0, new EventCursor.Position(9, MissedEvents.WHOLE_COMMAND));
+    await()
+        .untilAsserted(() ->
+            verify(done)
+                .caughtUp(connection, 0, new EventCursor.Position(9, MissedEvents.WHOLE_COMMAND)));
   }
 
   private void awaitClosedWith(String code) {
-    verify(channel, timeout(PATIENCE_MS))
-        .closeAfterFlush(
-            argThat(frame -> new String(frame, StandardCharsets.UTF_8).contains(code)), any());
+    await()
+        .untilAsserted(() ->
+            verify(channel)
+                .closeAfterFlush(
+                    argThat(frame -> new String(frame, StandardCharsets.UTF_8).contains(code)),
+                    any()));
     verify(done, never()).caughtUp(any(), anyInt(), any());
   }
 

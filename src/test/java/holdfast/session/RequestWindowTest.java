@@ -8,6 +8,9 @@ import holdfast.transport.budget.ConnectionBudget;
 import org.junit.jupiter.api.Test;
 
 final class RequestWindowTest {
+  /// Far more requests than a window takes.
+  private static final int OPEN_MAX = 100_000;
+
   private final ConnectionBudget budget = new ConnectionBudget(100 << 20, 100 << 20);
   private final ConnectionBudget.Account account = budget.open("home");
   private final RequestWindow window = new RequestWindow(account, false);
@@ -15,6 +18,7 @@ final class RequestWindowTest {
   private int fill(int lineBytes) {
     int open = 0;
     while (window.allowMore()) {
+      assertTrue(open < OPEN_MAX, "the window never closes");
       window.beginRequest(lineBytes);
       open++;
     }
@@ -35,6 +39,7 @@ final class RequestWindowTest {
     account.trust(1);
     int open = 0;
     while (window.allowMore()) {
+      assertTrue(open < OPEN_MAX, "the window never closes");
       window.beginRequest(100);
       window.beginRead();
       open++;

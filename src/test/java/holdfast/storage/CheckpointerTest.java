@@ -1,11 +1,12 @@
 package holdfast.storage;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.atLeast;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
 
 import holdfast.storage.sqlite.DataDirectory;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Checkpoints of the write-ahead log, and the syncs of what they copied.
 final class CheckpointerTest {
   private static final int CACHE_KIB = 100;
-  private static final int PATIENCE_MS = 30_000;
   private static final int MIB = 1 << 20;
 
   @TempDir private Path temp;
@@ -58,7 +58,7 @@ final class CheckpointerTest {
     write(2 * MIB);
     try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
       checkpointer.start();
-      verify(file, timeout(PATIENCE_MS)).sync();
+      await().untilAsserted(() -> verify(file).sync());
       assertEquals(wal().pages(), wal().copied());
       checkpointer.afterCommit(writer);
     }
@@ -70,12 +70,13 @@ final class CheckpointerTest {
     long before = wal().pages();
     try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
       checkpointer.start();
-      verify(file, timeout(PATIENCE_MS).atLeast(2)).sync();
-      while (wal().pages() >= before) {
-        write(1);
-        checkpointer.afterCommit(writer);
-        Thread.onSpinWait();
-      }
+      await().untilAsserted(() -> verify(file, atLeast(2)).sync());
+      await()
+          .until(() -> {
+            write(1);
+            checkpointer.afterCommit(writer);
+            return wal().pages() < before;
+          });
     }
     assertEquals(1, writer.number("SELECT count(*) FROM filling WHERE length(bytes) > 1"));
   }
@@ -87,15 +88,16 @@ final class CheckpointerTest {
     write(2 * MIB);
     try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
       checkpointer.start();
-      verify(file, timeout(PATIENCE_MS)).sync();
+      await().untilAsserted(() -> verify(file).sync());
       DiskFailedException told =
           assertThrows(
               DiskFailedException.class,
               () -> {
-                while (true) {
-                  checkpointer.afterCommit(writer);
-                  Thread.onSpinWait();
-                }
+                await()
+                    .until(() -> {
+                      checkpointer.afterCommit(writer);
+                      return false;
+                    });
               });
       assertTrue(told.getMessage().contains("failed"));
     }

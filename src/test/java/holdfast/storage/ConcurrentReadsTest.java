@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,9 +74,9 @@ final class ConcurrentReadsTest {
   private static void write(SqliteStore store, long from) {
     store.begin();
     if (from % 100 == 1) {
-      for (long n = from; n < from + 100; n++) {
-        StoreBench.append(store, List.of(StoreBench.entry(n, 1, "x")));
-      }
+      StoreBench.append(
+          store,
+          LongStream.range(from, from + 100).mapToObj(n -> StoreBench.entry(n, 1, "x")).toList());
     }
     for (long n = from; n < from + BATCH; n++) {
       RequestKey request = new RequestKey(1, Optional.empty(), "q" + n, new Digest(1, n));

@@ -1,5 +1,6 @@
 package holdfast.storage;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -63,10 +64,9 @@ final class ReaderPoolTest {
     FutureTask<Integer> task = new FutureTask<>(() -> pool.read(_ -> result));
     Thread caller = new Thread(task);
     caller.start();
-    while (caller.getState() != Thread.State.WAITING) {
-      assertTrue(caller.isAlive());
-      Thread.onSpinWait();
-    }
+    await()
+        .failFast(() -> !caller.isAlive())
+        .until(() -> caller.getState() == Thread.State.WAITING);
     return task;
   }
 
@@ -120,9 +120,7 @@ final class ReaderPoolTest {
     FutureTask<Integer> second = waiting(2);
     Thread closer = new Thread(pool::close);
     closer.start();
-    while (closer.getState() != Thread.State.WAITING) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> closer.getState() == Thread.State.WAITING);
     assertThrows(RejectedReadException.class, () -> pool.read(_ -> 3));
     release.countDown();
     closer.join();

@@ -1,5 +1,6 @@
 package holdfast.storage;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -388,9 +389,7 @@ final class SqliteStoreTest {
   private FutureTask<Long> readBegun() {
     FutureTask<Long> read = new FutureTask<>(() -> store.reads().lastSeq(TALK));
     Thread reader = Thread.ofPlatform().start(read);
-    while (reader.getState() != Thread.State.WAITING && !read.isDone()) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> reader.getState() == Thread.State.WAITING || read.isDone());
     return read;
   }
 

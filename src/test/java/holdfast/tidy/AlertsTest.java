@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The alert rules in docs/deploy.
@@ -16,6 +17,7 @@ final class AlertsTest {
   private static final String RULES = "docs/deploy/alerts.yml";
   private static final Pattern RUNBOOK = Pattern.compile("runbook: ([^#\\s]+)#(\\S+)");
 
+  @Tag("slow")
   @Test
   void rulesFireWhenTheyShould() throws Exception {
     Promtool.run("", "check", "rules", RULES);

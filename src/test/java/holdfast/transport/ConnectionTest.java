@@ -1,6 +1,7 @@
 package holdfast.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,9 +11,7 @@ import holdfast.transport.tls.SecuredSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ConnectionTest {
   private static byte[] frame(int number, int bytes) {
     return (number + "x".repeat(bytes) + "\n").getBytes(UTF_8);
@@ -48,9 +47,7 @@ class ConnectionTest {
       assertTrue(sent >= 20, "only " + sent);
       InputStream in = sockets.far().getInputStream();
       assertEquals(sent * frame.length, in.readNBytes(sent * frame.length).length);
-      while (!connection.send(frame)) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> connection.send(frame));
       assertArrayEquals(frame, in.readNBytes(frame.length));
     }
   }
@@ -73,10 +70,11 @@ class ConnectionTest {
       sockets.far().setSoLinger(true, 0);
       sockets.far().close();
       // A refused frame says little: the queue may be full, or the socket about to be closed.
-      while (!sockets.near().isClosed()) {
-        connection.send(frame(0, 10));
-        Thread.onSpinWait();
-      }
+      await()
+          .until(() -> {
+            connection.send(frame(0, 10));
+            return sockets.near().isClosed();
+          });
       assertFalse(connection.send(frame(0, 10)));
     }
   }

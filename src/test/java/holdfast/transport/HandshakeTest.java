@@ -19,9 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class HandshakeTest {
   private static final PeerIdentity ONE =
       new PeerIdentity(Optional.of("cluster-id"), "key-1", "boot-1");

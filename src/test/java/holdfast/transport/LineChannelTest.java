@@ -1,6 +1,7 @@
 package holdfast.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -29,9 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class LineChannelTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final byte[] NOTHING = {};
@@ -522,9 +521,7 @@ final class LineChannelTest {
     open();
     CompletableFuture<Void> said =
         CompletableFuture.runAsync(() -> sayOn(far, "x".repeat(900_000) + "\n"));
-    while (budget.used() < 2_016_000) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> budget.used() >= 2_016_000);
     assertTrue(budget.used() < 2_100_000, "used " + budget.used());
     assertTrue(heard.events.isEmpty());
     others.add(-2_000_000);

@@ -1,6 +1,7 @@
 package holdfast.transport;
 
 import static holdfast.util.Facts.assertMentions;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +14,7 @@ import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class ListenerTest {
   /// Writes one letter to each connection and holds it open until told to end.
   private static final class Greeter implements Listener.Handler {
@@ -78,12 +77,7 @@ class ListenerTest {
         assertEquals('R', greeting(third));
       }
       first.shutdownOutput();
-      int letter = 'R';
-      while (letter != 'A') {
-        try (Socket later = Sockets.connect(listener.port())) {
-          letter = greeting(later);
-        }
-      }
+      awaitAccepted(listener);
     }
   }
 
@@ -139,12 +133,16 @@ class ListenerTest {
         assertEquals(-1, greeting(first));
       }
       broken[0] = false;
-      int letter = 'R';
-      while (letter != 'A') {
-        try (Socket later = Sockets.connect(listener.port())) {
-          letter = greeting(later);
-        }
-      }
+      awaitAccepted(listener);
     }
+  }
+
+  private static void awaitAccepted(Listener listener) {
+    await()
+        .until(() -> {
+          try (Socket later = Sockets.connect(listener.port())) {
+            return greeting(later) == 'A';
+          }
+        });
   }
 }

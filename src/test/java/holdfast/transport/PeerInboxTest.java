@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,9 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class PeerInboxTest {
   private static final long WAIT_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -103,10 +102,12 @@ final class PeerInboxTest {
       inbox.add(link(2, new PlainStream(second), quiet));
       one.write(ByteBuffer.wrap("ignored\n".getBytes(StandardCharsets.UTF_8)));
       two.write(ByteBuffer.wrap("hello\n".getBytes(StandardCharsets.UTF_8)));
-      while (quiet.isEmpty()) {
-        inbox.await(WAIT_NANOS);
-        inbox.receive();
-      }
+      await()
+          .until(() -> {
+            inbox.await(WAIT_NANOS);
+            inbox.receive();
+            return !quiet.isEmpty();
+          });
       assertEquals(List.of("hello"), quiet);
       assertTrue(busy.size() > 1, "received " + busy.size());
 

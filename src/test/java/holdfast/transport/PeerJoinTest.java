@@ -17,10 +17,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// A server that asks server 1 to take it in.
-@Timeout(60)
 class PeerJoinTest {
   private static final PeerIdentity NEWCOMER = new PeerIdentity(Optional.empty(), "key-6", "");
   private static final PeerJoin.Own OWN = new PeerJoin.Own("10.0.0.6", 8096, 8086);

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.transport.tls.PeerEncryption;
@@ -16,11 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class PeerSocketTest {
   @Test
   void aStrangerGainsNoTimeWithAByteNowAndThen() throws Exception {
@@ -43,21 +41,21 @@ final class PeerSocketTest {
         // A record of 16,000 bytes begins.
         out.write(
             new byte[] {PeerEncryption.FIRST_BYTE, 3, 1, 0x3e, (byte) 0x80, 1, 0, 0x3e, 0x7c});
-        Thread.ofVirtual()
-            .start(() -> {
-              try {
-                while (true) {
-                  LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-                  out.write(0);
-                }
-              } catch (IOException e) {
-                // It was cut off.
-              }
-            });
+        // One byte at each poll, until the connection is cut off.
+        Thread.ofVirtual().start(() -> await().until(() -> !sendsAByte(out)));
         assertThrows(
             SocketTimeoutException.class,
             () -> PeerSocket.accepted(accepted, encryption, Duration.ofMillis(300)));
       }
+    }
+  }
+
+  private static boolean sendsAByte(OutputStream out) {
+    try {
+      out.write(0);
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 }

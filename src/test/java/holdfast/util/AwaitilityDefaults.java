@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.Extension;
 /// Configures `await()` for all tests. JUnit finds this extension through `META-INF/services`.
 public final class AwaitilityDefaults implements Extension {
   /// Generous, because it only ends a test that has failed, and machines may be busy.
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 

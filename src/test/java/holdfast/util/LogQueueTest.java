@@ -1,6 +1,7 @@
 package holdfast.util;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,14 +10,13 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-@Timeout(60)
 final class LogQueueTest {
   private static final int STATUS = 7;
 
@@ -46,9 +46,7 @@ final class LogQueueTest {
     private static void awaitRoom() {
       LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
       LogQueue queue = (LogQueue) context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("queue");
-      while (queue.getNumberOfElementsInQueue() > 0) {
-        Thread.onSpinWait();
-      }
+      await().atMost(Duration.ofMinutes(1)).until(() -> queue.getNumberOfElementsInQueue() == 0);
     }
   }
 

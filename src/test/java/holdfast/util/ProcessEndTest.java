@@ -1,6 +1,7 @@
 package holdfast.util;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,10 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-@Timeout(60)
 final class ProcessEndTest {
   private static final int PIPE_BYTES = 1 << 20;
 
@@ -30,8 +29,13 @@ final class ProcessEndTest {
         LoggerFactory.getLogger(Victim.class).info("begins");
       }
       if (List.of(arguments).contains("fill")) {
-        Thread.ofPlatform().daemon().start(() -> System.err.print("x".repeat(PIPE_BYTES)));
-        TimeUnit.MILLISECONDS.sleep(200);
+        Thread writer =
+            Thread.ofPlatform().daemon().start(() -> System.err.print("x".repeat(PIPE_BYTES)));
+        // From its first write on, it holds the lock of stderr for ever.
+        await()
+            .until(() ->
+                Stream.of(writer.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("writeBytes")));
       }
       ProcessEnd.vitalThread("vital")
           .start(() -> {

@@ -30,6 +30,7 @@ import holdfast.server.TestCore;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;
+import holdfast.util.Steps;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
@@ -426,9 +427,7 @@ final class ProposalsTest {
     pendingWrites.onApplied(key("own"), new Outcome.Done(3), false);
     proposals.completeAckAlls(core.applied());
     assertEquals(List.of(), told);
-    while (core.replica.isUp(THREE)) {
-      core.beat(TWO);
-    }
+    Steps.until(() -> !core.replica.isUp(THREE), () -> core.beat(TWO));
     proposals.completeAckAlls(core.applied());
     assertEquals(List.of("applied 2"), told);
   }

@@ -14,6 +14,7 @@ import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
 import holdfast.server.TestCore;
 import holdfast.util.LogLines;
+import holdfast.util.Steps;
 import holdfast.wire.ClientCodec;
 import java.time.Instant;
 import java.util.List;
@@ -77,9 +78,7 @@ final class ElectionLogTest {
     heartbeat(1);
     assertStates(line(), "INFO", "BACKUP in term 1", "server 2 is primary");
     long heardMs = nowMs;
-    while (core.replica.role() == Role.BACKUP) {
-      tick();
-    }
+    Steps.until(() -> core.replica.role() != Role.BACKUP, () -> tick());
     long silentMs = nowMs - heardMs;
     assertStates(line(), "WARN server 2 is no longer primary in term 1", silentMs + " ms");
     nowMs += 7;
@@ -97,9 +96,7 @@ final class ElectionLogTest {
         new OkPayload.Election(
             1, "2", WALL_MS + heardMs, List.of(), Optional.empty(), Optional.empty());
     assertEquals(List.of(first), history.payload().elections());
-    while (core.replica.role() == Role.BACKUP) {
-      tick();
-    }
+    Steps.until(() -> core.replica.role() != Role.BACKUP, () -> tick());
     long silentMs = nowMs - heardMs;
     nowMs += 7;
     vote(true);
@@ -177,9 +174,7 @@ final class ElectionLogTest {
     core.winElection();
     log.afterStep(core.replica);
     lines.take();
-    while (core.replica.role() == Role.PRIMARY) {
-      tick();
-    }
+    Steps.until(() -> core.replica.role() != Role.PRIMARY, () -> tick());
     assertStates(
         line(),
         "WARN server 1 is no longer primary",

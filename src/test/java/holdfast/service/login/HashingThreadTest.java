@@ -1,19 +1,18 @@
 package holdfast.service.login;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class HashingThreadTest {
   private HashingThread hashing = new HashingThread();
   private final CountDownLatch go = new CountDownLatch(1);
@@ -44,17 +43,19 @@ final class HashingThreadTest {
   }
 
   /// Occupies the thread until `go`. Tries again if the turn comes later than a test's short limit.
-  private Thread block() throws InterruptedException {
-    while (true) {
-      CountDownLatch begun = new CountDownLatch(1);
-      Thread blocking = block(begun);
-      while (blocking.isAlive()) {
-        if (begun.await(1, TimeUnit.MILLISECONDS)) {
-          return blocking;
-        }
-      }
-      refused.clear();
+  private Thread block() {
+    return await().until(this::tryToBlock, Optional::isPresent).orElseThrow();
+  }
+
+  private Optional<Thread> tryToBlock() {
+    CountDownLatch begun = new CountDownLatch(1);
+    Thread blocking = block(begun);
+    await().until(() -> begun.getCount() == 0 || !blocking.isAlive());
+    if (begun.getCount() == 0) {
+      return Optional.of(blocking);
     }
+    refused.clear();
+    return Optional.empty();
   }
 
   private Thread block(CountDownLatch begun) {
@@ -77,9 +78,7 @@ final class HashingThreadTest {
   }
 
   private void awaitWaiting(int count) {
-    while (hashing.waiting() < count) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> hashing.waiting() >= count);
   }
 
   @Test
@@ -107,9 +106,7 @@ final class HashingThreadTest {
     ask(false, "attacker").join();
     assertEquals(List.of(ErrorCode.RATE_LIMITED), refused);
     Thread home = ask(false, "home");
-    while (refused.size() < 2) {
-      Thread.onSpinWait();
-    }
+    await().until(() -> refused.size() >= 2);
     go.countDown();
     home.join();
     assertTrue(done.contains("home"));

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ final class QueriesTest {
 
   /// Each call to the storage looks at a little only. A page that is not full says whether there is
   /// nothing older, or the search is to go on.
+  @Tag("slow")
   @Test
   void everyPageIsFullUnfinishedOrTheLast() throws Exception {
     List<Integer> sizes = new ArrayList<>();

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -280,6 +281,17 @@ final class MissedEventsScanTest {
 
   @Test
   void aDeletedAccountMayLeaveMoreRoomsThanAPageHasEvents() {
+    assertPagesOfADeletedAccount(List.of(256, 1_000));
+  }
+
+  /// Each page looks at all rooms.
+  @Tag("slow")
+  @Test
+  void theEventsOfOneCommandMayFillManyShortPages() {
+    assertPagesOfADeletedAccount(List.of(1, 7));
+  }
+
+  private void assertPagesOfADeletedAccount(List<Integer> limits) {
     int rooms = 700;
     store.begin();
     List<ChatEvent> all = new ArrayList<>();
@@ -299,7 +311,7 @@ final class MissedEventsScanTest {
     }
     send(gone + 1, ConversationId.direct(1, 2), 1);
     applied(gone + 5);
-    for (int limit : List.of(1, 7, 256, 1_000)) {
+    for (int limit : limits) {
       List<ChatEvent> found = new ArrayList<>();
       MissedEvents.Page page = page(2, 2, MissedEvents.WHOLE_COMMAND, limit);
       found.addAll(page.events());

@@ -11,6 +11,7 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.TimelineServer;
+import holdfast.util.Steps;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -66,9 +67,7 @@ final class GuestsAfterASplitTest {
 
   private void heal() throws Exception {
     loser.moveTo(winner);
-    while (loser.store.rescue().waiting() > 0) {
-      loser.bringIn(winner, FIRST);
-    }
+    Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(winner, FIRST));
     assertEquals(0, loser.store.rescue().unreplayableCount());
   }
 

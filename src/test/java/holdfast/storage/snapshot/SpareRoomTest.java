@@ -32,8 +32,8 @@ final class SpareRoomTest {
   private StoreBench source() {
     StoreBench bench = new StoreBench(temp, new StoreSettings(32, 10, 1 << 20));
     RandomChat chat = new RandomChat(new SplittableRandom(11), new ChatModel());
-    for (int i = 0; i < 4_000; i++) {
-      bench.write(chat.next());
+    for (int i = 0; i < 40; i++) {
+      bench.write(Stream.generate(chat::next).limit(100).toList());
     }
     return bench;
   }

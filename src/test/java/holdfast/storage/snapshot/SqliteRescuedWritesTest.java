@@ -16,6 +16,7 @@ import holdfast.storage.TimelineServer;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import holdfast.util.Check;
+import holdfast.util.Steps;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -73,9 +74,7 @@ final class SqliteRescuedWritesTest {
   }
 
   private void submitAll() {
-    while (loser.store.rescue().waiting() > 0) {
-      loser.bringIn(winner, FIRST);
-    }
+    Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(winner, FIRST));
   }
 
   private List<UnreplayableWrite> unreplayable() {
@@ -308,9 +307,7 @@ final class SqliteRescuedWritesTest {
       second.write(TERM, FOUND, TimelineServer.register("alice", "r"));
       second.write(SECOND, ALONE);
       loser.moveTo(second);
-      while (loser.store.rescue().waiting() > 0) {
-        loser.bringIn(second, SECOND);
-      }
+      Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(second, SECOND));
       assertEquals(List.of(), unreplayable());
       Reads reads = second.store.reads();
       ConversationId room = ConversationId.room(reads.roomNamed("#hall").orElseThrow().id());

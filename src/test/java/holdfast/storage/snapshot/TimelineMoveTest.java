@@ -21,6 +21,7 @@ import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Cases;
+import holdfast.util.Steps;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -185,9 +186,7 @@ final class TimelineMoveTest {
       // original form and in the later one. The request id shows that they are the same.
       assertEquals(List.of("a", "b", "a"), texts(loser.waiting()));
       assertEquals(List.of(1L, 2L, 3L), loser.waiting().stream().map(r -> r.position()).toList());
-      while (loser.store.rescue().waiting() > 0) {
-        loser.bringIn(second, SECOND);
-      }
+      Steps.until(() -> loser.store.rescue().waiting() == 0, () -> loser.bringIn(second, SECOND));
       assertEquals(List.of("c", "a", "b"), notes(second));
       assertEquals(List.of("c", "a", "b"), notes(loser));
       assertEquals(0, loser.store.rescue().unreplayableCount());

@@ -1,5 +1,6 @@
 package holdfast.storage.sqlite;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -99,10 +100,8 @@ final class PurgedSpaceTest {
 
   private void awaitIndexed() {
     bench.reopen();
-    while (number(temp.resolve("data/search.db"), "SELECT id FROM searched")
-        < bench.store.appliedId()) {
-      Thread.onSpinWait();
-    }
+    Path index = temp.resolve("data/search.db");
+    await().until(() -> number(index, "SELECT id FROM searched") >= bench.store.appliedId());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package holdfast.storage.sqlite;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -95,9 +96,7 @@ final class SearchTest {
   private void awaitIndexed() {
     bench.reopen();
     try (Sqlite index = Sqlite.openToRead(temp.resolve("data/search.db"), 100)) {
-      while (index.number("SELECT id FROM searched") < bench.store.appliedId()) {
-        Thread.onSpinWait();
-      }
+      await().until(() -> index.number("SELECT id FROM searched") >= bench.store.appliedId());
     }
   }
 

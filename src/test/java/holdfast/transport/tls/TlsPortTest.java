@@ -1,6 +1,7 @@
 package holdfast.transport.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -35,11 +36,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An echo server behind a port that tells TLS from plain text, and clients that trust it or not.
-@Timeout(60)
 final class TlsPortTest {
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final KeySalt SALT = KeySalt.ofCluster("0123456789abcdef0123456789abcdef");
@@ -94,9 +93,7 @@ final class TlsPortTest {
           assertThrows(
               IOException.class,
               () -> {
-                while (stream.read(target.clear()) >= 0) {
-                  Thread.onSpinWait();
-                }
+                await().until(() -> stream.read(target.clear()) < 0);
               });
       assertEquals("received invalid TLS records", failure.getMessage());
     }

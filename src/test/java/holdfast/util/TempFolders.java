@@ -1,0 +1,45 @@
+package holdfast.util;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/// Makes the folders of `@TempDir` in memory, if the machine has a suitable file system there. Each
+/// server writes and syncs 56 MiB at its first start, which is most of a test's time on a disk.
+/// Tests with real processes (`*IT`) always use the disk.
+public final class TempFolders implements TempDirFactory {
+  private static final Path MEMORY = Path.of("/dev/shm");
+
+  /// Several times what the tests take when they run side by side.
+  private static final long FREE_BYTES_MIN = 6L << 30;
+
+  private static final Path DISK = Path.of(System.getProperty("java.io.tmpdir"));
+  private static final Path FASTEST = isSuitable(MEMORY) ? MEMORY : DISK;
+
+  @Override
+  public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
+      throws IOException {
+    boolean startsProcesses = context.getRequiredTestClass().getName().endsWith("IT");
+    return Files.createTempDirectory(startsProcesses ? DISK : FASTEST, "junit-");
+  }
+
+  /// Makes a folder that outlives a test class. The caller deletes it.
+  public static Path create(String prefix) throws IOException {
+    return Files.createTempDirectory(FASTEST, prefix);
+  }
+
+  /// Whether `folder` has enough space, and allows scripts to run.
+  private static boolean isSuitable(Path folder) {
+    try {
+      Path probe = Files.createTempFile(folder, "junit-", ".probe");
+      boolean runsScripts = probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+      Files.delete(probe);
+      return runsScripts && Files.getFileStore(folder).getUsableSpace() >= FREE_BYTES_MIN;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
