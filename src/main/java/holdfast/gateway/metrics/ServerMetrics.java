@@ -120,7 +120,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_failures_tolerated",
-        "How many more servers may fail before nobody can write",
+        "How many more servers may fail without stopping writes or losing a file",
         value -> value.add(from.status().get().failuresTolerated()));
     gauge(
         to,
