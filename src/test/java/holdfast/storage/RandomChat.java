@@ -274,9 +274,9 @@ public final class RandomChat {
   }
 
   private RequestKey request(long actor) {
-    // Sometimes a repeat, and sometimes an id that is not valid text.
+    // Sometimes a repeat, and sometimes an id outside the Basic Multilingual Plane.
     long number = random.nextInt(12) == 0 ? random.nextLong(requests) : requests;
-    String id = number % 7 == 0 ? "\ud800\udbff-" + number : "id-" + number;
+    String id = number % 7 == 0 ? "\ud83d\ude00-" + number : "id-" + number;
     // Now and then the client has not heard of anything for long.
     long since = Math.max(0, model.lastId() - random.nextInt(random.nextInt(6) == 0 ? 600 : 60));
     return new RequestKey(

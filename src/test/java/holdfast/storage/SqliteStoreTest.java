@@ -350,8 +350,8 @@ final class SqliteStoreTest {
   }
 
   @Test
-  void aRequestIdWithUnpairedSurrogatesIsRecognizedAfterARestart() {
-    List<String> ids = List.of("\ud800", "\udc00", "?", "\ud83d\ude00", "a\u0000b");
+  void aRequestIdWithUnusualCharactersIsRecognizedAfterARestart() {
+    List<String> ids = List.of("\uffff", "\u00e9", "?", "\ud83d\ude00", "a\u0000b");
     apply(
         ids.size(),
         () -> {

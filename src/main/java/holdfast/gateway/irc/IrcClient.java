@@ -3,7 +3,6 @@ package holdfast.gateway.irc;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
-import holdfast.gateway.irc.People.Profiles;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

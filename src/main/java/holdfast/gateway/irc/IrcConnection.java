@@ -9,7 +9,6 @@ import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.SharedEvent;
-import holdfast.gateway.irc.People.Profiles;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ErrorSentences;
 import java.time.Duration;

@@ -8,7 +8,6 @@ import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.gateway.irc.People.Profiles;
 import holdfast.gateway.irc.Reply.Refusal;
 import holdfast.wire.ErrorSentences;
 import java.util.ArrayList;

@@ -11,7 +11,6 @@ import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
-import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
@@ -255,7 +254,7 @@ public sealed class ChatRows permits AccountRelations {
         new RequestKey(
             sender,
             Optional.empty(),
-            RequestIdColumn.read(row, 10),
+            row.getString(10),
             new Digest(row.getLong(11), row.getLong(12))),
         row.getLong(14),
         row.getBoolean(15),

@@ -16,7 +16,6 @@ import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
-import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
@@ -367,7 +366,7 @@ public final class SqliteChatState extends AccountRelations {
         .set(12, message.request().payload().low())
         .set(13, ChatRows.KINDS.indexOf(message.kind()))
         .set(14, message.files().isEmpty() ? "" : FileRows.encode(message.files()));
-    RequestIdColumn.write(addMessage, 10, message.request().requestId());
+    addMessage.set(10, message.request().requestId());
     addMessage.update();
     if (!message.files().isEmpty()) {
       files.add(message);

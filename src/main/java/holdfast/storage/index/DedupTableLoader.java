@@ -1,5 +1,7 @@
 package holdfast.storage.index;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -91,7 +93,7 @@ public final class DedupTableLoader {
         ? RememberedRequest.of(
             id,
             time,
-            new RequestKey(principal, Optional.empty(), RequestIdColumn.read(row, 7), payload))
+            new RequestKey(principal, Optional.empty(), new String(row.bytes(7), UTF_8), payload))
         : new RememberedRequest(
             id, time, principal, new Digest(row.integer(7), row.integer(8)), payload);
   }

@@ -11,7 +11,6 @@ import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.storage.chat.FileRows;
-import holdfast.storage.index.RequestIdColumn;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
@@ -158,7 +157,7 @@ final class TimelineMove {
         new RequestKey(
             row.getLong(3),
             Optional.empty(),
-            RequestIdColumn.read(row, 4),
+            row.getString(4),
             new Digest(row.getLong(5), row.getLong(6))),
         new ConversationId(row.getLong(7), row.getLong(8)),
         row.getString(9),

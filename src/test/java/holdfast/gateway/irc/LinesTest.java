@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.gateway.irc.People.Profiles;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

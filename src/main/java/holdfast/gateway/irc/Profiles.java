@@ -1,0 +1,104 @@
+package holdfast.gateway.irc;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What the IRC clients of this server say about their users: names, and that they are away.
+/// Other servers do not know it. Thread-safe.
+final class Profiles {
+  private final Map<String, Connected> accounts = new ConcurrentHashMap<>();
+
+  /// An account with at least one client.
+  private record Connected(Set<IrcClient> clients, AwayRate awayRate) {}
+
+  /// What one client says, without control characters: some clients print them to a terminal.
+  ///
+  /// @param away why the user is away; empty: they are not
+  record Profile(String user, String realName, Optional<String> away) {
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\x{80}-\\x{9F}]");
+
+    Profile {
+      user = printable(user);
+      realName = printable(realName);
+      away = away.map(Profile::printable);
+    }
+
+    private static String printable(String text) {
+      return CONTROL.matcher(text).replaceAll("");
+    }
+  }
+
+  /// What is said about an account. One with several clients is away if all of them say so.
+  Profile of(String account) {
+    return Stream.ofNullable(accounts.get(account))
+        .flatMap(connected -> connected.clients().stream())
+        .map(IrcClient::profile)
+        .min(Comparator.comparing(profile -> profile.away().isPresent()))
+        .orElse(new Profile(account, account, Optional.empty()));
+  }
+
+  /// The client was welcomed.
+  void add(IrcClient client) {
+    accounts.compute(
+        client.nick(),
+        (_, present) -> {
+          Connected account =
+              present == null
+                  ? new Connected(ConcurrentHashMap.newKeySet(), new AwayRate())
+                  : present;
+          account.clients().add(client);
+          return account;
+        });
+  }
+
+  /// The client's connection has ended.
+  void remove(IrcClient client) {
+    accounts.computeIfPresent(
+        client.nick(),
+        (_, present) -> {
+          present.clients().remove(client);
+          return present.clients().isEmpty() ? null : present;
+        });
+  }
+
+  /// Sets why the client's user is away, or that they are not, and tells the others.
+  void setAway(IrcClient client, Optional<String> why) {
+    Profile old = of(client.nick());
+    Profile own = client.profile();
+    client.setProfile(new Profile(own.user(), own.realName(), why));
+    Connected account = accounts.get(client.nick());
+    if (account != null && !of(client.nick()).away().equals(old.away())) {
+      account.awayRate().onChange(() -> notifyAway(client, account));
+    }
+  }
+
+  private void notifyAway(IrcClient client, Connected account) {
+    if (account.clients().isEmpty()) {
+      return; // Presence tells the others that it has disconnected.
+    }
+    ServerLine line =
+        of(client.nick())
+            .away()
+            .map(text -> account.awayRate().takeReason() ? text : "away")
+            .map(text -> new ServerLine(client.source(), "AWAY", text))
+            .orElse(new ServerLine(client.source(), "AWAY"));
+    accounts.values().stream()
+        .flatMap(connected -> connected.clients().stream())
+        .filter(other -> isToldOf(client, other))
+        .forEach(other -> other.send(line));
+  }
+
+  private static boolean isToldOf(IrcClient client, IrcClient other) {
+    boolean isWatching =
+        other.has(Capability.EXTENDED_MONITOR) && other.monitored().contains(client.nick());
+    return other.has(Capability.AWAY_NOTIFY)
+        && !other.nick().equals(client.nick())
+        && (isWatching || !Collections.disjoint(other.rooms(), client.rooms()));
+  }
+}
