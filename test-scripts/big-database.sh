@@ -92,7 +92,7 @@ done
 echo "--- with much"
 measured
 echo "--- pages of one who has $conversations conversations with $own messages, one request at a time"
-"$here/test-java.sh" holdfast.cluster.PageTimes 127.0.0.1:28091 "$conversations" "$own"
+"$here/test-java.sh" holdfast.tools.PageTimes 127.0.0.1:28091 "$conversations" "$own"
 echo "--- started again"
 one
 calm

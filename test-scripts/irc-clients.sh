@@ -6,4 +6,4 @@ set -euo pipefail
 for program in weechat irssi tmux ss; do
   command -v "$program" >/dev/null || { echo "$program is missing: apt-get install weechat-curses irssi tmux iproute2" >&2; exit 2; }
 done
-exec "$(dirname "${BASH_SOURCE[0]}")/test-java.sh" -Xmx256m holdfast.demo.IrcClients "$@"
+exec "$(dirname "${BASH_SOURCE[0]}")/test-java.sh" -Xmx256m holdfast.tools.IrcClients "$@"

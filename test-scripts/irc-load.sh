@@ -8,4 +8,4 @@ home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # The servers inherit these.
 tuning=$(sed -n 's/^JVM_TUNING="\(.*\)"$/\1/p' "$home/src/main/launcher/holdfast")
 # shellcheck disable=SC2086
-exec "$home/test-scripts/test-java.sh" -XX:-UseParallelGC $tuning -XX:+ExitOnOutOfMemoryError holdfast.demo.IrcLoad "$@"
+exec "$home/test-scripts/test-java.sh" -XX:-UseParallelGC $tuning -XX:+ExitOnOutOfMemoryError holdfast.tools.IrcLoad "$@"

@@ -3,4 +3,4 @@
 # (survivor.takeover). Brings both back and compares all three databases each time:
 #   test-scripts/kill-two-of-three.sh [ROUNDS] [--writers N] [--set key=value]
 set -euo pipefail
-exec "$(dirname "${BASH_SOURCE[0]}")/test-java.sh" -Xmx256m --enable-native-access=ALL-UNNAMED holdfast.demo.LastSurvivor "$@"
+exec "$(dirname "${BASH_SOURCE[0]}")/test-java.sh" -Xmx256m --enable-native-access=ALL-UNNAMED holdfast.tools.LastSurvivor "$@"

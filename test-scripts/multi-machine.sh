@@ -170,7 +170,7 @@ primary() { view | sed -n 's/.*"primary":"\([0-9]*\)".*/\1/p'; }
 say "Three machines, $net.1 to $net.3; server $(primary) is primary."
 
 mkfifo "$folder/go-on"
-(exec ip netns exec "$switch" "$root/test-scripts/test-java.sh" holdfast.demo.WriteVerifier "$config" <"$folder/go-on" >"$folder/witness.txt" 2>&1) &
+(exec ip netns exec "$switch" "$root/test-scripts/test-java.sh" holdfast.tools.WriteVerifier "$config" <"$folder/go-on" >"$folder/witness.txt" 2>&1) &
 witness=$!
 exec 8>"$folder/go-on"
 until grep -q "writers are running" "$folder/witness.txt"; do

@@ -4,4 +4,4 @@ set -euo pipefail
 unset CDPATH
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 "$home/setup_distributed.sh" build
-exec "$home/test-scripts/test-java.sh" holdfast.cluster.DemoRecording "$home" "$home/docs/screens/demo.cast"
+exec "$home/test-scripts/test-java.sh" holdfast.tools.DemoRecording "$home" "$home/docs/screens/demo.cast"

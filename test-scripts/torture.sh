@@ -5,4 +5,4 @@ set -euo pipefail
 unset CDPATH
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 "$home/setup_distributed.sh" build
-exec "$home/test-scripts/test-java.sh" "-Dholdfast.jar=$home/target/holdfast.jar" holdfast.cluster.Torture "$@"
+exec "$home/test-scripts/test-java.sh" "-Dholdfast.jar=$home/target/holdfast.jar" holdfast.tools.Torture "$@"

@@ -22,4 +22,4 @@ else
   old=$made/source/target/holdfast.jar
 fi
 "$home/setup_distributed.sh" build
-"$home/test-scripts/test-java.sh" "-Dholdfast.jar=$home/target/holdfast.jar" holdfast.cluster.RollingUpgrade "$old"
+"$home/test-scripts/test-java.sh" "-Dholdfast.jar=$home/target/holdfast.jar" holdfast.tools.RollingUpgrade "$old"

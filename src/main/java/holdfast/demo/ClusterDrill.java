@@ -97,7 +97,7 @@ public final class ClusterDrill implements AutoCloseable {
   }
 
   /// The present primary, which may be another one than a moment ago.
-  Member primary() throws InterruptedException, DrillException {
+  public Member primary() throws InterruptedException, DrillException {
     return awaitPrimary(0, SteadyLoad.RECOVERY_MAX).member();
   }
 
@@ -167,7 +167,7 @@ public final class ClusterDrill implements AutoCloseable {
   }
 
   /// Pauses the load, waits until all servers have caught up, and compares their databases.
-  LossCheck.Report compare() throws InterruptedException, DrillException, SQLException {
+  public LossCheck.Report compare() throws InterruptedException, DrillException, SQLException {
     if (load.isPresent()) {
       load().pause();
     }
@@ -204,7 +204,7 @@ public final class ClusterDrill implements AutoCloseable {
     }
 
     /// Returns the median; of an even number, the upper of the two middle values.
-    static Duration median(Collection<Duration> durations) {
+    public static Duration median(Collection<Duration> durations) {
       List<Duration> sorted = new ArrayList<>(durations);
       Collections.sort(sorted);
       return sorted.get(sorted.size() / 2);

@@ -4,7 +4,7 @@ package holdfast.demo;
 public final class DrillException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  DrillException(String message) {
+  public DrillException(String message) {
     super(message);
   }
 }

@@ -66,7 +66,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Returns ports of 127.0.0.1 that are free now.
-  static List<Integer> freePorts(int count) throws IOException {
+  public static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> held = new ArrayList<>();
     Set<Integer> ports = new HashSet<>();
     try {
@@ -115,7 +115,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Starts server `id` with another configuration file and additional JVM flags.
-  synchronized void start(ServerId id, Path file, List<String> flags) throws IOException {
+  public synchronized void start(ServerId id, Path file, List<String> flags) throws IOException {
     if (closed) {
       throw new IOException("the cluster is closed");
     }

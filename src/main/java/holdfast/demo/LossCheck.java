@@ -53,7 +53,7 @@ public final class LossCheck {
           + " LEFT JOIN account a ON a.id = m.sender ORDER BY m.id";
 
   /// An acknowledged message. Each sender uses a text only once.
-  record Acknowledged(String sender, String text, long seq) {}
+  public record Acknowledged(String sender, String text, long seq) {}
 
   /// The state of reading back.
   ///
@@ -64,9 +64,10 @@ public final class LossCheck {
   /// Result of a comparison.
   ///
   /// @param messages number of messages on each server
-  /// @param digests digest of all messages by server
+  /// @param digests digest of all messages by server The result of a comparison.
+  ///
   /// @param faults descriptions of the faults; empty if there are none
-  record Report(long messages, Map<ServerId, String> digests, List<String> faults) {}
+  public record Report(long messages, Map<ServerId, String> digests, List<String> faults) {}
 
   private record Message(long low, long high, long seq, String sender, String text) {}
 
@@ -74,15 +75,17 @@ public final class LossCheck {
   private volatile ReadBack readBack = new ReadBack(0, 0);
 
   /// Records an acknowledgement. Each sender calls this in the order of sending.
-  synchronized void add(String sender, String text, long seq) {
+  public synchronized void add(String sender, String text, long seq) {
     entries.add(new Acknowledged(sender, text, seq));
   }
 
-  synchronized List<Acknowledged> entries() {
+  /// Returns the acknowledgements so far.
+  public synchronized List<Acknowledged> entries() {
     return List.copyOf(entries);
   }
 
-  synchronized int count() {
+  /// Returns the number of acknowledgements so far.
+  public synchronized int count() {
     return entries.size();
   }
 
@@ -175,7 +178,7 @@ public final class LossCheck {
   /// Compares the databases repeatedly until there are no faults, for at most `patience`. No writer
   /// may be active. Servers may still be catching up, and a database file shows applied entries
   /// with a delay; lost messages stay lost.
-  static Report compareSettled(
+  public static Report compareSettled(
       SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged, Duration patience)
       throws SQLException, InterruptedException {
     Optional<Report> sound =
@@ -191,7 +194,7 @@ public final class LossCheck {
   }
 
   /// Compares the current state of the databases.
-  static Report compare(SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged)
+  public static Report compare(SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged)
       throws SQLException {
     List<String> faults = new ArrayList<>();
     List<Long> applied = appliedIndexes(files);
@@ -218,7 +221,7 @@ public final class LossCheck {
   /// Opens a server's database for reading. On some file systems a running server keeps the index
   /// of its write-ahead log to itself (`Sqlite`): then a copy is read, which may be torn, as long
   /// as the server writes.
-  static Connection open(Path file) throws SQLException {
+  public static Connection open(Path file) throws SQLException {
     Path log = file.resolveSibling(file.getFileName() + "-wal");
     boolean isShared = Files.exists(file.resolveSibling(file.getFileName() + "-shm"));
     if (isShared || !Files.exists(log)) {

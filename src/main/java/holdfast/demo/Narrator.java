@@ -32,7 +32,7 @@ public final class Narrator {
   }
 
   /// Prints a heading.
-  void chapter(String title) {
+  public void chapter(String title) {
     print("");
     print(paint(BOLD, title));
   }
@@ -46,11 +46,13 @@ public final class Narrator {
     print("  " + paint(DIM, line));
   }
 
-  void good(String line) {
+  /// Prints a line in green.
+  public void good(String line) {
     print("  " + paint(GREEN, line));
   }
 
-  void bad(String line) {
+  /// Prints a line in red.
+  public void bad(String line) {
     print("  " + paint(RED, line));
   }
 
@@ -82,7 +84,7 @@ public final class Narrator {
   }
 
   /// Formats a number like `1,234,567`.
-  static String grouped(long number) {
+  public static String grouped(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 }

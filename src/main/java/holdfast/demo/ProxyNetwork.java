@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /// Proxies between all pairs of servers, one for each direction. Each server has its own
 /// configuration file, and is told the proxies by JVM flags.
-final class ProxyNetwork implements AutoCloseable {
+public final class ProxyNetwork implements AutoCloseable {
   private final LocalCluster cluster;
 
   /// Proxy that the first server uses to connect to the second.
@@ -28,12 +28,16 @@ final class ProxyNetwork implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  static ProxyNetwork create(LocalCluster cluster) throws IOException {
+  /// Puts proxies between the servers of `cluster`, which serve no page.
+  public static ProxyNetwork create(LocalCluster cluster) throws IOException {
     return create(cluster, cluster.members().stream().map(_ -> "off").toList());
   }
 
+  /// Puts proxies between the servers of `cluster`.
+  ///
   /// @param webAddresses the setting `web.address` of each server
-  static ProxyNetwork create(LocalCluster cluster, List<String> webAddresses) throws IOException {
+  public static ProxyNetwork create(LocalCluster cluster, List<String> webAddresses)
+      throws IOException {
     ProxyNetwork cables = new ProxyNetwork(cluster);
     Iterator<String> webAddress = webAddresses.iterator();
     for (Member from : cluster.members()) {
@@ -55,7 +59,7 @@ final class ProxyNetwork implements AutoCloseable {
   }
 
   /// Starts a server that connects to the others through the proxies.
-  void start(ServerId id) throws IOException {
+  public void start(ServerId id) throws IOException {
     refuse(id, false);
     List<String> routes = new ArrayList<>();
     proxies.forEach((ends, proxy) -> {
@@ -68,7 +72,7 @@ final class ProxyNetwork implements AutoCloseable {
 
   /// Kills a server. Its port refuses connections, which tells the others that its process has
   /// ended. Returns the time just before, as System.nanoTime.
-  long kill(ServerId id) throws IOException {
+  public long kill(ServerId id) throws IOException {
     refuse(id, true);
     return cluster.kill(id);
   }
@@ -82,7 +86,7 @@ final class ProxyNetwork implements AutoCloseable {
   }
 
   /// Drops all data between two servers without closing or refusing connections.
-  void disconnect(ServerId one, ServerId other) {
+  public void disconnect(ServerId one, ServerId other) {
     proxies.get(List.of(one, other)).silence(true, true);
     proxies.get(List.of(other, one)).silence(true, true);
   }
@@ -106,7 +110,7 @@ final class ProxyNetwork implements AutoCloseable {
   }
 
   /// Restores all connections.
-  void heal() {
+  public void heal() {
     proxies.values().forEach(FaultProxy::heal);
   }
 

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 
 /// A steady load of several writers. Each has its own account and client, and sends numbered
 /// messages to one account, one at a time.
-final class SteadyLoad implements AutoCloseable {
+public final class SteadyLoad implements AutoCloseable {
   /// Maximum time without an acknowledgement.
   static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
@@ -58,7 +58,7 @@ final class SteadyLoad implements AutoCloseable {
   /// Registers the accounts, spread over the servers. The writers wait for `resume`.
   ///
   /// @param pace minimum time between the starts of two messages of a writer
-  static SteadyLoad start(int writers, Duration pace, LossCheck check, List<Member> servers)
+  public static SteadyLoad start(int writers, Duration pace, LossCheck check, List<Member> servers)
       throws InterruptedException, DrillException {
     signUp(READER, servers.getFirst()).close();
     SteadyLoad load = new SteadyLoad(pace, check);
@@ -88,7 +88,7 @@ final class SteadyLoad implements AutoCloseable {
 
   /// Opens a client that starts on `server`, registers an account and logs in. A second call with
   /// the same name repeats the same registration, and so only logs in.
-  static ChatClient signUp(
+  public static ChatClient signUp(
       String name, String password, Member server, ChatClient.Listener listener)
       throws InterruptedException, DrillException {
     List<HostPort> first = List.of(new HostPort(server.host(), server.clientPort()));
@@ -111,7 +111,8 @@ final class SteadyLoad implements AutoCloseable {
   /// Waits for a reply for at most `RECOVERY_MAX`.
   ///
   /// @param failure begins the message if there is none
-  static <T> T await(Future<T> reply, String failure) throws InterruptedException, DrillException {
+  public static <T> T await(Future<T> reply, String failure)
+      throws InterruptedException, DrillException {
     try {
       return reply.get(RECOVERY_MAX.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
@@ -153,13 +154,14 @@ final class SteadyLoad implements AutoCloseable {
     writes.add(new Write(writer, begun, System.nanoTime()));
   }
 
-  synchronized void resume() {
+  /// Continues sending after `pause`.
+  public synchronized void resume() {
     paused = false;
     notifyAll();
   }
 
   /// Stops sending, and waits until every sent message is acknowledged.
-  void pause() throws InterruptedException, DrillException {
+  public void pause() throws InterruptedException, DrillException {
     synchronized (this) {
       paused = true;
     }
@@ -167,7 +169,7 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /// Waits until every writer has an acknowledgement for a message sent after `instant`.
-  void awaitProgressSince(long instant) throws InterruptedException, DrillException {
+  public void awaitProgressSince(long instant) throws InterruptedException, DrillException {
     for (String writer : writers.keySet()) {
       awaitThat(
           () ->
@@ -199,7 +201,7 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /// Returns each writer's longest time without an acknowledgement since `instant`.
-  List<Duration> longestWaitsSince(long instant) {
+  public List<Duration> longestWaitsSince(long instant) {
     Map<String, Long> last = new HashMap<>();
     Map<String, Long> longest = new HashMap<>();
     for (Write write : writesSince(instant)) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.protocol.RawClient;
+import holdfast.tools.Crowd;
+import holdfast.tools.Flood;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -25,8 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("floods")
 @Isolated
 final class FloodIT {
-  static final String ACCOUNT = "{'username':'ann','password':'12345678'}";
-
   /// Messages that a signed-in user sends during each flood.
   private static final int MESSAGES = 400;
 
@@ -61,8 +61,8 @@ final class FloodIT {
   void aFloodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
     assumeTrue(kind != Flood.Kind.HANDSHAKES || server.encrypts(), "no TLS here");
     try (RawClient ann = server.connect()) {
-      ann.ok("REGISTER", ACCOUNT);
-      ann.ok("LOGIN", ACCOUNT);
+      ann.ok("REGISTER", Flood.ACCOUNT);
+      ann.ok("LOGIN", Flood.ACCOUNT);
       for (int i = 0; i < (kind == Flood.Kind.PAGES ? LONG_MESSAGES : 0); i++) {
         ann.ok("SEND", "{'to':'@ann','text':'%s'}".formatted("😀".repeat(8_000)));
       }
@@ -86,7 +86,7 @@ final class FloodIT {
           "a newcomer gets in",
           () -> {
             try (RawClient newcomer = server.connect()) {
-              newcomer.ok("LOGIN", ACCOUNT);
+              newcomer.ok("LOGIN", Flood.ACCOUNT);
               return true;
             } catch (AssertionError e) {
               return false;
@@ -102,8 +102,8 @@ final class FloodIT {
     assumeTrue(server.encrypts(), "no TLS here");
     String token;
     try (RawClient ann = server.connect()) {
-      ann.ok("REGISTER", ACCOUNT);
-      token = ann.ok("LOGIN", ACCOUNT).path("token").asString();
+      ann.ok("REGISTER", Flood.ACCOUNT);
+      token = ann.ok("LOGIN", Flood.ACCOUNT).path("token").asString();
     }
     Process crowd =
         server.java(

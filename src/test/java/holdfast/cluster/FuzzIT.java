@@ -1,5 +1,6 @@
 package holdfast.cluster;
 
+import holdfast.tools.Fuzzer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Compares a room's messages on all servers with the acknowledged writes: none lost, none
 /// duplicated, none reordered, equal on all servers.
-final class Histories {
+public final class Histories {
   private static final int PAGE = 200;
 
   private Histories() {}
@@ -27,7 +27,7 @@ final class Histories {
   record Said(long seq, String sender, String text, long time) {}
 
   /// Reads the whole room from server `number`, which must have every acknowledged write.
-  static List<Said> read(ServerProcesses servers, int number, String who, String room)
+  public static List<Said> read(ServerProcesses servers, int number, String who, String room)
       throws InterruptedException {
     List<Said> all = new ArrayList<>();
     ServerProcesses.await(
@@ -70,7 +70,7 @@ final class Histories {
 
   /// Fails unless each of these servers has every acknowledged message exactly once, at its
   /// position.
-  static void check(
+  public static void check(
       ServerProcesses servers, List<Integer> among, Collection<Writer> writers, String room)
       throws InterruptedException, IOException {
     String reader = writers.iterator().next().name();

@@ -2,8 +2,8 @@ package holdfast.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.demo.KillTwo;
 import holdfast.demo.Narrator;
+import holdfast.tools.KillTwo;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

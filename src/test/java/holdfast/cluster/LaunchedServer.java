@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /// A server of its own with the JVM flags of the launcher, so with its heap, and other programs
 /// that run beside it.
-final class LaunchedServer implements AutoCloseable {
+public final class LaunchedServer implements AutoCloseable {
   private static final Path LAUNCHER = Path.of("src/main/launcher/holdfast");
   private static final String SECRET = "a secret of this test that nobody can guess";
 
@@ -32,7 +32,7 @@ final class LaunchedServer implements AutoCloseable {
   private final List<Integer> ports = FreePorts.take(3);
   private final Process server;
 
-  LaunchedServer(Path folder) throws IOException, InterruptedException {
+  public LaunchedServer(Path folder) throws IOException, InterruptedException {
     this.folder = folder;
     Path config =
         Files.writeString(
@@ -100,19 +100,19 @@ final class LaunchedServer implements AutoCloseable {
     return folder.resolve("process-" + process + ".log");
   }
 
-  boolean encrypts() {
+  public boolean encrypts() {
     return !address.isLoopbackAddress();
   }
 
-  String host() {
+  public String host() {
     return address.getHostAddress();
   }
 
-  int clientPort() {
+  public int clientPort() {
     return ports.getFirst();
   }
 
-  int peerPort() {
+  public int peerPort() {
     return ports.get(1);
   }
 
@@ -122,24 +122,24 @@ final class LaunchedServer implements AutoCloseable {
   }
 
   /// Knows the server by its secret.
-  static ServerTrust trust() {
+  public static ServerTrust trust() {
     return OperatorClient.trust("holdfast", new ClusterSecret(SECRET));
   }
 
-  RawClient connect() throws IOException {
+  public RawClient connect() throws IOException {
     return RawClient.connect(address, clientPort());
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return server.isAlive();
   }
 
-  String logText() throws IOException {
+  public String logText() throws IOException {
     return Files.readString(log(0));
   }
 
   /// The bytes of all objects in use, after a garbage collection.
-  long heapBytes() throws IOException {
+  public long heapBytes() throws IOException {
     Process histogram =
         new ProcessBuilder(javaHome("jcmd"), Long.toString(server.pid()), "GC.class_histogram")
             .redirectErrorStream(true)

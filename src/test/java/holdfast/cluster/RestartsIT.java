@@ -1,7 +1,7 @@
 package holdfast.cluster;
 
-import holdfast.cluster.Ordeal.What;
 import holdfast.cluster.TortureCluster.End;
+import holdfast.cluster.TortureStep.Kind;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 /// `Torture`.
 @Tag("slow")
 final class RestartsIT {
-  private static final List<Ordeal> ORDEALS =
+  private static final List<TortureStep> STEPS =
       List.of(
-          new Ordeal(What.AWAY_FOR_LONG, 3, 0, true, Interruption.NONE),
+          new TortureStep(Kind.AWAY_FOR_LONG, 3, 0, true, Interruption.NONE),
           // Its log is compacted by then.
-          new Ordeal(What.JOIN, 1, 0, true, Interruption.NONE),
-          new Ordeal(What.RESTORE_WITH_A_STRAGGLER, 1, 0, false, Interruption.NONE));
+          new TortureStep(Kind.JOIN, 1, 0, true, Interruption.NONE),
+          new TortureStep(Kind.RESTORE_WITH_A_STRAGGLER, 1, 0, false, Interruption.NONE));
 
   @Test
   void allServersRestartAfterASnapshotAJoinAndARestore() throws Exception {
     try (TortureCluster cluster = TortureCluster.start(new SplittableRandom(1), false)) {
-      for (Ordeal ordeal : ORDEALS) {
+      for (TortureStep step : STEPS) {
         cluster.beginWriting();
-        ordeal.happen(cluster);
-        cluster.endAndStartAll(ordeal.inOrder() ? End.ALL_IN_ORDER : End.ALL_KILLED);
+        step.happen(cluster);
+        cluster.endAndStartAll(step.inOrder() ? End.ALL_IN_ORDER : End.ALL_KILLED);
         cluster.checkRound(false);
       }
       cluster.checkAll();

@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 /// A member of a room that reads its events at one server after the other, over TCP and over
 /// WebSockets. It resumes with the cursor of the last event, so each message must come once and in
 /// order.
-final class RoomFollower implements AutoCloseable {
+public final class RoomFollower implements AutoCloseable {
   private static final String NAME = "follower";
 
   /// After so many events it continues at the next server.
@@ -49,7 +49,7 @@ final class RoomFollower implements AutoCloseable {
   }
 
   /// Joins the room, which must exist, and follows it from then on.
-  static RoomFollower start(String room, List<Integer> ports) throws IOException {
+  public static RoomFollower start(String room, List<Integer> ports) throws IOException {
     try (RawClient client = RawClient.connect(ports.getFirst())) {
       client.patience(HASHING_MS);
       String credentials = "{'username':'%s','password':'%s'}".formatted(NAME, Writer.PASSWORD);
@@ -64,11 +64,11 @@ final class RoomFollower implements AutoCloseable {
   }
 
   /// Uses the WebSocket of a server from now on, too.
-  void addWeb(int port, String address) {
+  public void addWeb(int port, String address) {
     webs.put(port, address);
   }
 
-  void removeWeb(int port) {
+  public void removeWeb(int port) {
     webs.remove(port);
   }
 
@@ -126,7 +126,7 @@ final class RoomFollower implements AutoCloseable {
   }
 
   /// Waits until the message `seq` has arrived, with all before it.
-  void awaitMessage(long seq) throws InterruptedException {
+  public void awaitMessage(long seq) throws InterruptedException {
     ServerProcesses.await(
         "the follower at message " + seq + ", after " + lastSeq,
         () -> lastSeq >= seq || failure.isPresent());
@@ -136,7 +136,7 @@ final class RoomFollower implements AutoCloseable {
   }
 
   /// How often it has connected by WebSocket.
-  int webConnections() {
+  public int webConnections() {
     return webConnections.get();
   }
 

@@ -27,13 +27,13 @@ import tools.jackson.databind.JsonNode;
 /// Runs servers as separate processes, from the jar, in a temporary folder and on free ports of
 /// 127.0.0.1. Each has its own `servers.properties`, for settings of its own. After a failed test
 /// the folder is kept and its name printed.
-final class ServerProcesses implements AutoCloseable {
+public final class ServerProcesses implements AutoCloseable {
   /// Timeout for every wait. No test asserts a duration.
   static final long PATIENCE_SECONDS = 120;
 
   /// For tests that do not measure failover: long timeouts, so that a busy machine causes no
   /// elections.
-  static final String CALM = "election.timeout=1500ms-3000ms";
+  public static final String CALM = "election.timeout=1500ms-3000ms";
 
   /// Returned in place of an exit status: the process still runs.
   static final int STAYS = -1;
@@ -79,8 +79,10 @@ final class ServerProcesses implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::killAll));
   }
 
+  /// Prepares a folder with a configuration for `count` servers, without starting them.
+  ///
   /// @param lines additional lines of servers.properties
-  static ServerProcesses create(int count, String... lines) throws IOException {
+  public static ServerProcesses create(int count, String... lines) throws IOException {
     return createForMore(count, count, lines);
   }
 
@@ -96,7 +98,7 @@ final class ServerProcesses implements AutoCloseable {
   }
 
   /// Like `create`, with a proxy for each direction between every two servers.
-  static ServerProcesses createWithProxies(int count, String... lines) throws IOException {
+  public static ServerProcesses createWithProxies(int count, String... lines) throws IOException {
     return createWithProxiesForMore(count, count, lines);
   }
 
@@ -120,7 +122,7 @@ final class ServerProcesses implements AutoCloseable {
   }
 
   /// Writes the configuration file of server `number`.
-  void configure(int number, String... own) throws IOException {
+  public void configure(int number, String... own) throws IOException {
     StringBuilder text = new StringBuilder();
     for (int other = 1; other <= first; other++) {
       text.append(
@@ -161,7 +163,7 @@ final class ServerProcesses implements AutoCloseable {
     }
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     return lines;
   }
 
@@ -178,7 +180,7 @@ final class ServerProcesses implements AutoCloseable {
     return folder.resolve("temporary");
   }
 
-  Path directory(int number) {
+  public Path directory(int number) {
     return folder.resolve("data").resolve("server-" + number);
   }
 
@@ -186,19 +188,19 @@ final class ServerProcesses implements AutoCloseable {
     return folder.resolve("server-" + number + ".log");
   }
 
-  int clientPort(int number) {
+  public int clientPort(int number) {
     return clientPorts.get(number - 1);
   }
 
-  List<Integer> clientPorts() {
+  public List<Integer> clientPorts() {
     return clientPorts;
   }
 
-  int peerPort(int number) {
+  public int peerPort(int number) {
     return peerPorts.get(number - 1);
   }
 
-  FaultProxy proxy(int from, int to) {
+  public FaultProxy proxy(int from, int to) {
     return proxies.get(List.of(from, to));
   }
 
@@ -212,7 +214,7 @@ final class ServerProcesses implements AutoCloseable {
   }
 
   /// Narrows the lines between `one` and all others, for connections made from now on.
-  void narrow(int one, long bytesPerSecond) {
+  public void narrow(int one, long bytesPerSecond) {
     FaultProxy.Line in = new FaultProxy.Line(bytesPerSecond, 0, 0);
     FaultProxy.Line out = new FaultProxy.Line(bytesPerSecond, 0, 0);
     proxies.forEach((pair, proxy) -> {
@@ -231,11 +233,11 @@ final class ServerProcesses implements AutoCloseable {
   // ---- processes
 
   /// Starts servers from another version's jar from now on.
-  void use(Path otherJar) {
+  public void use(Path otherJar) {
     jar = otherJar;
   }
 
-  void start(int number) throws IOException {
+  public void start(int number) throws IOException {
     run(number, List.of(), "server", Integer.toString(number));
   }
 
@@ -255,11 +257,11 @@ final class ServerProcesses implements AutoCloseable {
 
   /// Starts server `number` at an address that the cluster does not know, through the member
   /// `seed`.
-  void join(int number, int seed) throws IOException {
+  public void join(int number, int seed) throws IOException {
     join(number, seed, clientPort(number), peerPort(number));
   }
 
-  void join(int number, int seed, int clientPort, int peerPort) throws IOException {
+  public void join(int number, int seed, int clientPort, int peerPort) throws IOException {
     run(
         number,
         List.of(),
@@ -313,20 +315,20 @@ final class ServerProcesses implements AutoCloseable {
     return shim.isPresent() ? shim.get().environment(0) : Map.of();
   }
 
-  void startAll() throws IOException {
+  public void startAll() throws IOException {
     for (int number = 1; number <= first; number++) {
       start(number);
     }
   }
 
   /// Kills a server with SIGKILL and waits for its end.
-  void kill(int number) throws InterruptedException {
+  public void kill(int number) throws InterruptedException {
     processes.get(number).destroyForcibly();
     awaitExit(number);
   }
 
   /// Sends a signal: STOP, CONT or TERM.
-  void signal(int number, String name) throws IOException, InterruptedException {
+  public void signal(int number, String name) throws IOException, InterruptedException {
     long pid = processes.get(number).pid();
     int status =
         new ProcessBuilder("kill", "-" + name, Long.toString(pid)).inheritIO().start().waitFor();
@@ -347,12 +349,12 @@ final class ServerProcesses implements AutoCloseable {
     processes.values().forEach(Process::destroyForcibly);
   }
 
-  boolean isAlive(int number) {
+  public boolean isAlive(int number) {
     return processes.get(number).isAlive();
   }
 
   /// Waits for a server's end and returns its exit status.
-  int awaitExit(int number) throws InterruptedException {
+  public int awaitExit(int number) throws InterruptedException {
     Process process = processes.get(number);
     if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
       throw new AssertionError("server " + number + " does not end; see " + log(number));
@@ -369,12 +371,12 @@ final class ServerProcesses implements AutoCloseable {
 
   // ---- requests to servers
 
-  interface Condition {
+  public interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
   /// Waits until `condition` holds. An IOException counts as "not yet": a server is not reachable.
-  static void await(String what, Condition condition) throws InterruptedException {
+  public static void await(String what, Condition condition) throws InterruptedException {
     await(what, PATIENCE_SECONDS, condition);
   }
 
@@ -395,7 +397,7 @@ final class ServerProcesses implements AutoCloseable {
   }
 
   /// The payload of HELLO; empty if the server does not answer.
-  Optional<JsonNode> hello(int number) {
+  public Optional<JsonNode> hello(int number) {
     try (RawClient client = RawClient.connect(clientPort(number))) {
       client.patience(ANSWER_MS);
       return Optional.of(client.ok("HELLO", "{}"));
@@ -404,7 +406,7 @@ final class ServerProcesses implements AutoCloseable {
     }
   }
 
-  JsonNode status(int number) throws IOException {
+  public JsonNode status(int number) throws IOException {
     try (RawClient client = RawClient.connect(clientPort(number))) {
       client.patience(ANSWER_MS);
       return client.ok("STATUS", "{}");
@@ -413,7 +415,7 @@ final class ServerProcesses implements AutoCloseable {
 
   /// Waits until all of `among` name the same primary, which is one of them, and have applied a
   /// command: a primary that ends before its first one is on other disks has founded no cluster.
-  int awaitPrimary(List<Integer> among) throws InterruptedException {
+  public int awaitPrimary(List<Integer> among) throws InterruptedException {
     int[] found = {0};
     await(
         "a primary among " + among + " in " + folder,
@@ -437,7 +439,7 @@ final class ServerProcesses implements AutoCloseable {
     return found[0];
   }
 
-  int awaitPrimary() throws InterruptedException {
+  public int awaitPrimary() throws InterruptedException {
     return awaitPrimary(Stream.iterate(1, n -> n + 1).limit(first).toList());
   }
 
@@ -468,24 +470,24 @@ final class ServerProcesses implements AutoCloseable {
         });
   }
 
-  List<Integer> all() {
+  public List<Integer> all() {
     return Stream.iterate(1, n -> n + 1).limit(count).toList();
   }
 
-  List<Integer> allBut(Integer... left) {
+  public List<Integer> allBut(Integer... left) {
     return all().stream().filter(n -> !Arrays.asList(left).contains(n)).toList();
   }
 
-  long term(int number) {
+  public long term(int number) {
     return hello(number).map(h -> h.path("term").asLong()).orElse(0L);
   }
 
-  String logText(int number) throws IOException {
+  public String logText(int number) throws IOException {
     return Files.readString(log(number));
   }
 
   /// Marks the test as passed, so that the folder is deleted.
-  void passed() {
+  public void passed() {
     passed = true;
   }
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.demo.LastSurvivor;
 import holdfast.demo.Narrator;
-import holdfast.demo.SplitBrain;
 import holdfast.protocol.RawClient;
+import holdfast.tools.LastSurvivor;
+import holdfast.tools.SplitBrain;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

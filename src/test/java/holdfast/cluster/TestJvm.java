@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The command line that runs the jar in these tests: JVM options for a short life, and the
 /// start-up cache of the build, which halves the processor time of a start.
-final class TestJvm {
+public final class TestJvm {
   /// The cache fits only a JVM with the launcher's layout of objects and native access.
   private static final List<String> OPTIONS =
       List.of(
@@ -18,7 +18,7 @@ final class TestJvm {
           "--enable-native-access=ALL-UNNAMED");
 
   /// The present version.
-  static final Path JAR = Path.of(System.getProperty("holdfast.jar"));
+  public static final Path JAR = Path.of(System.getProperty("holdfast.jar"));
 
   /// The options that use the start-up cache. A JVM goes on without one that does not fit.
   static final List<String> CACHE =
@@ -27,7 +27,7 @@ final class TestJvm {
   private TestJvm() {}
 
   /// Returns the command up to the program's own arguments.
-  static List<String> command(String... options) {
+  public static List<String> command(String... options) {
     return commandOf(JAR, options);
   }
 

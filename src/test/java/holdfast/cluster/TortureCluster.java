@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
 /// The cluster of `Torture`: its members, its writers, and the messages it must have.
-final class TortureCluster implements AutoCloseable {
+public final class TortureCluster implements AutoCloseable {
   /// Servers named in the configuration files; the others join.
   static final int FIRST = 3;
 
@@ -35,7 +35,7 @@ final class TortureCluster implements AutoCloseable {
   private static final int FLOOD_TEXT = 8_000;
 
   /// How all servers are stopped after each step.
-  enum End {
+  public enum End {
     EACH_IN_ORDER,
     EACH_KILLED,
     ALL_IN_ORDER,
@@ -44,7 +44,7 @@ final class TortureCluster implements AutoCloseable {
 
   private record Load(String room, List<Writer> writers) {}
 
-  final ServerProcesses servers;
+  public final ServerProcesses servers;
   final SplittableRandom random;
   final boolean survives;
   final Optional<FaultShim> faults;
@@ -67,8 +67,10 @@ final class TortureCluster implements AutoCloseable {
     this.faults = faults;
   }
 
+  /// Starts a cluster whose faults will be drawn from `random`.
+  ///
   /// @param survives whether `survivor.takeover` is on
-  static TortureCluster start(SplittableRandom random, boolean survives)
+  public static TortureCluster start(SplittableRandom random, boolean survives)
       throws IOException, InterruptedException {
     ServerProcesses servers =
         ServerProcesses.createWithProxiesForMore(
@@ -92,7 +94,7 @@ final class TortureCluster implements AutoCloseable {
     return List.copyOf(members);
   }
 
-  int draw(List<Integer> among) {
+  public int draw(List<Integer> among) {
     return among.get(random.nextInt(among.size()));
   }
 
@@ -107,7 +109,7 @@ final class TortureCluster implements AutoCloseable {
   }
 
   /// Joins server `number`. Repeats it, since a busy machine may need several attempts.
-  void join(int number, int seed) throws IOException, InterruptedException {
+  public void join(int number, int seed) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < JOIN_ATTEMPTS_MAX; attempt++) {
       servers.join(number, seed);
       ServerProcesses.await(
@@ -173,14 +175,14 @@ final class TortureCluster implements AutoCloseable {
     }
   }
 
-  void start(int number) throws IOException {
+  public void start(int number) throws IOException {
     servers.start(number);
     down.remove(number);
   }
 
   // ---- writers
 
-  void beginWriting() throws InterruptedException {
+  public void beginWriting() throws InterruptedException {
     int load = loads.size() + 1;
     String room = "#room" + load;
     List<Writer> writers = new ArrayList<>();
@@ -194,7 +196,7 @@ final class TortureCluster implements AutoCloseable {
     }
   }
 
-  void awaitMore(int messages) throws InterruptedException {
+  public void awaitMore(int messages) throws InterruptedException {
     for (Writer writer : loads.getLast().writers()) {
       writer.awaitMore(messages);
       checkAlive();
@@ -307,12 +309,12 @@ final class TortureCluster implements AutoCloseable {
     return !rescuing && voters.equals(members) && (!level || applied.size() == 1);
   }
 
-  End drawEnd() {
+  public End drawEnd() {
     return End.values()[random.nextInt(End.values().length)];
   }
 
   /// Stops and restarts every server.
-  void endAndStartAll(End end) throws IOException, InterruptedException {
+  public void endAndStartAll(End end) throws IOException, InterruptedException {
     List<Integer> all = members();
     boolean inOrder = end == End.EACH_IN_ORDER || end == End.ALL_IN_ORDER;
     if (end == End.ALL_IN_ORDER || end == End.ALL_KILLED) {
@@ -332,7 +334,7 @@ final class TortureCluster implements AutoCloseable {
 
   /// Checks that every server has all messages of this round, and with `deeply` that its tables are
   /// sound.
-  void checkRound(boolean deeply) throws IOException, InterruptedException {
+  public void checkRound(boolean deeply) throws IOException, InterruptedException {
     endWriting();
     awaitLevel();
     check(loads.getLast());
@@ -345,7 +347,7 @@ final class TortureCluster implements AutoCloseable {
   }
 
   /// Checks all rounds.
-  void checkAll() throws IOException, InterruptedException {
+  public void checkAll() throws IOException, InterruptedException {
     for (Load load : loads) {
       check(load);
     }
@@ -359,7 +361,7 @@ final class TortureCluster implements AutoCloseable {
     }
   }
 
-  void passed() {
+  public void passed() {
     servers.passed();
   }
 

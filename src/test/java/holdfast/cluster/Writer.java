@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 /// An account that writes numbered messages to a room, one at a time. Each is repeated with its
 /// request_id, on any server that answers, until it is acknowledged. Remembers the
 /// acknowledgements.
-final class Writer implements AutoCloseable {
-  static final String PASSWORD = "correct horse";
+public final class Writer implements AutoCloseable {
+  public static final String PASSWORD = "correct horse";
 
   /// A server that is silent for this long is left for the next: the time that the client library
   /// waits before (400 ms) and after (300 ms) its PING.
@@ -72,14 +72,14 @@ final class Writer implements AutoCloseable {
   }
 
   /// Starts at the server with index `first` of `ports`, and creates the room if necessary.
-  static Writer start(String name, String room, List<Integer> ports, int first) {
+  public static Writer start(String name, String room, List<Integer> ports, int first) {
     return start(name, room, ports, first, PATIENCE_MS, "");
   }
 
   /// Like above, on lines where answers take longer.
   ///
   /// @param padding begins each text; without spaces
-  static Writer start(
+  public static Writer start(
       String name, String room, List<Integer> ports, int first, int patienceMs, String padding) {
     Writer writer = new Writer(name, room, ports, first, patienceMs, padding);
     writer.thread.start();
@@ -184,7 +184,7 @@ final class Writer implements AutoCloseable {
     return name;
   }
 
-  List<Acknowledged> acknowledged() {
+  public List<Acknowledged> acknowledged() {
     synchronized (acknowledged) {
       return List.copyOf(acknowledged);
     }
@@ -199,7 +199,7 @@ final class Writer implements AutoCloseable {
     return failure;
   }
 
-  void awaitReady() throws InterruptedException {
+  public void awaitReady() throws InterruptedException {
     if (!ready.await(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS) || failure.isPresent()) {
       throw new AssertionError(name + " never wrote a message: " + failure.orElse("no OK"));
     }
@@ -211,12 +211,12 @@ final class Writer implements AutoCloseable {
   }
 
   /// Waits until `more` further messages are acknowledged.
-  void awaitMore(int more) throws InterruptedException {
+  public void awaitMore(int more) throws InterruptedException {
     awaitMore(List.of(this), more);
   }
 
   /// Waits until each of `writers` has `more` further messages acknowledged.
-  static void awaitMore(List<Writer> writers, int more) throws InterruptedException {
+  public static void awaitMore(List<Writer> writers, int more) throws InterruptedException {
     int[] before = writers.stream().mapToInt(writer -> writer.acknowledged().size()).toArray();
     for (int i = 0; i < before.length; i++) {
       Writer writer = writers.get(i);
@@ -234,7 +234,7 @@ final class Writer implements AutoCloseable {
   }
 
   /// Stops after the current message.
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     stopping = true;
     if (!thread.join(Duration.ofSeconds(ServerProcesses.PATIENCE_SECONDS))) {
       throw new AssertionError(name + " got no acknowledgement for its last message");
@@ -245,7 +245,7 @@ final class Writer implements AutoCloseable {
   }
 
   /// The longest time between two acknowledgements, ms.
-  long longestGapMs() {
+  public long longestGapMs() {
     List<Acknowledged> all = acknowledged();
     long longest = 0;
     for (int i = 1; i < all.size(); i++) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Several writers (`writer0`, …) in one room.
-final class Writers implements AutoCloseable {
+public final class Writers implements AutoCloseable {
   private final String room;
   private final List<Writer> all = new ArrayList<>();
 
@@ -14,12 +14,13 @@ final class Writers implements AutoCloseable {
   }
 
   /// Starts writers, distributed over `ports`, and waits until each has an acknowledged message.
-  static Writers start(int count, String room, List<Integer> ports) throws InterruptedException {
+  public static Writers start(int count, String room, List<Integer> ports)
+      throws InterruptedException {
     return start(count, room, ports, ports);
   }
 
   /// Like above, but the writers start at the ports in `first`, a part of `ports`.
-  static Writers start(int count, String room, List<Integer> ports, List<Integer> first)
+  public static Writers start(int count, String room, List<Integer> ports, List<Integer> first)
       throws InterruptedException {
     Writers writers = new Writers(room);
     try {
@@ -39,19 +40,19 @@ final class Writers implements AutoCloseable {
   }
 
   /// Waits until each has `more` further messages acknowledged.
-  void awaitMore(int more) throws InterruptedException {
+  public void awaitMore(int more) throws InterruptedException {
     Writer.awaitMore(all, more);
   }
 
   /// Stops each writer after its current message.
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     for (Writer writer : all) {
       writer.stop();
     }
   }
 
   /// How many messages were acknowledged.
-  int acknowledged() {
+  public int acknowledged() {
     return all.stream().mapToInt(writer -> writer.acknowledged().size()).sum();
   }
 
@@ -61,7 +62,7 @@ final class Writers implements AutoCloseable {
   }
 
   /// The highest seq acknowledged to any writer.
-  long lastSeq() {
+  public long lastSeq() {
     return all.stream()
         .flatMap(writer -> writer.acknowledged().stream())
         .mapToLong(Writer.Acknowledged::seq)
@@ -70,12 +71,12 @@ final class Writers implements AutoCloseable {
   }
 
   /// The longest time between two acknowledgements of a writer, ms.
-  long longestGapMs() {
+  public long longestGapMs() {
     return all.stream().mapToLong(Writer::longestGapMs).max().orElseThrow();
   }
 
   /// Fails unless each of these servers has every acknowledged message exactly once, in order.
-  void check(ServerProcesses servers, List<Integer> among)
+  public void check(ServerProcesses servers, List<Integer> among)
       throws InterruptedException, IOException {
     Histories.check(servers, among, all, room);
   }

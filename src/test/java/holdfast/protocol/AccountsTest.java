@@ -83,7 +83,7 @@ final class AccountsTest {
         if (i % LOOK_UPS_OF_ONE == 0) {
           clients.add(servers.client(number));
         }
-        code = Asking.code(clients.getLast().ask("EXISTS", payload));
+        code = AsyncRequest.code(clients.getLast().ask("EXISTS", payload));
       }
       assertEquals("RATE_LIMITED", code);
       try (RawClient elsewhere = servers.client(number % 3 + 1)) {

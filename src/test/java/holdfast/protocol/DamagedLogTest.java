@@ -52,17 +52,18 @@ final class DamagedLogTest {
 
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    Asking.Ask ask =
-        Asking.Ask.of(alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
+    AsyncRequest.Ask ask =
+        AsyncRequest.Ask.of(alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
     assertEquals(
         List.of("OK"),
-        List.copyOf(Asking.codes(Asking.lastReplies(servers, through, List.of(ask))).values()));
+        List.copyOf(
+            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(ask))).values()));
   }
 
   private String lastMessage(int number) throws IOException {
     String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    Asking.Ask ask = Asking.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
-    return Asking.lastReplies(servers, number, List.of(ask))
+    AsyncRequest.Ask ask = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    return AsyncRequest.lastReplies(servers, number, List.of(ask))
         .get(ask.name())
         .at("/payload/messages/0/text")
         .asString();

@@ -31,17 +31,17 @@ final class EachProtocolTest {
     WEB,
     WORDS;
 
-    Speaker connect() throws IOException {
+    AnyProtocolClient connect() throws IOException {
       return switch (this) {
-        case JSON -> new Speaker.OfJson(servers.port(1));
-        case WEB -> new Speaker.OfJson(servers.server(1).web().orElseThrow());
-        case WORDS -> new Speaker.OfWords(wordsPort);
+        case JSON -> new AnyProtocolClient.OfJson(servers.port(1));
+        case WEB -> new AnyProtocolClient.OfJson(servers.server(1).web().orElseThrow());
+        case WORDS -> new AnyProtocolClient.OfWords(wordsPort);
       };
     }
 
     /// A client that is logged in under a new name.
-    Speaker as(String name) throws IOException {
-      Speaker speaker = connect();
+    AnyProtocolClient as(String name) throws IOException {
+      AnyProtocolClient speaker = connect();
       assertEquals("ok", speaker.ask("register " + name + " " + TestServers.PASSWORD));
       assertEquals("ok", speaker.ask("login " + name + " " + TestServers.PASSWORD));
       return speaker;
@@ -72,7 +72,7 @@ final class EachProtocolTest {
   void requestsThatComeTogetherAreAnsweredInOrder(Protocol protocol) throws IOException {
     String name = TestServers.freshName("ann");
     String room = "#" + name;
-    try (Speaker ann = protocol.connect()) {
+    try (AnyProtocolClient ann = protocol.connect()) {
       ann.send("say " + room + " too early");
       ann.send("register " + name + " " + TestServers.PASSWORD);
       ann.send("login " + name + " wrong password");
@@ -105,8 +105,8 @@ final class EachProtocolTest {
   void messagesReachClientsOfTheOtherProtocol(Protocol protocol) throws IOException {
     String ann = TestServers.freshName("ann");
     String bob = TestServers.freshName("bob");
-    try (Speaker here = protocol.as(ann);
-        Speaker there = protocol.other().as(bob)) {
+    try (AnyProtocolClient here = protocol.as(ann);
+        AnyProtocolClient there = protocol.other().as(bob)) {
       assertEquals("ok", here.ask("say @" + bob + " hello"));
       assertEquals("@" + ann + " " + ann + ": hello", there.message());
       assertEquals("ok", there.ask("say @" + ann + " good day"));
@@ -120,7 +120,7 @@ final class EachProtocolTest {
   @EnumSource
   void openRequestsAreAnsweredBeforeTheConnectionCloses(Protocol protocol) throws IOException {
     String name = TestServers.freshName("ann");
-    try (Speaker ann = protocol.as(name)) {
+    try (AnyProtocolClient ann = protocol.as(name)) {
       for (int i = 0; i < PIPELINED; i++) {
         ann.send("say @" + name + " " + i);
       }
@@ -136,8 +136,8 @@ final class EachProtocolTest {
   @EnumSource
   void aClientThatReadsNothingIsDisconnectedWithAReason(Protocol protocol) throws IOException {
     String slow = TestServers.freshName("slow");
-    try (Speaker reader = protocol.as(slow);
-        Speaker writer = protocol.other().as(TestServers.freshName("ann"))) {
+    try (AnyProtocolClient reader = protocol.as(slow);
+        AnyProtocolClient writer = protocol.other().as(TestServers.freshName("ann"))) {
       String words = "say @" + slow + " " + "\u20ac".repeat(8_000);
       for (int i = 0; i < SLOW_BATCHES; i++) {
         for (int j = 0; j < BATCH; j++) {
@@ -156,9 +156,10 @@ final class EachProtocolTest {
   void aStoppingServerTellsClientsOfEveryProtocol(@TempDir Path itsFolder) throws Exception {
     try (TestServers stopping = TestServers.start(itsFolder, 1, "web.address=127.0.0.1:0")) {
       int port = FurtherPort.open(stopping.server(1), WordsProtocol::new, WordsProtocol::answer);
-      try (Speaker json = new Speaker.OfJson(stopping.port(1));
-          Speaker web = new Speaker.OfJson(stopping.server(1).web().orElseThrow());
-          Speaker words = new Speaker.OfWords(port)) {
+      try (AnyProtocolClient json = new AnyProtocolClient.OfJson(stopping.port(1));
+          AnyProtocolClient web =
+              new AnyProtocolClient.OfJson(stopping.server(1).web().orElseThrow());
+          AnyProtocolClient words = new AnyProtocolClient.OfWords(port)) {
         // Both are served before the server stops.
         assertEquals("NOT_LOGGED_IN", json.ask("say @ann hello"));
         assertEquals("NOT_LOGGED_IN", web.ask("say @ann hello"));
@@ -176,8 +177,8 @@ final class EachProtocolTest {
   void joiningIsAnsweredWithTheMembers() throws IOException {
     String ann = TestServers.freshName("ann");
     String bob = TestServers.freshName("bob");
-    try (Speaker first = Protocol.JSON.as(ann);
-        Speaker.OfWords second = (Speaker.OfWords) Protocol.WORDS.as(bob)) {
+    try (AnyProtocolClient first = Protocol.JSON.as(ann);
+        AnyProtocolClient.OfWords second = (AnyProtocolClient.OfWords) Protocol.WORDS.as(bob)) {
       assertEquals("ok", first.ask("create #" + ann));
       second.send("join #" + ann);
       second.send("say #" + ann + " hello");
@@ -191,22 +192,22 @@ final class EachProtocolTest {
   @Test
   void anEventIsEncodedOnceForAllClientsOfAFormat() throws IOException {
     String room = "#" + TestServers.freshName("town");
-    List<Speaker> members = new ArrayList<>();
-    try (Speaker writer = Protocol.JSON.as(TestServers.freshName("ann"))) {
+    List<AnyProtocolClient> members = new ArrayList<>();
+    try (AnyProtocolClient writer = Protocol.JSON.as(TestServers.freshName("ann"))) {
       assertEquals("ok", writer.ask("create " + room));
       for (int i = 0; i < 5; i++) {
-        Speaker member = Protocol.WORDS.as(TestServers.freshName("bob"));
+        AnyProtocolClient member = Protocol.WORDS.as(TestServers.freshName("bob"));
         members.add(member);
         assertEquals("ok", member.ask("join " + room));
       }
       int before = WordsProtocol.Format.encoded.get();
       assertEquals("ok", writer.ask("say " + room + " hello"));
-      for (Speaker member : members) {
+      for (AnyProtocolClient member : members) {
         assertTrue(member.message().endsWith(": hello"));
       }
       assertEquals(1, WordsProtocol.Format.encoded.get() - before);
     } finally {
-      for (Speaker member : members) {
+      for (AnyProtocolClient member : members) {
         member.close();
       }
     }

@@ -3,7 +3,7 @@ package holdfast.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.protocol.Asking.Ask;
+import holdfast.protocol.AsyncRequest.Ask;
 import holdfast.protocol.TestServers.Door;
 import holdfast.protocol.TestServers.Person;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class ErrorsWithoutPrimaryTest {
   @TempDir private static Path folder;
   private static TestServers servers;
   private static Person alice;
-  private static DeathWorld world;
+  private static RequestFixture world;
   private static String cursor;
   private static String index;
 
@@ -62,7 +62,7 @@ final class ErrorsWithoutPrimaryTest {
   static void loseTheMajority() throws Exception {
     servers = TestServers.start(folder, 4, "request.timeout=1s", "election.timeout=2s-5s");
     alice = servers.person("alice");
-    world = DeathWorld.make(servers);
+    world = RequestFixture.make(servers);
     int primary = servers.primary();
     left.put(Door.PRIMARY, primary);
     left.put(Door.BACKUP, primary % 4 + 1);
@@ -229,7 +229,8 @@ final class ErrorsWithoutPrimaryTest {
     Map<String, String> expected = new LinkedHashMap<>();
     world.writes().forEach(ask -> expected.put(ask.name(), "NO_PRIMARY"));
     assertEquals(
-        expected, Asking.codes(Asking.firstReplies(servers, left.get(door), world.writes())));
+        expected,
+        AsyncRequest.codes(AsyncRequest.firstReplies(servers, left.get(door), world.writes())));
   }
 
   @Test
@@ -328,6 +329,7 @@ final class ErrorsWithoutPrimaryTest {
     answers.forEach((ask, code) -> expected.put(ask.name(), code));
     assertEquals(
         expected,
-        Asking.codes(Asking.firstReplies(servers, left.get(door), List.copyOf(answers.keySet()))));
+        AsyncRequest.codes(
+            AsyncRequest.firstReplies(servers, left.get(door), List.copyOf(answers.keySet()))));
   }
 }

@@ -228,7 +228,7 @@ final class EveryErrorTest {
       case "hasty" -> servers.server(spare).close();
       default -> {}
     }
-    assertEquals(row.code(), Asking.code(reply(row, door)), row::toString);
+    assertEquals(row.code(), AsyncRequest.code(reply(row, door)), row::toString);
   }
 
   private static JsonNode reply(Row row, Door door) throws IOException {

@@ -2,7 +2,7 @@ package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.protocol.Asking.Ask;
+import holdfast.protocol.AsyncRequest.Ask;
 import holdfast.protocol.TestServers.Person;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,9 +69,9 @@ final class EveryRequestAcrossADeathTest {
   private static int[] left;
 
   /// The accounts whose writes were sent before the primary died, and while it did.
-  private static DeathWorld before;
+  private static RequestFixture before;
 
-  private static DeathWorld during;
+  private static RequestFixture during;
   private static Person stranger;
   private static String cursorBefore;
   private static String cursorDuring;
@@ -91,12 +91,12 @@ final class EveryRequestAcrossADeathTest {
     servers = TestServers.start(folder, 3, "election.timeout=600ms-1200ms");
     int primary = servers.primary();
     left = new int[] {primary % 3 + 1, (primary + 1) % 3 + 1};
-    before = DeathWorld.make(servers);
-    during = DeathWorld.make(servers);
+    before = RequestFixture.make(servers);
+    during = RequestFixture.make(servers);
     stranger = servers.person("stranger");
     cursorBefore = cursor(before.owner());
     cursorDuring = cursor(during.owner());
-    madeBefore = Asking.lastReplies(servers, primary, before.writes());
+    madeBefore = AsyncRequest.lastReplies(servers, primary, before.writes());
     try (RawClient client = servers.as(stranger, primary);
         RawClient owner = servers.as(before.owner(), primary)) {
       client.ok("JOIN_ROOM", "{'room':'%s'}".formatted(before.toMake()));
@@ -104,25 +104,25 @@ final class EveryRequestAcrossADeathTest {
     }
     // This server has applied everything that exists.
     servers.as(stranger, left[0]).close();
-    List<Asking> writes = Asking.prepare(servers, left[0], during.writes());
-    List<Asking> same = Asking.prepare(servers, left[1], during.writesForTwo());
-    List<Asking> refusals = Asking.prepare(servers, left[0], refusals());
-    List<Asking> reads = Asking.prepare(servers, left[0], reads());
+    List<AsyncRequest> writes = AsyncRequest.prepare(servers, left[0], during.writes());
+    List<AsyncRequest> same = AsyncRequest.prepare(servers, left[1], during.writesForTwo());
+    List<AsyncRequest> refusals = AsyncRequest.prepare(servers, left[0], refusals());
+    List<AsyncRequest> reads = AsyncRequest.prepare(servers, left[0], reads());
     try {
       servers.server(primary).close();
-      Asking.askAll(writes);
-      Asking.askAll(same);
-      Asking.askAll(refusals);
-      Asking.askAll(reads);
-      madeDuring = Asking.lastReplies(writes);
-      madeElsewhere = Asking.lastReplies(same);
-      refusedDuring = Asking.lastReplies(refusals);
-      readDuring = Asking.lastReplies(reads);
+      AsyncRequest.askAll(writes);
+      AsyncRequest.askAll(same);
+      AsyncRequest.askAll(refusals);
+      AsyncRequest.askAll(reads);
+      madeDuring = AsyncRequest.lastReplies(writes);
+      madeElsewhere = AsyncRequest.lastReplies(same);
+      refusedDuring = AsyncRequest.lastReplies(refusals);
+      readDuring = AsyncRequest.lastReplies(reads);
     } finally {
-      Asking.closeAll(writes);
-      Asking.closeAll(same);
-      Asking.closeAll(refusals);
-      Asking.closeAll(reads);
+      AsyncRequest.closeAll(writes);
+      AsyncRequest.closeAll(same);
+      AsyncRequest.closeAll(refusals);
+      AsyncRequest.closeAll(reads);
     }
   }
 
@@ -301,8 +301,8 @@ final class EveryRequestAcrossADeathTest {
 
   @Test
   void everyWriteSucceedsBeforeAndWhileThePrimaryDies() {
-    assertEquals(allOk(before.writes()), Asking.codes(madeBefore));
-    assertEquals(allOk(during.writes()), Asking.codes(madeDuring));
+    assertEquals(allOk(before.writes()), AsyncRequest.codes(madeBefore));
+    assertEquals(allOk(during.writes()), AsyncRequest.codes(madeDuring));
   }
 
   @Test
@@ -320,10 +320,10 @@ final class EveryRequestAcrossADeathTest {
     assertSameOutcomes(during, madeDuring, left[which]);
   }
 
-  private static void assertSameOutcomes(DeathWorld world, Map<String, JsonNode> made, int number)
-      throws IOException {
+  private static void assertSameOutcomes(
+      RequestFixture world, Map<String, JsonNode> made, int number) throws IOException {
     Map<String, JsonNode> again =
-        Asking.lastReplies(servers, number, world.repeats(servers, number));
+        AsyncRequest.lastReplies(servers, number, world.repeats(servers, number));
     Map<String, String> first = new TreeMap<>();
     Map<String, String> second = new TreeMap<>();
     again.forEach((name, reply) -> {
@@ -333,8 +333,8 @@ final class EveryRequestAcrossADeathTest {
     assertEquals(world.writes().size() - 1, first.size());
     assertEquals(first, second);
     // The repeat does not log out an account that has logged in again.
-    Person back = DeathWorld.signIn(servers, number, world.leaver(), TestServers.PASSWORD);
-    Asking.lastReplies(servers, number, world.repeats(servers, number));
+    Person back = RequestFixture.signIn(servers, number, world.leaver(), TestServers.PASSWORD);
+    AsyncRequest.lastReplies(servers, number, world.repeats(servers, number));
     try (RawClient client = servers.client(number)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(back.token()));
       client.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(world.gone().name()));
@@ -349,8 +349,8 @@ final class EveryRequestAcrossADeathTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void everyWriteIsAppliedOnceHoweverOftenItIsRepeated(int which) throws IOException {
-    Asking.lastReplies(servers, left[which], before.repeats(servers, left[which]));
-    Asking.lastReplies(servers, left[which], during.repeats(servers, left[which]));
+    AsyncRequest.lastReplies(servers, left[which], before.repeats(servers, left[which]));
+    AsyncRequest.lastReplies(servers, left[which], during.repeats(servers, left[which]));
     assertHeardOnce(before.owner(), cursorBefore, before.talk(), left[which]);
     assertHeardOnce(during.owner(), cursorDuring, during.talk(), left[which]);
   }
@@ -369,7 +369,7 @@ final class EveryRequestAcrossADeathTest {
         event = client.push();
       }
     }
-    assertEquals(new TreeMap<>(DeathWorld.HEARD_BY_OWNER), heard);
+    assertEquals(new TreeMap<>(RequestFixture.HEARD_BY_OWNER), heard);
   }
 
   /// Counts an event, unless it comes from the refused requests.
@@ -388,24 +388,27 @@ final class EveryRequestAcrossADeathTest {
 
   @Test
   void everyReadIsAnsweredWhileThePrimaryDies() {
-    assertEquals(allOk(reads()), Asking.codes(readDuring));
+    assertEquals(allOk(reads()), AsyncRequest.codes(readDuring));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void everyReadIsAnsweredByTheRemainingServers(int which) throws IOException {
-    assertEquals(allOk(reads()), Asking.codes(Asking.lastReplies(servers, left[which], reads())));
+    assertEquals(
+        allOk(reads()),
+        AsyncRequest.codes(AsyncRequest.lastReplies(servers, left[which], reads())));
   }
 
   @Test
   void permanentRefusalsKeepTheirCodeWhileThePrimaryDies() {
-    assertEquals(codesExpected(), Asking.codes(refusedDuring));
+    assertEquals(codesExpected(), AsyncRequest.codes(refusedDuring));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void permanentRefusalsKeepTheirCodeAfterwards(int which) throws IOException {
     assertEquals(
-        codesExpected(), Asking.codes(Asking.lastReplies(servers, left[which], refusals())));
+        codesExpected(),
+        AsyncRequest.codes(AsyncRequest.lastReplies(servers, left[which], refusals())));
   }
 }

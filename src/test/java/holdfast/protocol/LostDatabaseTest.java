@@ -55,19 +55,21 @@ final class LostDatabaseTest {
   /// Returns once `through` and every other server in sync has the message.
   private void send(String text, int through) throws IOException {
     String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    Asking.Ask ask =
-        Asking.Ask.of(alice, "SEND", payload, "'ack':'all','request_id':'%d'".formatted(++sent));
+    AsyncRequest.Ask ask =
+        AsyncRequest.Ask.of(
+            alice, "SEND", payload, "'ack':'all','request_id':'%d'".formatted(++sent));
     assertEquals(
         List.of("OK"),
-        List.copyOf(Asking.codes(Asking.lastReplies(servers, through, List.of(ask))).values()));
+        List.copyOf(
+            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(ask))).values()));
   }
 
   private void assertHasAllMessages(int number) throws Exception {
     String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    Asking.Ask ask = Asking.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
+    AsyncRequest.Ask ask = AsyncRequest.Ask.of(alice, "HISTORY", payload, "'read':'linearizable'");
     assertEquals(
         sent,
-        Asking.lastReplies(servers, number, List.of(ask))
+        AsyncRequest.lastReplies(servers, number, List.of(ask))
             .get(ask.name())
             .at("/payload/messages/0/seq")
             .asInt());

@@ -127,7 +127,7 @@ final class LineChannelTest {
   void aConnectionThatAlwaysHasMoreToReadKeepsNobodyWaiting() throws Exception {
     LineChannel greedy =
         threads.open(
-            new Endless(near, new ArrayList<>()),
+            new EndlessStream(near, new ArrayList<>()),
             new LineChannel.Settings("greedy", LINE_MAX, QUEUE_MAX, budget),
             channel -> new Heard());
     greedy.resume();
@@ -309,7 +309,7 @@ final class LineChannelTest {
     List<Runnable> progress = new ArrayList<>();
     LineChannel held =
         threads.open(
-            new Endless(near, progress),
+            new EndlessStream(near, progress),
             new LineChannel.Settings("held", LINE_MAX, QUEUE_MAX, budget),
             channel ->
                 new FailsOnClosed() {

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What the IRC clients of this server say about their users: names, and that they are away.
-/// Other servers do not know it. Thread-safe.
+/// What the IRC clients of this server say about their users: names, and that they are away. Other
+/// servers do not know it. Thread-safe.
 final class Profiles {
   private final Map<String, Connected> accounts = new ConcurrentHashMap<>();
 

@@ -1,0 +1,292 @@
+package holdfast.cluster;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/// One step of `Torture`: a fault, or an action of an operator.
+///
+/// @param subject the affected server
+/// @param amount duration in ms, or size of the fault, depending on the kind
+/// @param inOrder whether affected servers are stopped with SIGTERM instead of SIGKILL
+/// @param interruption what happens to the operators' commands of this step
+public record TortureStep(
+    Kind kind, int subject, int amount, boolean inOrder, Interruption interruption) {
+  private static final int LAST_MS_MIN = 500;
+  private static final int LAST_MS_MAX = 6_000;
+
+  /// Time for the started action to take effect.
+  private static final int MESSAGES = 20;
+
+  private static final int DAYS_MAX = 10;
+
+  /// A narrow line carries 200 KB/s to 1 MB/s.
+  private static final long BYTES_PER_SECOND_MIN = 100_000;
+
+  private static final int BYTES_PER_MS = 150;
+
+  /// The kinds of steps. Days pass on wall clocks only, as while machines are suspended. Three days
+  /// of running time, after which old log entries go, would need faster monotonic clocks, and all
+  /// timeouts would follow them: `LogCompactionTest` has those.
+  public enum Kind {
+    AWAY_FOR_LONG,
+    PAUSED,
+    CUT_OFF,
+    HAND_OVER,
+    JOIN,
+    REMOVE,
+    REPLACE,
+    MOVE,
+    BACKUP,
+    RESTORE,
+    RESTORE_WITH_A_STRAGGLER,
+    RECOVER,
+    SLOW_COPY,
+    AWAY_FOR_DAYS,
+    ALL_SUSPENDED_FOR_DAYS,
+    SLOW_DISK,
+    HANGING_DISK,
+    FULL_DISK,
+    WRONG_CLOCK,
+    LAST_SURVIVOR
+  }
+
+  /// Draws a step. It depends only on the seed, not on the servers.
+  public static TortureStep draw(TortureCluster cluster, List<Kind> among) {
+    while (true) {
+      Kind kind = among.get(cluster.random.nextInt(among.size()));
+      int subject = cluster.draw(cluster.members());
+      int amount = cluster.random.nextInt(LAST_MS_MIN, LAST_MS_MAX);
+      TortureStep drawn =
+          new TortureStep(
+              kind,
+              subject,
+              amount,
+              cluster.random.nextBoolean(),
+              Interruption.draw(cluster.random));
+      if (drawn.isPossible(cluster)) {
+        return drawn;
+      }
+    }
+  }
+
+  private boolean isPossible(TortureCluster cluster) {
+    return switch (kind) {
+      case CUT_OFF, SLOW_COPY -> subject <= TortureCluster.FIRST;
+      case JOIN -> cluster.members().size() < TortureCluster.MEMBERS_MAX;
+      case REMOVE -> cluster.members().size() > TortureCluster.FIRST && cluster.mayGo(subject);
+      case REPLACE -> cluster.mayGo(subject);
+      case SLOW_DISK, HANGING_DISK, FULL_DISK, WRONG_CLOCK, AWAY_FOR_DAYS, ALL_SUSPENDED_FOR_DAYS ->
+          cluster.faults.isPresent();
+      case LAST_SURVIVOR -> cluster.survives && cluster.members().size() == TortureCluster.FIRST;
+      case AWAY_FOR_LONG,
+          PAUSED,
+          HAND_OVER,
+          MOVE,
+          BACKUP,
+          RESTORE,
+          RESTORE_WITH_A_STRAGGLER,
+          RECOVER ->
+          true;
+    };
+  }
+
+  public void happen(TortureCluster cluster) throws IOException, InterruptedException {
+    ServerProcesses servers = cluster.servers;
+    switch (kind) {
+      case AWAY_FOR_LONG -> {
+        cluster.end(subject, inOrder);
+        cluster.flood();
+        cluster.start(subject);
+      }
+      case PAUSED -> {
+        servers.signal(subject, "STOP");
+        Thread.sleep(amount);
+        servers.signal(subject, "CONT");
+      }
+      case CUT_OFF -> {
+        servers.isolate(subject);
+        Thread.sleep(amount);
+        servers.heal();
+      }
+      case AWAY_FOR_DAYS -> {
+        cluster.end(subject, inOrder);
+        cluster.faults.orElseThrow().pass(days());
+        cluster.flood();
+        cluster.start(subject);
+      }
+      case ALL_SUSPENDED_FOR_DAYS -> suspend(cluster);
+      case SLOW_COPY -> copySlowly(cluster);
+      case HAND_OVER -> interruption.run(cluster, subject, "transfer", Integer.toString(subject));
+      case JOIN -> add(cluster);
+      case REMOVE -> {
+        cluster.left(subject);
+        interruption.run(cluster, subject, "remove", Integer.toString(subject));
+        int status = servers.awaitExit(subject);
+        if (status != 4) {
+          throw new AssertionError("a removed server ends with status " + status);
+        }
+      }
+      case REPLACE -> replace(cluster);
+      case MOVE -> {
+        cluster.end(subject, inOrder);
+        servers.move(subject);
+        interruption.run(
+            cluster, subject, "move", Integer.toString(subject), address(servers, subject));
+        cluster.join(subject, seed(cluster));
+      }
+      case BACKUP -> {
+        newCluster(cluster).backUp();
+        newCluster(cluster).tryBackup();
+      }
+      case RESTORE -> newCluster(cluster).restore(false);
+      case RESTORE_WITH_A_STRAGGLER -> newCluster(cluster).restore(true);
+      case RECOVER -> newCluster(cluster).recover(subject);
+      case SLOW_DISK -> last(cluster, "sync " + amount / 20);
+      case HANGING_DISK -> last(cluster, "hang 1");
+      case FULL_DISK -> last(cluster, "full 1");
+      case WRONG_CLOCK -> last(cluster, "clock " + (amount / 50 - 60));
+      case LAST_SURVIVOR -> leaveAlone(cluster);
+    }
+    cluster.awaitMore(MESSAGES);
+    cluster.awaitMembers();
+  }
+
+  private NewClusterSteps newCluster(TortureCluster cluster) {
+    return new NewClusterSteps(cluster, interruption, inOrder, amount);
+  }
+
+  /// The peer port of a member other than the subject.
+  private int seed(TortureCluster cluster) {
+    return cluster.members().stream().filter(n -> n != subject).findFirst().orElseThrow();
+  }
+
+  private static String address(ServerProcesses servers, int number) {
+    return "127.0.0.1:%d:%d".formatted(servers.clientPort(number), servers.peerPort(number));
+  }
+
+  private void last(TortureCluster cluster, String faults)
+      throws IOException, InterruptedException {
+    FaultShim shim = cluster.faults.orElseThrow();
+    shim.set(subject, faults);
+    Thread.sleep(amount);
+    shim.set(subject, "");
+  }
+
+  /// Adds a server, which has to copy the database, and may be killed meanwhile.
+  private void add(TortureCluster cluster) throws IOException, InterruptedException {
+    int number = cluster.newNumber();
+    interruption.run(
+        cluster, subject, "add", Integer.toString(number), address(cluster.servers, number));
+    cluster.startNew(number, interruption);
+  }
+
+  private void replace(TortureCluster cluster) throws IOException, InterruptedException {
+    ServerProcesses servers = cluster.servers;
+    int number = cluster.newNumber();
+    cluster.end(subject, false);
+    NewClusterSteps.delete(servers.directory(subject));
+    cluster.left(subject);
+    interruption.run(
+        cluster,
+        subject,
+        "replace",
+        Integer.toString(subject),
+        "--by",
+        Integer.toString(number),
+        address(servers, number));
+    cluster.startNew(number, interruption);
+  }
+
+  /// All machines are suspended for days, like laptops.
+  private void suspend(TortureCluster cluster) throws IOException, InterruptedException {
+    List<Integer> all = cluster.members();
+    for (int number : all) {
+      cluster.servers.signal(number, "STOP");
+    }
+    cluster.faults.orElseThrow().pass(days());
+    for (int number : all) {
+      cluster.servers.signal(number, "CONT");
+      Thread.sleep(amount / all.size());
+    }
+  }
+
+  private Duration days() {
+    return Duration.ofDays(1 + amount * DAYS_MAX / LAST_MS_MAX);
+  }
+
+  /// A server needs a copy of the database, and its line is narrow. Meanwhile the primary is
+  /// killed.
+  private void copySlowly(TortureCluster cluster) throws IOException, InterruptedException {
+    ServerProcesses servers = cluster.servers;
+    cluster.end(subject, inOrder);
+    cluster.flood();
+    servers.narrow(subject, BYTES_PER_SECOND_MIN + (long) amount * BYTES_PER_MS);
+    cluster.start(subject);
+    Thread.sleep(amount);
+    List<Integer> others = cluster.members().stream().filter(n -> n != subject).toList();
+    int primary = servers.awaitPrimary(others);
+    if (others.contains(primary)) {
+      cluster.end(primary, false);
+      cluster.start(primary);
+    }
+    cluster.awaitMore(MESSAGES);
+    Thread.sleep(amount);
+    servers.heal();
+  }
+
+  /// Kills the other servers one after the other, and restarts them in the same order.
+  private void leaveAlone(TortureCluster cluster) throws IOException, InterruptedException {
+    List<Integer> others = cluster.members().stream().filter(n -> n != subject).toList();
+    cluster.awaitMembers();
+    cluster.end(others.getFirst(), inOrder);
+    List<Integer> two =
+        cluster.members().stream().filter(n -> !n.equals(others.getFirst())).toList();
+    cluster.servers.awaitVoters(two, two);
+    cluster.awaitOneMayFail(subject);
+    cluster.end(others.getLast(), inOrder);
+    cluster.awaitMore(MESSAGES);
+    for (int number : others) {
+      cluster.start(number);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%s, server %d, %d ms%s%s"
+        .formatted(
+            kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' '),
+            subject,
+            amount,
+            inOrder ? ", in order" : "",
+            hasCommand() ? interruption : "");
+  }
+
+  /// Whether an operator's command is part of the step, which can be interrupted.
+  private boolean hasCommand() {
+    return switch (kind) {
+      case HAND_OVER,
+          JOIN,
+          REMOVE,
+          REPLACE,
+          MOVE,
+          BACKUP,
+          RESTORE,
+          RESTORE_WITH_A_STRAGGLER,
+          RECOVER ->
+          true;
+      case AWAY_FOR_LONG,
+          PAUSED,
+          CUT_OFF,
+          SLOW_COPY,
+          AWAY_FOR_DAYS,
+          ALL_SUSPENDED_FOR_DAYS,
+          SLOW_DISK,
+          HANGING_DISK,
+          FULL_DISK,
+          WRONG_CLOCK,
+          LAST_SURVIVOR ->
+          false;
+    };
+  }
+}

@@ -1,0 +1,105 @@
+package holdfast.gateway.irc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LineFormatTest {
+  @Test
+  void tagsSourceAndLastParameterAreRead() {
+    ClientLine line =
+        ClientLine.parse("@label=1;+reply=x\\:\\sy;batch;unknown=1 :me PrivMsg  #dev   :a  b :c");
+    assertEquals(Map.of("label", "1", "+reply", "x; y", "batch", ""), line.tags());
+    assertEquals("PRIVMSG", line.command());
+    assertEquals(List.of("#dev", "a  b :c"), line.params());
+    assertEquals("", ClientLine.parse("").command());
+    assertEquals(Optional.empty(), ClientLine.parse("JOIN :").param(0));
+    assertEquals(List.of("#a", "#b"), ClientLine.parse("JOIN #a,,#b,#c").list(0, 2));
+  }
+
+  @Test
+  void linesBeyondTheLimitsOrNotInUtf8HaveAFault() {
+    assertEquals(Optional.empty(), fault("x".repeat(510)));
+    assertEquals(Optional.of(ClientLine.Fault.TOO_LONG), fault("x".repeat(511)));
+    assertEquals(Optional.empty(), fault("@a=" + "b".repeat(4_000) + " PING x"));
+    assertEquals(Optional.of(ClientLine.Fault.TOO_LONG), fault("@a=" + "b".repeat(4_096) + " P"));
+    assertEquals(
+        Optional.of(ClientLine.Fault.NOT_UTF_8), ClientLine.fault(new byte[] {'a', (byte) 0xC3}));
+  }
+
+  private static Optional<ClientLine.Fault> fault(String line) {
+    return ClientLine.fault(line.getBytes(UTF_8));
+  }
+
+  @Test
+  void clientsGetTheTagsThatTheyAskedFor() {
+    ServerLine line =
+        new ServerLine("a!a@h", "PRIVMSG", "#dev", "x").with("msgid", "1 2").with("time", "t");
+    assertEquals(":a!a@h PRIVMSG #dev :x\r\n", encode(line, Capability.SASL));
+    assertEquals("@time=t :a!a@h PRIVMSG #dev :x\r\n", encode(line, Capability.SERVER_TIME));
+    assertEquals("@msgid=1\\s2 :a!a@h PRIVMSG #dev :x\r\n", encode(line, Capability.MESSAGE_TAGS));
+  }
+
+  private static String encode(ServerLine line, Capability capability) {
+    return new String(line.encode(EnumSet.of(capability)), UTF_8);
+  }
+
+  @Test
+  void aMessageOfThousandsOfLinesIsShownInFew() {
+    List<String> lines = ServerLine.wrap("a\n".repeat(4_000) + "end", 400, false);
+    assertTrue(lines.size() < 130, lines.size() + " lines");
+    assertEquals("a", lines.getFirst());
+    assertTrue(lines.getLast().endsWith("a a end"), lines.getLast());
+  }
+
+  @Test
+  void longTextsAreCutAtSpacesAndNeverInsideACharacter() {
+    assertEquals(List.of("one two", "three"), ServerLine.wrap("one two three", 10, false));
+    assertEquals(List.of("a", "b"), ServerLine.wrap("a\n\n  \nb", 10, false));
+    assertEquals(List.of("a", "", "b"), ServerLine.wrap("a\n\nb", 10, true));
+    String text = "ü€😀".repeat(200);
+    List<String> lines = ServerLine.wrap(text, 100, false);
+    assertEquals(text, String.join("", lines));
+    assertTrue(lines.stream().allMatch(line -> line.getBytes(UTF_8).length <= 100));
+    assertEquals(List.of("\u0001ACTION waves\u0001"), ServerLine.wrap("/me waves", 100, false));
+  }
+
+  @Test
+  void bothSidesOfAConversationHaveTheSameIds() {
+    MessageId id = MessageId.of("@bob", "alice", 1_042, 1_795_219_200_000L);
+    assertEquals(id, MessageId.of("@alice", "bob", 1_042, 1_795_219_200_000L));
+    assertEquals(Optional.of(id), MessageId.parse(id.toString()));
+    assertTrue(id.isIn("@alice", "bob"));
+    assertEquals(Optional.empty(), MessageId.parse("no id"));
+  }
+
+  @Test
+  void allCapabilitiesFitIntoOneLine() {
+    assertTrue(Capability.offered(true).length() < ClientLine.BYTES_MAX - 64);
+  }
+
+  @Test
+  void aProfileCannotControlTheTerminalOfOthers() {
+    Profiles.Profile profile =
+        new Profiles.Profile("x", "re\u001b]0;pwn\u0007al", Optional.of("gone\u009b2J"));
+    assertEquals("re]0;pwnal", profile.realName());
+    assertEquals(Optional.of("gone2J"), profile.away());
+  }
+
+  @Test
+  void aRoomWithTheChecksumOfOthersConversationLearnsNothingAboutIt() {
+    String room = "#defdggeedgffddddeddddddddddddddd";
+    MessageId id = MessageId.of("@bob", "alice", 2, 1_000);
+    assertEquals(id, MessageId.of(room, "mallory", 2, 1_000));
+    MessageId.Recent recent = new MessageId.Recent();
+    recent.add("@bob", "alice", id, "bob");
+    assertEquals(Optional.empty(), recent.find(room, "mallory", 2));
+    assertEquals(id, recent.find("@alice", "bob", 2).orElseThrow().id());
+  }
+}

@@ -1,0 +1,187 @@
+package holdfast.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+
+/// A client of one of several protocols, to which tests speak in the same words: `register NAME
+/// PASSWORD`, `login NAME PASSWORD`, `create ROOM`, `join ROOM`, `say CONVERSATION TEXT`.
+interface AnyProtocolClient extends AutoCloseable {
+  /// Small, so that a slow reader is soon noticed.
+  int RECEIVE_BYTES = 8_192;
+
+  /// Sends a request without waiting for its answer.
+  void send(String words) throws IOException;
+
+  /// The next answer: `ok`, or the code of an error.
+  String answer() throws IOException;
+
+  /// The next message, as `#town alice: hello`.
+  String message() throws IOException;
+
+  /// Sends no more.
+  void closeSendingSide() throws IOException;
+
+  /// Reads to the end, and returns the code of the last error.
+  String lastError() throws IOException;
+
+  @Override
+  void close() throws IOException;
+
+  default String ask(String words) throws IOException {
+    send(words);
+    return answer();
+  }
+
+  /// Speaks JSON.
+  final class OfJson implements AnyProtocolClient {
+    private final RawClient client;
+    private final Deque<String> ids = new ArrayDeque<>();
+
+    OfJson(int port) throws IOException {
+      client = RawClient.connect(port, RECEIVE_BYTES);
+    }
+
+    /// Speaks over WebSocket.
+    OfJson(String web) throws IOException {
+      client = RawClient.connectByWeb(web, RECEIVE_BYTES);
+    }
+
+    @Override
+    public void send(String words) throws IOException {
+      String[] parts = (words + "  ").split(" ", 3);
+      String about = parts[1];
+      String more = parts[2].strip();
+      ids.add(
+          switch (parts[0]) {
+            case "register", "login" ->
+                client.send(
+                    parts[0].toUpperCase(Locale.ROOT),
+                    "{'username':'%s','password':'%s'}".formatted(about, more));
+            case "create" -> client.send("CREATE_ROOM", "{'room':'%s'}".formatted(about));
+            case "join" -> client.send("JOIN_ROOM", "{'room':'%s'}".formatted(about));
+            case "say" -> client.send("SEND", "{'to':'%s','text':'%s'}".formatted(about, more));
+            default -> client.send(parts[0], "{}");
+          });
+    }
+
+    @Override
+    public String answer() throws IOException {
+      JsonNode reply = client.reply(ids.remove());
+      return reply.path("type").asString().equals("OK") ? "ok" : code(reply);
+    }
+
+    private static String code(JsonNode error) {
+      return error.path("payload").path("code").asString();
+    }
+
+    @Override
+    public String message() throws IOException {
+      JsonNode event = client.push();
+      while (!event.path("type").asString().equals("MESSAGE")) {
+        event = client.push();
+      }
+      JsonNode message = event.path("payload");
+      return "%s %s: %s"
+          .formatted(
+              message.path("conversation").asString(),
+              message.path("sender").asString(),
+              message.path("text").asString());
+    }
+
+    @Override
+    public void closeSendingSide() throws IOException {
+      client.closeSendingSide();
+    }
+
+    @Override
+    public String lastError() throws IOException {
+      String last = "";
+      for (var frame = client.nextOrEnd(); frame.isPresent(); frame = client.nextOrEnd()) {
+        last = code(frame.get());
+      }
+      return last;
+    }
+
+    @Override
+    public void close() throws IOException {
+      client.close();
+    }
+  }
+
+  /// Speaks `WordsProtocol`.
+  final class OfWords implements AnyProtocolClient {
+    private final Socket socket = new Socket();
+    private final BufferedReader in;
+    private final Deque<String> answers = new ArrayDeque<>();
+    private final Deque<String> messages = new ArrayDeque<>();
+
+    OfWords(int port) throws IOException {
+      socket.setReceiveBufferSize(RECEIVE_BYTES);
+      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      socket.setSoTimeout(RawClient.PATIENCE_MS);
+      in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+    }
+
+    @Override
+    public void send(String words) throws IOException {
+      socket.getOutputStream().write((words + "\n").getBytes(UTF_8));
+    }
+
+    private String next(Deque<String> wanted) throws IOException {
+      while (wanted.isEmpty()) {
+        String line = in.readLine();
+        if (line == null) {
+          throw new AssertionError("the server closed");
+        }
+        boolean isAnswer = line.startsWith("ok") || line.startsWith("no ");
+        (isAnswer ? answers : messages).add(line);
+      }
+      return wanted.remove();
+    }
+
+    /// The whole line of the next answer.
+    String line() throws IOException {
+      return next(answers);
+    }
+
+    @Override
+    public String answer() throws IOException {
+      String[] words = line().split(" ", 3);
+      return words[0].equals("ok") ? "ok" : words[1];
+    }
+
+    @Override
+    public String message() throws IOException {
+      return next(messages);
+    }
+
+    @Override
+    public void closeSendingSide() throws IOException {
+      socket.shutdownOutput();
+    }
+
+    @Override
+    public String lastError() throws IOException {
+      String last = "";
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        last = line.startsWith("no ") ? line.split(" ", 3)[1] : "";
+      }
+      return last;
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+}

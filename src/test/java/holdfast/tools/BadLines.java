@@ -1,0 +1,328 @@
+package holdfast.tools;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.cluster.Histories;
+import holdfast.cluster.ServerProcesses;
+import holdfast.cluster.Writer;
+import holdfast.demo.FaultProxy;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// Runs real servers in three places on lines as people have them: narrow, far, with loss, or
+/// unsteady. Demands that only deaths and outages cost an election, and that every acknowledged
+/// message is on every server once. Arguments: the cases to run; without any, all. Exit status 1 if
+/// a case fails or nothing comes of it.
+public final class BadLines {
+  private static final int SERVERS = 3;
+  private static final String ROOM = "#lines";
+  private static final long MEGABIT = 1_000_000 / 8;
+  private static final long ENOUGH = 100 * MEGABIT;
+
+  /// A writer leaves its server after this long, longer than an election between distant servers.
+  private static final int PATIENCE_MS = 8_000;
+
+  /// Enough to fill a line of 10 Mbit/s.
+  private static final int LONG_WRITERS = 24;
+
+  private static final int LONG_CHARACTERS = 7_900;
+  private static final long STALL_EVERY_MS = 10;
+
+  /// Half of the shortest election timeout: servers stand still at other moments than this process.
+  private static final long STALL_MS_MAX = 300;
+
+  private static final int LOAD_SECONDS = 30;
+  private static final int FAR_SECONDS = 60;
+  private static final int DEATHS = 3;
+  private static final long ELECTIONS_EACH_DEATH = 2;
+  private static final int SETTLE_SECONDS = 8;
+  private static final int FLAPS = 6;
+  private static final int FLAP_SECONDS = 3;
+
+  /// Frankfurt, Virginia, Tokyo.
+  private static final long[][] CITIES_MS = {{0, 90, 230}, {90, 0, 160}, {230, 160, 0}};
+
+  /// Limit for each case, with its start and the comparison of the servers.
+  private static final long CASE_MINUTES_MAX = 4;
+
+  /// What a case is like.
+  private interface Case {
+    /// Returns the number of elections that it may have cost.
+    long run(BadLines lines) throws Exception;
+  }
+
+  private static final Map<String, Case> CASES = new LinkedHashMap<>();
+
+  static {
+    CASES.put("narrow", BadLines::narrow);
+    CASES.put("far", BadLines::far);
+    CASES.put("backup-flaps", lines -> lines.flap(false));
+    CASES.put("primary-flaps", lines -> lines.flap(true));
+    CASES.put("cities", BadLines::cities);
+  }
+
+  private final ServerProcesses servers;
+
+  /// Who writes, and at which server.
+  private final Map<Writer, Integer> writers = new LinkedHashMap<>();
+
+  private final Stalls stalls = new Stalls();
+  private String what = "";
+  private int primary;
+  private long term;
+
+  private BadLines(ServerProcesses servers) {
+    this.servers = servers;
+  }
+
+  public static void main(String[] arguments) throws InterruptedException {
+    List<String> names =
+        arguments.length > 0 ? Arrays.asList(arguments) : List.copyOf(CASES.keySet());
+    System.out.println(
+        "| lines between the servers | elections | messages | longest wait of a writer, by server | longest standstill of the machine |");
+    System.out.println("|---|---|---|---|---|");
+    boolean passed = true;
+    for (String name : names) {
+      passed &= passes(name);
+    }
+    System.exit(passed ? 0 : 1);
+  }
+
+  /// Runs a case on a thread of its own, so that it ends in time whatever happens.
+  private static boolean passes(String name) throws InterruptedException {
+    boolean[] passed = {false};
+    Thread thread =
+        Thread.ofPlatform()
+            .daemon()
+            .start(() -> {
+              try (ServerProcesses servers = ServerProcesses.createWithProxies(SERVERS)) {
+                new BadLines(servers).run(CASES.get(name));
+                servers.passed();
+                passed[0] = true;
+              } catch (Exception | AssertionError e) {
+                System.out.println("FAILED, " + name + ": " + e);
+              }
+            });
+    thread.join(TimeUnit.MINUTES.toMillis(CASE_MINUTES_MAX));
+    if (thread.isAlive()) {
+      System.out.println("FAILED, " + name + ": not over after " + CASE_MINUTES_MAX + " minutes");
+    }
+    return passed[0];
+  }
+
+  private void run(Case one) throws Exception {
+    try {
+      long allowed = one.run(this);
+      for (Writer writer : writers.keySet()) {
+        writer.stop();
+      }
+      long stalledMs = stalls.longestMs();
+      long elections = servers.term(servers.awaitPrimary()) - term;
+      Histories.check(servers, servers.all(), writers.keySet(), ROOM);
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %d | %d | %s | %d ms |%n",
+          what,
+          elections,
+          messages(),
+          longestWaits(),
+          stalledMs);
+      if (elections > allowed) {
+        // On a busy machine nothing follows from it.
+        assertTrue(
+            stalledMs >= STALL_MS_MAX || stoodStill(),
+            elections + " elections, at most " + allowed + " expected");
+        System.out.println(
+            "at most %d elections were expected, but the machine stood still: repeat it on an idle one"
+                .formatted(allowed));
+      }
+    } finally {
+      writers.keySet().forEach(Writer::close);
+      stalls.close();
+    }
+  }
+
+  /// Whether a server says that its process did nothing for a second or more.
+  private boolean stoodStill() throws IOException {
+    for (int server : servers.all()) {
+      if (servers.logText(server).contains("this server stood still")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int messages() {
+    return writers.keySet().stream().mapToInt(writer -> writer.acknowledged().size()).sum();
+  }
+
+  private String longestWaits() {
+    Map<Integer, Long> longest = new TreeMap<>();
+    writers.forEach((writer, at) -> longest.merge(at, writer.longestGapMs(), Math::max));
+    return longest.entrySet().stream()
+        .map(entry ->
+            "%.1f s%s"
+                .formatted(
+                    entry.getValue() / 1e3, entry.getKey() == primary ? " (the primary)" : ""))
+        .collect(Collectors.joining(", "));
+  }
+
+  /// Measures how long this process stands still on a busy machine, and with it all the lines.
+  /// After more than an election timeout nothing follows from an election.
+  private static final class Stalls implements AutoCloseable {
+    private final Thread thread = Thread.ofPlatform().daemon().start(this::measure);
+    private volatile long longestNanos;
+
+    private void measure() {
+      try {
+        while (true) {
+          long begun = System.nanoTime();
+          TimeUnit.MILLISECONDS.sleep(STALL_EVERY_MS);
+          longestNanos = Math.max(longestNanos, System.nanoTime() - begun);
+        }
+      } catch (InterruptedException e) {
+        // The case is over.
+      }
+    }
+
+    long longestMs() {
+      return TimeUnit.NANOSECONDS.toMillis(longestNanos) - STALL_EVERY_MS;
+    }
+
+    void forget() {
+      longestNanos = 0;
+    }
+
+    @Override
+    public void close() {
+      thread.interrupt();
+    }
+  }
+
+  // ---- lines and people
+
+  private interface Distance {
+    long roundTripMs(int one, int other);
+  }
+
+  /// Puts each server at a place with a line of its own, and starts all.
+  private void start(String name, long bytesPerSecond, double lossPercent, Distance distance)
+      throws IOException, InterruptedException {
+    what = name;
+    for (int one : servers.all()) {
+      for (int other : servers.allBut(one)) {
+        long oneWayMs = distance.roundTripMs(one, other) / 2;
+        servers
+            .proxy(one, other)
+            .over(
+                new FaultProxy.Line(bytesPerSecond, oneWayMs, lossPercent),
+                new FaultProxy.Line(bytesPerSecond, oneWayMs, lossPercent));
+      }
+    }
+    servers.startAll();
+    primary = servers.awaitPrimary();
+  }
+
+  /// Has people write at a server, one message after the other.
+  ///
+  /// @param others whether they go to another server when theirs does not answer
+  private void write(int server, int people, boolean others, String padding)
+      throws InterruptedException {
+    List<Integer> ports = others ? servers.clientPorts() : List.of(servers.clientPort(server));
+    int first = others ? server - 1 : 0;
+    List<Writer> started = new ArrayList<>();
+    for (int i = 0; i < people; i++) {
+      String name = "writer" + writers.size();
+      Writer writer = Writer.start(name, ROOM, ports, first, PATIENCE_MS, padding);
+      writers.put(writer, server);
+      started.add(writer);
+    }
+    for (Writer writer : started) {
+      writer.awaitReady();
+    }
+  }
+
+  /// Begins to count elections.
+  private void settle() throws InterruptedException {
+    TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+    primary = servers.awaitPrimary();
+    term = servers.term(primary);
+    stalls.forget();
+  }
+
+  // ---- the cases
+
+  private long narrow() throws IOException, InterruptedException {
+    start("10 Mbit/s, 80 ms; 24 people write 8,000 characters each", 10 * MEGABIT, 0, (_, _) -> 80);
+    for (int server : servers.all()) {
+      write(server, LONG_WRITERS / SERVERS, false, "x".repeat(LONG_CHARACTERS));
+    }
+    settle();
+    TimeUnit.SECONDS.sleep(LOAD_SECONDS);
+    return 0;
+  }
+
+  private long far() throws IOException, InterruptedException {
+    start("300 ms, 1 % loss", ENOUGH, 1, (_, _) -> 300);
+    for (int server : servers.all()) {
+      write(server, 1, false, "");
+    }
+    settle();
+    TimeUnit.SECONDS.sleep(FAR_SECONDS);
+    return 0;
+  }
+
+  /// The line of one server is away for 3 s, again and again. What was sent on its connections is
+  /// held back for good, since TCP would wait longer than the line stays.
+  private long flap(boolean ofPrimary) throws IOException, InterruptedException {
+    String whose = ofPrimary ? "the primary" : "a backup";
+    start("80 ms; that of %s 3 s down, 3 s up".formatted(whose), ENOUGH, 0, (_, _) -> 80);
+    for (int server : servers.all()) {
+      write(server, 1, false, "");
+    }
+    settle();
+    int flapping = ofPrimary ? primary : servers.allBut(primary).getFirst();
+    List<FaultProxy> lines = new ArrayList<>();
+    for (int other : servers.allBut(flapping)) {
+      lines.add(servers.proxy(flapping, other));
+      lines.add(servers.proxy(other, flapping));
+    }
+    for (int i = 0; i < FLAPS; i++) {
+      lines.forEach(line -> line.silence(true, true));
+      TimeUnit.SECONDS.sleep(FLAP_SECONDS);
+      lines.forEach(FaultProxy::stall);
+      lines.forEach(line -> line.silence(false, false));
+      TimeUnit.SECONDS.sleep(FLAP_SECONDS);
+    }
+    return ofPrimary ? ELECTIONS_EACH_DEATH : 0;
+  }
+
+  private long cities() throws IOException, InterruptedException {
+    start("Frankfurt, Virginia, Tokyo; the primary is killed 3 times", ENOUGH, 0, BadLines::cityMs);
+    for (int server : servers.all()) {
+      write(server, 1, true, "");
+    }
+    settle();
+    for (int death = 0; death < DEATHS; death++) {
+      int dead = servers.awaitPrimary();
+      servers.kill(dead);
+      servers.awaitPrimary(servers.allBut(dead));
+      servers.start(dead);
+      servers.awaitPrimary();
+      TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+    }
+    return DEATHS * ELECTIONS_EACH_DEATH;
+  }
+
+  private static long cityMs(int one, int other) {
+    return CITIES_MS[one - 1][other - 1];
+  }
+}

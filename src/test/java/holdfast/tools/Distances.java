@@ -1,0 +1,112 @@
+package holdfast.tools;
+
+import holdfast.cluster.ServerProcesses;
+import holdfast.cluster.Writer;
+import holdfast.demo.FaultProxy;
+import holdfast.protocol.RawClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/// Measures three servers in places far from each other, as a table. Arguments: the round trips
+/// between them in milliseconds; `40/1` loses one percent.
+public final class Distances {
+  private static final long BYTES_PER_SECOND = 100_000_000 / 8;
+  private static final int SERVERS = 3;
+  private static final int WRITES = 40;
+  private static final int DEATHS = 5;
+  private static final int SETTLE_SECONDS = 4;
+
+  private Distances() {}
+
+  public static void main(String[] arguments) throws Exception {
+    System.out.println(
+        "| round trip | loss | write beside the primary | write elsewhere | no writes after a machine's"
+            + " death (median, longest) | elections |");
+    System.out.println("|---|---|---|---|---|---|");
+    for (String argument : arguments) {
+      String[] parts = argument.split("/", 2);
+      measure(Long.parseLong(parts[0]), parts.length > 1 ? Double.parseDouble(parts[1]) : 0);
+    }
+  }
+
+  private static void measure(long roundTripMs, double lossPercent) throws Exception {
+    try (ServerProcesses servers = ServerProcesses.createWithProxies(SERVERS)) {
+      for (int one : servers.all()) {
+        FaultProxy.Line up = new FaultProxy.Line(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
+        FaultProxy.Line down = new FaultProxy.Line(BYTES_PER_SECOND, roundTripMs / 2, lossPercent);
+        for (int other : servers.allBut(one)) {
+          servers.proxy(one, other).over(up, down);
+        }
+      }
+      servers.startAll();
+      int primary = servers.awaitPrimary();
+      long term = servers.term(primary);
+      double near = write(servers.clientPort(primary), "near");
+      double far = write(servers.clientPort(primary % SERVERS + 1), "far");
+      List<Double> outages = new ArrayList<>();
+      for (int death = 0; death < DEATHS; death++) {
+        TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        outages.add(outage(servers, servers.awaitPrimary()));
+      }
+      Collections.sort(outages);
+      long terms = servers.term(servers.awaitPrimary()) - term;
+      System.out.printf(
+          Locale.ROOT,
+          "| %d ms | %.0f %% | %.0f ms | %.0f ms | %.1f s, %.1f s | %d terms for %d deaths |%n",
+          roundTripMs,
+          lossPercent,
+          near,
+          far,
+          outages.get(DEATHS / 2) / 1_000,
+          outages.getLast() / 1_000,
+          terms,
+          DEATHS);
+      servers.passed();
+    }
+  }
+
+  /// The median time of writes through the server at `port`, one after the other, in ms.
+  private static double write(int port, String name) throws IOException {
+    try (RawClient client = RawClient.connect(port)) {
+      String credentials = "{'username':'%s','password':'%s'}".formatted(name, Writer.PASSWORD);
+      client.ok("REGISTER", credentials);
+      client.ok("LOGIN", credentials);
+      List<Double> took = new ArrayList<>();
+      for (int i = 0; i < WRITES; i++) {
+        long begun = System.nanoTime();
+        client.ok("SEND", "{'to':'@%s','text':'hello'}".formatted(name));
+        took.add(millisSince(begun));
+      }
+      Collections.sort(took);
+      return took.get(WRITES / 2);
+    }
+  }
+
+  /// Kills the primary. Returns how long a client of another server waits for its next write.
+  private static double outage(ServerProcesses servers, int primary) throws Exception {
+    try (RawClient client = RawClient.connect(servers.clientPort(primary % SERVERS + 1))) {
+      client.ok("LOGIN", "{'username':'near','password':'%s'}".formatted(Writer.PASSWORD));
+      client.ok("SEND", "{'to':'@near','text':'before'}");
+      servers.kill(primary);
+      long begun = System.nanoTime();
+      while (!client
+          .ask("SEND", "{'to':'@near','text':'after'}", "'request_id':'after " + begun + "'")
+          .path("type")
+          .asString()
+          .equals("OK")) {
+        // Repeated like a client's: NO_PRIMARY comes after 3 s.
+      }
+      double took = millisSince(begun);
+      servers.start(primary);
+      return took;
+    }
+  }
+
+  private static double millisSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e6;
+  }
+}

@@ -1,0 +1,139 @@
+package holdfast.tools;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.cluster.LaunchedServer;
+import holdfast.protocol.RawClient;
+import holdfast.transport.tls.SecuredSocket;
+import holdfast.transport.tls.ServerTrust;
+import holdfast.wire.HostileFrames;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/// Sends random, mutated and truncated frames to both ports of a server, with and without TLS, at
+/// any pace. No exception may reach the server's log, and its memory must stay level.
+public final class Fuzzer {
+  private static final int CONNECTIONS = 24;
+  private static final int FRAMES_MAX = 60;
+  private static final int PAUSE_MS_MAX = 20;
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /// What a server may hold more at the end than after the first third: caches, new accounts.
+  private static final long GROWTH_BYTES_MAX = 16 << 20;
+
+  private static final Pattern EXCEPTION =
+      Pattern.compile("(?m)^(\\tat |.* ERROR ).*$|^\\S*(Exception|Error)\\b.*$");
+
+  private final LaunchedServer server;
+  private final HostileFrames clients = HostileFrames.ofClients();
+  private final HostileFrames peers = HostileFrames.ofPeers();
+  private final ServerTrust trust = LaunchedServer.trust();
+
+  private Fuzzer(LaunchedServer server) {
+    this.server = server;
+  }
+
+  /// Arguments: seconds, and a seed if a run is to be repeated.
+  public static void main(String[] args) throws Exception {
+    long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
+    run(Files.createTempDirectory("holdfast-fuzz-"), seed, Long.parseLong(args[0]));
+  }
+
+  /// Fuzzes a server of its own.
+  public static void run(Path folder, long seed, long seconds) throws Exception {
+    System.out.printf("fuzzing for %d s with seed %d; log in %s%n", seconds, seed, folder);
+    try (LaunchedServer server = new LaunchedServer(folder)) {
+      Fuzzer fuzzer = new Fuzzer(server);
+      fuzzer.fuzz(seed, seconds / 3 + 1);
+      long before = server.heapBytes();
+      fuzzer.fuzz(seed + 1, seconds - seconds / 3);
+      assertTrue(server.isAlive(), "the server ended");
+      long after = server.heapBytes();
+      System.out.printf("memory in use: %d KiB, then %d KiB%n", before >> 10, after >> 10);
+      assertTrue(after < before + GROWTH_BYTES_MAX, "memory grows");
+      String log = server.logText();
+      assertFalse(EXCEPTION.matcher(log).find(), log);
+      try (RawClient client = server.connect()) {
+        client.ok("HELLO", "{}");
+      }
+    }
+  }
+
+  private void fuzz(long seed, long seconds) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    List<Thread> threads = new ArrayList<>();
+    for (int i = 0; i < CONNECTIONS; i++) {
+      SplittableRandom random = new SplittableRandom(seed * CONNECTIONS + i);
+      threads.add(
+          Thread.ofVirtual()
+              .start(() -> {
+                while (System.nanoTime() - end < 0) {
+                  connect(random);
+                }
+              }));
+    }
+    for (Thread thread : threads) {
+      thread.join();
+    }
+  }
+
+  private void connect(SplittableRandom random) {
+    boolean isPeer = random.nextInt(3) == 0;
+    boolean isEncrypted = server.encrypts() && random.nextInt(3) == 0;
+    try (Socket socket = new Socket()) {
+      int port = isPeer ? server.peerPort() : server.clientPort();
+      socket.connect(new InetSocketAddress(server.host(), port), (int) PATIENCE.toMillis());
+      SecuredSocket secured =
+          isEncrypted ? trust.secure(socket, server.host(), PATIENCE) : SecuredSocket.plain(socket);
+      if (!isPeer && random.nextBoolean()) {
+        signIn(secured.out(), random);
+      }
+      for (int left = random.nextInt(FRAMES_MAX); left > 0; left--) {
+        send((isPeer ? peers : clients).next(random), secured.out(), random);
+      }
+      if (random.nextBoolean()) {
+        socket.setSoLinger(true, 0);
+      }
+    } catch (IOException e) {
+      // The server has had enough.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// With one of a few accounts, so that requests get further than NOT_LOGGED_IN.
+  private static void signIn(OutputStream out, SplittableRandom random) throws IOException {
+    String account =
+        "{\"username\":\"fuzz%d\",\"password\":\"12345678\"}".formatted(random.nextInt(8));
+    for (String type : List.of("REGISTER", "LOGIN")) {
+      out.write("{\"type\":\"%s\",\"payload\":%s}\n".formatted(type, account).getBytes(UTF_8));
+    }
+  }
+
+  private static void send(byte[] frame, OutputStream out, SplittableRandom random)
+      throws IOException, InterruptedException {
+    int cut = random.nextInt(frame.length + 1);
+    if (random.nextInt(4) > 0) {
+      out.write(frame);
+    } else {
+      out.write(frame, 0, cut);
+      Thread.sleep(random.nextInt(PAUSE_MS_MAX));
+      out.write(frame, cut, frame.length - cut);
+    }
+    if (random.nextInt(4) == 0) {
+      out.write('\n');
+    }
+  }
+}

@@ -1,0 +1,308 @@
+package holdfast.tools;
+
+import holdfast.client.ChatClient;
+import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill;
+import holdfast.demo.DrillException;
+import holdfast.demo.LocalCluster;
+import holdfast.demo.LossCheck;
+import holdfast.demo.Narrator;
+import holdfast.demo.SteadyLoad;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The check behind test-scripts/irc-clients.sh. Five people write numbered lines in one room, with
+/// WeeChat, irssi, a plain IRC client, the console and the JSON protocol. The server of one is
+/// killed, that of another is stopped and continues later. Then every log and screen is compared
+/// with the databases.
+public final class IrcClients implements AutoCloseable {
+  private static final int SERVERS = 5;
+  private static final String ROOM = "#town";
+
+  /// WeeChat and irssi hold lines back that come faster.
+  private static final Duration PACE = Duration.ofMillis(2_500);
+
+  /// The first line of this writer after a failure shows who is back.
+  private static final Duration STEADY_PACE = Duration.ofMillis(400);
+
+  /// Time for talk between two failures.
+  private static final Duration CALM = Duration.ofSeconds(10);
+
+  /// A silent server is noticed after 10 to 45 s.
+  private static final Duration BACK_MAX = Duration.ofMinutes(2);
+
+  private static final int COLUMNS = 130;
+  private static final int ROWS = 40;
+
+  /// The console's screen is its log.
+  private static final int CONSOLE_ROWS = 1_000;
+
+  private final ClusterDrill drill;
+  private final Narrator narrator;
+  private final List<RoomWriter> writers = new ArrayList<>();
+
+  private IrcClients(ClusterDrill drill, Narrator narrator) {
+    this.drill = drill;
+    this.narrator = narrator;
+  }
+
+  /// `[ROUNDS] [--set KEY=VALUE]...`
+  public static void main(String[] arguments) throws Exception {
+    CheckProgram.run(
+        arguments,
+        1,
+        "",
+        0,
+        (rounds, _, sets, narrator) -> {
+          for (int round = 1; round <= rounds; round++) {
+            narrator.chapter("Round " + round + " of " + rounds);
+            if (!run(sets, narrator)) {
+              return false;
+            }
+          }
+          return true;
+        });
+  }
+
+  private static boolean run(List<String> sets, Narrator narrator)
+      throws IOException, ConfigException, InterruptedException, SQLException {
+    List<String> all = new ArrayList<>(IrcUsers.servers(SERVERS));
+    all.addAll(sets);
+    try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
+        var _ = drill.cluster().closeOnSignal(narrator);
+        IrcClients clients = new IrcClients(drill, narrator)) {
+      boolean held;
+      try {
+        drill.startAll();
+        drill.awaitAllUp();
+        clients.enter(all);
+        clients.failures();
+        held = clients.check();
+      } catch (DrillException e) {
+        narrator.bad("FAILED: " + e.getMessage());
+        held = false;
+      }
+      if (!held) {
+        narrator.say("Logs and databases are kept in " + drill.cluster().folder());
+        drill.cluster().keepFiles();
+      }
+      return held;
+    }
+  }
+
+  // ---- people
+
+  private void enter(List<String> sets) throws IOException, InterruptedException, DrillException {
+    LocalCluster cluster = drill.cluster();
+    List<Member> members = cluster.members();
+    List<String> names = List.of("dora", "wanda", "ivan", "paul", "carla");
+    for (String name : names) {
+      SteadyLoad.signUp(name, IrcUsers.PASSWORD, members.getFirst(), new ChatClient.Listener() {})
+          .close();
+    }
+    List<String> options = new ArrayList<>(List.of("--config", cluster.config().file().toString()));
+    sets.forEach(set -> options.addAll(List.of("--set", set)));
+    IrcUsers programs = new IrcUsers(cluster.folder(), cluster.config(), options, ROOM);
+    RoomUser dora = LibraryUser.open(names.get(0), ROOM, members.getLast(), drill.acknowledged());
+    List<RoomUser> others =
+        List.of(
+            programs.weechat(names.get(1), COLUMNS, ROWS),
+            programs.irssi(names.get(2), COLUMNS, ROWS),
+            PlainIrcUser.start(names.get(3), ROOM, cluster.config(), 2),
+            programs.console(names.get(4), COLUMNS, CONSOLE_ROWS));
+    writers.add(RoomWriter.start(dora, STEADY_PACE));
+    for (RoomUser user : others) {
+      writers.add(RoomWriter.start(user, PACE));
+    }
+    awaitAll(nextLine(System.nanoTime()));
+    narrator.say("Five people in " + ROOM + ": " + places());
+    Thread.sleep(CALM);
+  }
+
+  private String places() throws IOException, InterruptedException {
+    List<String> places = new ArrayList<>();
+    for (RoomWriter writer : writers) {
+      RoomUser user = writer.user();
+      places.add(
+          "%s (%s) on server %s".formatted(user.name(), user.program(), user.server().orElse("?")));
+    }
+    return String.join(", ", places);
+  }
+
+  /// The first line of the steady writer after `instant`.
+  private String nextLine(long instant) throws InterruptedException {
+    RoomWriter steady = writers.getFirst();
+    while (true) {
+      Optional<String> next = steady.firstAfter(instant);
+      if (next.isPresent()) {
+        return next.get();
+      }
+      Thread.sleep(STEADY_PACE);
+    }
+  }
+
+  private void awaitAll(String line) throws InterruptedException, DrillException {
+    for (RoomWriter writer : writers) {
+      writer.awaitShown(line, BACK_MAX);
+    }
+  }
+
+  // ---- failures
+
+  private interface Failure {
+    long happen(ServerId server) throws IOException, InterruptedException;
+  }
+
+  private void failures() throws IOException, InterruptedException, DrillException {
+    LocalCluster cluster = drill.cluster();
+    ServerId killed = fail("kill -9", writers.get(1), cluster::kill);
+    ServerId stopped = fail("SIGSTOP", writers.get(2), cluster::pause);
+    cluster.resume(stopped);
+    drill.restart(List.of(killed));
+    drill.awaitAllUp();
+    narrator.say("Server %s continues, server %s is started again.".formatted(stopped, killed));
+    Thread.sleep(CALM);
+    // What the stopped server did when it continued must not have moved its client's place back.
+    fail("kill -9", writers.get(2), cluster::kill);
+  }
+
+  /// Lets the server of `victim` fail, and waits until everybody is shown new lines again.
+  private ServerId fail(String how, RoomWriter victim, Failure failure)
+      throws IOException, InterruptedException, DrillException {
+    String number =
+        victim
+            .user()
+            .server()
+            .orElseThrow(() -> new DrillException(victim.user().name() + " is on no server"));
+    List<RoomWriter> there = new ArrayList<>();
+    for (RoomWriter writer : writers) {
+      if (writer.user().server().equals(Optional.of(number))) {
+        there.add(writer);
+      }
+    }
+    ServerId server = new ServerId(Integer.parseInt(number));
+    long instant = failure.happen(server);
+    narrator.chapter("%s for server %s".formatted(how, number));
+    String line = nextLine(instant);
+    for (RoomWriter writer : writers) {
+      long back = writer.awaitShown(line, BACK_MAX);
+      boolean isHit = there.contains(writer);
+      if (isHit) {
+        writer.add(new RoomWriter.Outage(instant, back));
+      }
+      narrator.say(
+          String.format(
+              Locale.ROOT,
+              "%-6s %-10s %s  new lines after %5.1f s%s",
+              writer.user().name(),
+              writer.user().program(),
+              isHit ? "was there" : "elsewhere",
+              (back - instant) / 1e9,
+              isHit ? ", on server " + writer.user().server().orElse("?") : ""));
+    }
+    Thread.sleep(CALM);
+    return server;
+  }
+
+  // ---- the comparison
+
+  private boolean check() throws IOException, InterruptedException, DrillException, SQLException {
+    for (RoomWriter writer : writers) {
+      writer.stopWriting();
+    }
+    drill.restart(
+        drill.cluster().members().stream()
+            .filter(member -> !drill.cluster().running().contains(member))
+            .map(Member::id)
+            .toList());
+    drill.awaitAllUp();
+    LossCheck.Report report = drill.compare();
+    List<String> stored = stored();
+    awaitAll(stored.getLast());
+    narrator.chapter("%d lines in the database of each server".formatted(stored.size()));
+    RoomCheck check = new RoomCheck(stored);
+    for (RoomWriter writer : writers) {
+      check(writer, check);
+    }
+    List<String> faults = new ArrayList<>(report.faults());
+    faults.addAll(check.faults());
+    if (faults.isEmpty()) {
+      narrator.good("Every line that a living server was given is there once, and everybody was");
+      narrator.good("shown all of them in the same order.");
+    }
+    faults.forEach(narrator::bad);
+    return faults.isEmpty();
+  }
+
+  private void check(RoomWriter writer, RoomCheck check) throws IOException, InterruptedException {
+    RoomUser user = writer.user();
+    boolean isIrc = !(user instanceof LibraryUser) && !user.program().equals("console");
+    List<RoomCheck.Written> written = writer.written(isIrc);
+    int lost = check.checkWriter(user.name(), written);
+    String again = "";
+    if (isIrc) {
+      List<String> repeated =
+          check.checkLog(
+              user.name(),
+              writer.shown(),
+              written.stream().map(RoomCheck.Written::text).collect(Collectors.toSet()));
+      again = ", %d shown again%s".formatted(repeated.size(), age(writer, repeated));
+    } else {
+      check.checkScreen(user.name(), writer.shown());
+    }
+    narrator.say(
+        "%-6s %-10s wrote %d lines, %d of them lost with a server%s"
+            .formatted(user.name(), user.program(), written.size(), lost, again));
+  }
+
+  /// How long before a failure the oldest line was written that was shown again after it.
+  private String age(RoomWriter reader, List<String> repeated) {
+    long oldest = 0;
+    for (String text : new HashSet<>(repeated)) {
+      for (RoomWriter writer : writers) {
+        long at = writer.writtenAt(text).orElse(Long.MAX_VALUE);
+        oldest =
+            Math.max(
+                oldest,
+                reader.outages().stream()
+                    .mapToLong(outage -> outage.from() - at)
+                    .filter(nanos -> nanos > 0)
+                    .min()
+                    .orElse(0));
+      }
+    }
+    return repeated.isEmpty()
+        ? ""
+        : String.format(Locale.ROOT, ", of the last %.1f s before a failure", oldest / 1e9);
+  }
+
+  /// The numbered lines in the first server's database.
+  private List<String> stored() throws SQLException {
+    List<String> texts = new ArrayList<>();
+    try (Connection database = LossCheck.open(drill.cluster().databases().firstEntry().getValue());
+        Statement statement = database.createStatement();
+        ResultSet row = statement.executeQuery("SELECT text FROM message ORDER BY id")) {
+      while (row.next()) {
+        texts.add(row.getString(1));
+      }
+    }
+    return texts;
+  }
+
+  @Override
+  public void close() {
+    writers.forEach(RoomWriter::close);
+  }
+}

@@ -1,0 +1,124 @@
+package holdfast.tools;
+
+import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill;
+import holdfast.demo.ClusterDrill.Failover;
+import holdfast.demo.DrillException;
+import holdfast.demo.LossCheck;
+import holdfast.demo.Narrator;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/// The check behind test-scripts/kill-two-of-five.sh. Each round kills two of five servers under
+/// load, restarts them, and compares all five databases.
+public final class KillTwo {
+  private static final int SERVERS = 5;
+
+  /// Time between two messages of a writer.
+  private static final Duration PACE = Duration.ofMillis(20);
+
+  /// Number of undisturbed messages before each kill.
+  private static final int CALM_MESSAGES = 200;
+
+  private final ClusterDrill drill;
+  private final Narrator narrator;
+  private final Rounds rounds;
+  private final List<Duration> waits = new ArrayList<>();
+  private long terms;
+
+  private KillTwo(ClusterDrill drill, Narrator narrator) {
+    this.drill = drill;
+    this.narrator = narrator;
+    this.rounds = new Rounds(drill, narrator);
+  }
+
+  /// `[ROUNDS] [--writers N] [--set KEY=VALUE]...`
+  public static void main(String[] arguments) throws Exception {
+    CheckProgram.run(arguments, 10, "--writers", 10, KillTwo::run);
+  }
+
+  /// Runs the check. Returns true if all rounds succeeded. Slow failovers are no failure if writes
+  /// resume within 30 s.
+  public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
+      throws IOException, ConfigException, InterruptedException, SQLException {
+    try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
+        var _ = drill.cluster().closeOnSignal(narrator)) {
+      return new KillTwo(drill, narrator).run(rounds, writers);
+    }
+  }
+
+  private boolean run(int number, int writers)
+      throws IOException, InterruptedException, SQLException {
+    narrator.chapter(
+        "Five servers in %s, %d writers. Each round kills the primary and then its successor"
+                .formatted(drill.cluster().folder(), writers)
+            + " (kill -9), restarts both, and compares all five databases.");
+    boolean held =
+        rounds.run(
+            number,
+            () -> {
+              drill.startAll();
+              drill.startLoad(writers, PACE);
+            },
+            this::round);
+    if (held) {
+      conclude(number);
+    }
+    return held;
+  }
+
+  private boolean round(int round)
+      throws InterruptedException, DrillException, IOException, SQLException {
+    rounds.awaitMessages(CALM_MESSAGES);
+    Failover first = drill.awaitFailover(drill.killPrimary());
+    rounds.awaitMessages(CALM_MESSAGES);
+    Failover second = drill.awaitFailover(drill.killPrimary());
+    drill.restart(List.of(first.killed(), second.killed()));
+    drill.awaitAllUp();
+    LossCheck.Report report = drill.compare();
+    String line =
+        String.format(
+            Locale.ROOT,
+            "round %2d: killed %s and %s; writes again after %d ms (longest %d) and %d ms (longest"
+                + " %d); %s messages, %s",
+            round,
+            first.killed(),
+            second.killed(),
+            first.median().toMillis(),
+            first.longest().toMillis(),
+            second.median().toMillis(),
+            second.longest().toMillis(),
+            Narrator.grouped(report.messages()),
+            report.faults().isEmpty() ? "equal on all five" : "WITH FAULTS");
+    for (Failover failover : List.of(first, second)) {
+      waits.addAll(failover.waits());
+      terms += failover.terms();
+    }
+    if (!rounds.report(line, report.faults())) {
+      return false;
+    }
+    drill.resumeLoad();
+    return true;
+  }
+
+  private void conclude(int rounds) {
+    narrator.good(
+        "%d rounds: no acknowledged message lost, duplicated or reordered".formatted(rounds));
+    narrator.say(
+        String.format(
+            Locale.ROOT,
+            "Without writes, as the writers saw it: median %d ms (target %d), longest %d ms (target"
+                + " %d). %d deaths, %d terms.",
+            Failover.median(waits).toMillis(),
+            Failover.MEDIAN_TARGET.toMillis(),
+            Collections.max(waits).toMillis(),
+            Failover.LONGEST_TARGET.toMillis(),
+            2 * rounds,
+            terms));
+  }
+}

@@ -1,0 +1,179 @@
+package holdfast.tools;
+
+import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill;
+import holdfast.demo.ClusterDrill.Failover;
+import holdfast.demo.DrillException;
+import holdfast.demo.LossCheck;
+import holdfast.demo.Narrator;
+import holdfast.operate.ClusterStatus;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/// The check behind test-scripts/kill-two-of-three.sh. Each round kills two of three servers under
+/// load, one after the other, until the third continues alone. Then it restarts them and compares
+/// all three databases.
+public final class LastSurvivor {
+  /// Lets the last server continue alone; may be overridden.
+  public static final String TAKEOVER = "survivor.takeover=4s";
+
+  private static final int SERVERS = 3;
+
+  /// Time between two messages of a writer.
+  private static final Duration PACE = Duration.ofMillis(20);
+
+  /// Number of undisturbed messages before each kill, and while one server is alone.
+  private static final int CALM_MESSAGES = 200;
+
+  private final ClusterDrill drill;
+  private final Narrator narrator;
+  private final Rounds rounds;
+  private final List<Duration> first = new ArrayList<>();
+  private final List<Duration> second = new ArrayList<>();
+
+  private LastSurvivor(ClusterDrill drill, Narrator narrator) {
+    this.drill = drill;
+    this.narrator = narrator;
+    this.rounds = new Rounds(drill, narrator);
+  }
+
+  /// `[ROUNDS] [--writers N] [--set KEY=VALUE]...`
+  public static void main(String[] arguments) throws Exception {
+    CheckProgram.run(arguments, 10, "--writers", 10, LastSurvivor::run);
+  }
+
+  /// Runs the check. Returns true if all rounds succeeded. Slow failovers are no failure if writes
+  /// resume within 30 s.
+  public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
+      throws IOException, ConfigException, InterruptedException, SQLException {
+    List<String> all = new ArrayList<>(List.of(TAKEOVER));
+    all.addAll(sets);
+    try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
+        var _ = drill.cluster().closeOnSignal(narrator)) {
+      return new LastSurvivor(drill, narrator).run(rounds, writers);
+    }
+  }
+
+  private boolean run(int number, int writers)
+      throws IOException, InterruptedException, SQLException {
+    narrator.chapter(
+        "Three servers in %s, %d writers. Each round kills two, one after the other (kill -9): the"
+                .formatted(drill.cluster().folder(), writers)
+            + " third continues alone. Both are restarted, and all three databases are compared.");
+    boolean held =
+        rounds.run(
+            number,
+            () -> {
+              drill.startAll();
+              drill.startLoad(writers, PACE);
+            },
+            this::round);
+    if (held) {
+      conclude(number);
+    }
+    return held;
+  }
+
+  private boolean round(int round)
+      throws InterruptedException, DrillException, IOException, SQLException {
+    rounds.awaitTolerated(1);
+    rounds.awaitMessages(CALM_MESSAGES);
+    Failover one = drill.awaitFailover(drill.killPrimary());
+    ClusterStatus.Answer pair = rounds.awaitTolerated(1);
+    rounds.awaitMessages(CALM_MESSAGES);
+    // Alternates between the primary and the backup of the remaining two.
+    ServerId victim =
+        round % 2 == 1 ? pair.member().id() : backup(pair.member().id(), one.killed());
+    Failover two = drill.awaitFailover(kill(victim));
+    Member survivor = member(two.successor());
+    rounds.awaitSolo(survivor);
+    rounds.awaitMessages(CALM_MESSAGES);
+    bringBack(round, one.killed(), two.killed());
+    drill.awaitAllUp();
+    rounds.awaitTolerated(1);
+    rounds.awaitRescued();
+    LossCheck.Report report = drill.compare();
+    List<String> faults = rounds.faults(report);
+    first.addAll(one.waits());
+    second.addAll(two.waits());
+    String line =
+        String.format(
+            Locale.ROOT,
+            "round %2d: killed %s, writes again after %d ms; killed %s, and %s alone after %d ms;"
+                + " both restarted: %s messages, %s",
+            round,
+            one.killed(),
+            one.median().toMillis(),
+            two.killed(),
+            two.successor(),
+            two.median().toMillis(),
+            Narrator.grouped(report.messages()),
+            faults.isEmpty() ? "equal on all three" : "WITH FAULTS");
+    if (!rounds.report(line, faults)) {
+      return false;
+    }
+    drill.resumeLoad();
+    return true;
+  }
+
+  /// Restarts both servers, in a different order each round. The one that died first lacks writes
+  /// of the other two and must not become primary.
+  private void bringBack(int round, ServerId diedFirst, ServerId diedLast)
+      throws IOException, InterruptedException, DrillException, SQLException {
+    switch (round % 3) {
+      case 0 -> {
+        drill.restart(List.of(diedLast));
+        rounds.awaitMessages(CALM_MESSAGES);
+        drill.restart(List.of(diedFirst));
+      }
+      case 1 -> drill.restart(List.of(diedFirst, diedLast));
+      default -> {
+        drill.restart(List.of(diedFirst));
+        rounds.awaitMessages(CALM_MESSAGES);
+        drill.restart(List.of(diedLast));
+      }
+    }
+  }
+
+  private ClusterDrill.Death kill(ServerId id) throws InterruptedException {
+    long term = drill.status().primary().orElseThrow().status().term();
+    return new ClusterDrill.Death(id, term, drill.cluster().kill(id));
+  }
+
+  private ServerId backup(ServerId primary, ServerId dead) {
+    return drill.cluster().members().stream()
+        .map(Member::id)
+        .filter(id -> !id.equals(primary) && !id.equals(dead))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private Member member(ServerId id) {
+    return drill.cluster().members().stream()
+        .filter(member -> member.id().equals(id))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void conclude(int rounds) {
+    narrator.good(
+        "%d rounds: no acknowledged message lost, duplicated or reordered".formatted(rounds));
+    narrator.say(
+        String.format(
+            Locale.ROOT,
+            "Without writes, as the writers saw it: after the first death median %d ms, longest %d"
+                + " ms; after the second, which costs %s, median %d ms, longest %d ms.",
+            Failover.median(first).toMillis(),
+            Collections.max(first).toMillis(),
+            TAKEOVER.substring(0, TAKEOVER.indexOf('=')),
+            Failover.median(second).toMillis(),
+            Collections.max(second).toMillis()));
+  }
+}

@@ -1,0 +1,201 @@
+package holdfast.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.cluster.ServerProcesses;
+import holdfast.cluster.TestJvm;
+import holdfast.cluster.Writer;
+import holdfast.protocol.FreePorts;
+import holdfast.protocol.IrcSocket;
+import holdfast.protocol.RawClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+
+/// Servers of which some run an older version. Replaces them, and uses all of them in each state. A
+/// change that adds a request adds it to `useWhatIsNew`.
+final class MixedVersions {
+  private static final String ROOM = "#mixed";
+  private static final String USER = "upgrader";
+  private static final String CREDENTIALS =
+      "{'username':'%s','password':'%s'}".formatted(USER, Writer.PASSWORD);
+
+  private final ServerProcesses servers;
+  private final Path oldJar;
+  private final Set<Integer> replaced = new TreeSet<>();
+  private final Map<Integer, Integer> webPorts = new HashMap<>();
+  private final Map<Integer, Integer> ircPorts = new HashMap<>();
+  private int messages;
+
+  private MixedVersions(ServerProcesses servers, Path oldJar) {
+    this.servers = servers;
+    this.oldJar = oldJar;
+  }
+
+  /// Starts all servers with the older version.
+  static MixedVersions start(ServerProcesses servers, Path oldJar)
+      throws IOException, InterruptedException {
+    MixedVersions started = new MixedVersions(servers, oldJar);
+    for (int number : servers.all()) {
+      servers.configure(number, ServerProcesses.CALM);
+      started.start(number);
+    }
+    servers.awaitPrimary();
+    try (RawClient client = RawClient.connect(servers.clientPort(1))) {
+      client.ok("REGISTER", CREDENTIALS);
+      client.ok("LOGIN", CREDENTIALS);
+      client.ok("CREATE_ROOM", "{'room':'" + ROOM + "'}");
+    }
+    return started;
+  }
+
+  /// Starts a server with the version that it has.
+  void start(int number) throws IOException {
+    servers.use(replaced.contains(number) ? TestJvm.JAR : oldJar);
+    servers.start(number);
+  }
+
+  /// Stops a server in order, if it runs, and starts it with the present version, and with ports
+  /// for browsers and IRC.
+  void replace(int number) throws IOException, InterruptedException {
+    if (servers.isAlive(number)) {
+      stop(number);
+    }
+    int webPort = FreePorts.take(1).getFirst();
+    int ircPort = FreePorts.take(1).getFirst();
+    webPorts.put(number, webPort);
+    ircPorts.put(number, ircPort);
+    // Servers on one machine count on from the port in the file.
+    servers.configure(
+        number,
+        ServerProcesses.CALM,
+        "web.address=127.0.0.1:" + webPort,
+        "irc.port=" + (ircPort - number + 1));
+    replaced.add(number);
+    start(number);
+  }
+
+  /// Stops a server in order and starts the older version on its data. Returns whether that serves;
+  /// else it has ended, and its log says why.
+  boolean takeBack(int number) throws IOException, InterruptedException {
+    stop(number);
+    replaced.remove(number);
+    start(number);
+    ServerProcesses.await(
+        "server " + number + " serves with the older version, or ends",
+        () ->
+            !servers.isAlive(number)
+                || servers.hello(number).filter(hello -> hello.has("index")).isPresent());
+    return servers.isAlive(number);
+  }
+
+  private void stop(int number) throws IOException, InterruptedException {
+    servers.signal(number, "TERM");
+    assertEquals(0, servers.awaitExit(number), "exit status after SIGTERM");
+  }
+
+  String web(int number) {
+    return "http://127.0.0.1:" + webPorts.get(number);
+  }
+
+  /// Uses requests at each server. Those that the older version knows must succeed everywhere.
+  /// Afterwards every server must still apply what is written.
+  void useWhatIsNew() throws IOException, InterruptedException {
+    for (int number : servers.all()) {
+      ask(number, true, "ELECTIONS", "{}");
+      ask(number, true, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
+      if (replaced.contains(number)) {
+        talkByIrc(number);
+      }
+    }
+    for (int number : servers.all()) {
+      assertTrue(servers.isAlive(number), "server " + number + " has ended");
+      assertFalse(
+          servers.status(number).toString().contains("newer version"),
+          () -> "server " + number + " met a command that it cannot read");
+    }
+  }
+
+  /// Repeats a step while servers are busy or change roles.
+  private static void repeat(String what, ServerProcesses.Condition step)
+      throws InterruptedException {
+    List<AssertionError> last = new ArrayList<>();
+    try {
+      ServerProcesses.await(
+          what,
+          () -> {
+            try {
+              return step.holds();
+            } catch (AssertionError e) {
+              last.clear();
+              last.add(e);
+              return false;
+            }
+          });
+    } catch (AssertionError e) {
+      last.forEach(e::addSuppressed);
+      throw e;
+    }
+  }
+
+  /// @param mustSucceed false for a request that the older version lacks, which may be refused: at
+  ///   an older server, or at any server if it writes a command that some member cannot read
+  private void ask(int number, boolean mustSucceed, String type, String payload)
+      throws IOException, InterruptedException {
+    repeat(
+        type + " at server " + number,
+        () -> {
+          try (RawClient client = RawClient.connect(servers.clientPort(number))) {
+            client.ok("LOGIN", CREDENTIALS);
+            JsonNode reply = client.ask(type, payload);
+            if (reply.path("payload").path("retry").asBoolean()) {
+              return false;
+            }
+            if (mustSucceed) {
+              RawClient.okPayload(reply);
+            } else if (!reply.path("type").asString().equals("OK")) {
+              String code = reply.path("payload").path("code").asString();
+              RawClient.errorPayload(code, reply);
+              assertTrue(Set.of("UNKNOWN_TYPE", "BAD_REQUEST").contains(code), reply::toString);
+            }
+            return true;
+          }
+        });
+  }
+
+  /// A message from an IRC client must arrive on every server.
+  private void talkByIrc(int number) throws IOException, InterruptedException {
+    String text = "by IRC " + ++messages;
+    repeat(
+        "IRC at server " + number,
+        () -> {
+          try (IrcSocket irc =
+              IrcSocket.signIn(ircPorts.get(number), USER, Writer.PASSWORD, "echo-message")) {
+            irc.send("PRIVMSG " + ROOM + " :" + text);
+            irc.until(text);
+            return true;
+          }
+        });
+    for (int other : servers.all()) {
+      repeat(
+          "the message '" + text + "' on server " + other,
+          () -> {
+            try (RawClient client = RawClient.connect(servers.clientPort(other))) {
+              client.ok("LOGIN", CREDENTIALS);
+              return client
+                  .ask("HISTORY", "{'conversation':'" + ROOM + "'}", "'read':'linearizable'")
+                  .toString()
+                  .contains(text);
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package holdfast.tools;
+
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.cluster.RoomFollower;
+import holdfast.cluster.ServerProcesses;
+import holdfast.cluster.TestJvm;
+import holdfast.cluster.Writers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.StreamSupport;
+
+/// Replaces an older version by the present one, server by server, under load. Then takes one
+/// server back. Argument: the older version's jar; exit status 1 if a check fails.
+public final class RollingUpgrade {
+  private static final String ROOM = "#ledger";
+  private static final int SERVERS = 3;
+  private static final int WRITERS = 4;
+
+  /// Messages that each writer must have acknowledged in each state of the cluster.
+  private static final int MESSAGES = 30;
+
+  /// Whether the primary is killed between the steps.
+  private final boolean kills;
+
+  private final ServerProcesses servers;
+  private final MixedVersions versions;
+  private final Writers writers;
+  private final RoomFollower follower;
+
+  private RollingUpgrade(
+      boolean kills,
+      ServerProcesses servers,
+      MixedVersions versions,
+      Writers writers,
+      RoomFollower follower) {
+    this.kills = kills;
+    this.servers = servers;
+    this.versions = versions;
+    this.writers = writers;
+    this.follower = follower;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path oldJar = Path.of(arguments[0]).toAbsolutePath();
+    // Makes the cache of the present version, which takes long, while nothing waits for it.
+    TestJvm.command();
+    try {
+      run(oldJar, false);
+      run(oldJar, true);
+    } catch (AssertionError | IllegalStateException e) {
+      System.out.println("FAILED: " + e);
+      e.printStackTrace(System.out);
+      System.exit(1);
+    }
+    System.exit(0);
+  }
+
+  private static void run(Path oldJar, boolean kills) throws Exception {
+    System.out.println(
+        kills ? "The primary is killed between the steps:" : "Servers stop in order:");
+    try (ServerProcesses servers = ServerProcesses.create(SERVERS)) {
+      MixedVersions versions = MixedVersions.start(servers, oldJar);
+      try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts());
+          RoomFollower follower = RoomFollower.start(ROOM, servers.clientPorts())) {
+        new RollingUpgrade(kills, servers, versions, writers, follower).run();
+      }
+      servers.passed();
+    }
+  }
+
+  private void run() throws IOException, InterruptedException {
+    writers.awaitMore(MESSAGES);
+    for (int number : order()) {
+      if (kills) {
+        killPrimary();
+      }
+      versions.replace(number);
+      servers.awaitPrimary();
+      follower.addWeb(servers.clientPort(number), versions.web(number));
+      versions.useWhatIsNew();
+      writers.awaitMore(MESSAGES);
+      System.out.println("  server " + number + " has the present version");
+    }
+    awaitWebAddresses();
+    takeBack(servers.all().getLast());
+    writers.stop();
+    follower.awaitMessage(writers.lastSeq());
+    writers.check(servers, servers.all());
+    assertTrue(follower.webConnections() > 0, "the follower never used a WebSocket");
+    System.out.printf(
+        "  %d acknowledged messages are on each server once; longest time without one %d ms%n",
+        writers.acknowledged(), writers.longestGapMs());
+  }
+
+  /// The primary last, as `restart` does.
+  private List<Integer> order() throws InterruptedException {
+    int primary = servers.awaitPrimary();
+    List<Integer> order = new ArrayList<>(servers.allBut(primary));
+    order.add(primary);
+    return order;
+  }
+
+  private void killPrimary() throws IOException, InterruptedException {
+    int primary = servers.awaitPrimary();
+    servers.kill(primary);
+    writers.awaitMore(MESSAGES);
+    versions.start(primary);
+    servers.awaitPrimary();
+  }
+
+  /// Every server must learn where browsers reach all of them.
+  private void awaitWebAddresses() throws InterruptedException {
+    for (int number : servers.all()) {
+      ServerProcesses.await(
+          "the web addresses of all servers at server " + number,
+          () ->
+              StreamSupport.stream(servers.status(number).path("servers").spliterator(), false)
+                      .filter(row -> row.has("web"))
+                      .count()
+                  == SERVERS);
+    }
+  }
+
+  private void takeBack(int number) throws IOException, InterruptedException {
+    follower.removeWeb(servers.clientPort(number));
+    if (versions.takeBack(number)) {
+      servers.awaitPrimary();
+      versions.useWhatIsNew();
+      writers.awaitMore(MESSAGES);
+      System.out.println("  server " + number + " has the older version again, and serves");
+    } else {
+      String last = servers.logText(number).lines().toList().getLast();
+      System.out.println("  server " + number + " refuses the older version: " + last);
+      assertNotEquals(0, servers.awaitExit(number), "exit status of the older version");
+    }
+    versions.replace(number);
+    servers.awaitPrimary();
+    writers.awaitMore(MESSAGES);
+  }
+}

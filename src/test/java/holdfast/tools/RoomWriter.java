@@ -1,0 +1,172 @@
+package holdfast.tools;
+
+import holdfast.demo.DrillException;
+import holdfast.operate.Poll;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// Makes a user write numbered lines, and notes when each line of the room is shown to them.
+final class RoomWriter implements AutoCloseable {
+  private static final Pattern LINE = Pattern.compile("line \\d+ of [a-z]+");
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  /// A program may have given a line to its server just before that one failed.
+  private static final Duration BEFORE_FAILURE = Duration.ofSeconds(1);
+
+  private final RoomUser user;
+  private final Duration pace;
+  private final Thread writing;
+  private final Thread looking;
+
+  // Guarded by `this`.
+  private final Map<String, Long> writtenAt = new HashMap<>();
+  private final List<String> written = new ArrayList<>();
+  private final Map<String, Long> shownAt = new HashMap<>();
+  private final List<Outage> outages = new ArrayList<>();
+
+  private volatile boolean isStopping;
+  private volatile Optional<String> failure = Optional.empty();
+
+  /// The time (System.nanoTime) from the failure of the user's server until new lines came again.
+  record Outage(long from, long to) {
+    Duration length() {
+      return Duration.ofNanos(to - from);
+    }
+  }
+
+  private interface Work {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private RoomWriter(RoomUser user, Duration pace) {
+    this.user = user;
+    this.pace = pace;
+    this.writing = thread("write-", this::write);
+    this.looking = thread("look-", this::look);
+  }
+
+  static RoomWriter start(RoomUser user, Duration pace) {
+    RoomWriter writer = new RoomWriter(user, pace);
+    writer.writing.start();
+    writer.looking.start();
+    return writer;
+  }
+
+  private Thread thread(String name, Work work) {
+    return Thread.ofVirtual()
+        .name(name + user.name())
+        .unstarted(() -> {
+          try {
+            work.run();
+          } catch (InterruptedException e) {
+            // Stopped.
+          } catch (IOException e) {
+            failure = Optional.of(user.name() + ": " + e);
+          }
+        });
+  }
+
+  private void write() throws IOException, InterruptedException {
+    for (int number = 1; !isStopping; number++) {
+      String text = "line " + number + " of " + user.name();
+      synchronized (this) {
+        written.add(text);
+        writtenAt.put(text, System.nanoTime());
+      }
+      user.write(text);
+      Thread.sleep(pace);
+    }
+  }
+
+  private void look() throws IOException, InterruptedException {
+    while (true) {
+      List<String> lines = shown();
+      long now = System.nanoTime();
+      synchronized (this) {
+        lines.forEach(line -> shownAt.putIfAbsent(line, now));
+      }
+      Thread.sleep(LOOK);
+    }
+  }
+
+  RoomUser user() {
+    return user;
+  }
+
+  /// The numbered lines that the user's program shows now.
+  List<String> shown() throws IOException, InterruptedException {
+    return LINE.matcher(user.shown()).results().map(MatchResult::group).toList();
+  }
+
+  /// When a line was written (System.nanoTime), if this user did.
+  synchronized Optional<Long> writtenAt(String text) {
+    return Optional.ofNullable(writtenAt.get(text));
+  }
+
+  /// The first line that was written after `instant` (System.nanoTime).
+  synchronized Optional<String> firstAfter(long instant) {
+    return written.stream().filter(text -> writtenAt.get(text) - instant > 0).findFirst();
+  }
+
+  private synchronized Optional<Long> shownAt(String text) {
+    return Optional.ofNullable(shownAt.get(text));
+  }
+
+  /// Waits until the user has been shown a line.
+  ///
+  /// @return when (System.nanoTime)
+  long awaitShown(String text, Duration patience) throws InterruptedException, DrillException {
+    Optional<Long> at = Poll.until(patience, () -> shownAt(text));
+    if (failure.isPresent()) {
+      throw new DrillException(failure.get());
+    }
+    return at.orElseThrow(() ->
+        new DrillException(
+            "%s (%s) was not shown '%s' within %d s"
+                .formatted(user.name(), user.program(), text, patience.toSeconds())));
+  }
+
+  synchronized void add(Outage outage) {
+    outages.add(outage);
+  }
+
+  synchronized List<Outage> outages() {
+    return List.copyOf(outages);
+  }
+
+  /// The lines in the order of writing.
+  ///
+  /// @param canLose whether the program forgets a line that its server did not take
+  synchronized List<RoomCheck.Written> written(boolean canLose) {
+    return written.stream()
+        .map(text -> new RoomCheck.Written(text, canLose && isAtFailingServer(text)))
+        .toList();
+  }
+
+  private boolean isAtFailingServer(String text) {
+    long at = writtenAt.get(text);
+    return outages.stream()
+        .anyMatch(
+            outage -> at - outage.from() + BEFORE_FAILURE.toNanos() > 0 && at - outage.to() < 0);
+  }
+
+  /// Ends the writing after the present line.
+  void stopWriting() throws InterruptedException {
+    isStopping = true;
+    writing.join();
+  }
+
+  @Override
+  public void close() {
+    writing.interrupt();
+    looking.interrupt();
+    user.close();
+  }
+}

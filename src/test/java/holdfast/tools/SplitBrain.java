@@ -1,0 +1,195 @@
+package holdfast.tools;
+
+import holdfast.client.ChatException;
+import holdfast.config.ConfigException;
+import holdfast.demo.ClusterDrill;
+import holdfast.demo.DrillException;
+import holdfast.demo.LocalCluster;
+import holdfast.demo.LossCheck;
+import holdfast.demo.Narrator;
+import holdfast.demo.ProxyNetwork;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.Poll;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// The check behind test-scripts/split-brain.sh. Each round disconnects the last two of three
+/// servers until both continue alone, writes on both sides, reconnects them, and verifies that all
+/// messages of both sides are on all three disks exactly once.
+public final class SplitBrain {
+  private static final int SERVERS = 3;
+
+  private static final Duration START_MAX = Duration.ofSeconds(60);
+
+  private final ClusterDrill drill;
+  private final ProxyNetwork cables;
+  private final Narrator narrator;
+  private final Rounds rounds;
+  private final int messages;
+
+  private SplitBrain(ClusterDrill drill, ProxyNetwork cables, Narrator narrator, int messages) {
+    this.drill = drill;
+    this.cables = cables;
+    this.narrator = narrator;
+    this.rounds = new Rounds(drill, narrator);
+    this.messages = messages;
+  }
+
+  /// `[ROUNDS] [--messages N] [--set KEY=VALUE]...`
+  public static void main(String[] arguments) throws Exception {
+    CheckProgram.run(arguments, 5, "--messages", 50, SplitBrain::run);
+  }
+
+  /// Runs the check. Returns true if all rounds succeeded.
+  ///
+  /// @param messages number of messages that each user writes on each side in a round
+  public static boolean run(int rounds, int messages, List<String> sets, Narrator narrator)
+      throws IOException, ConfigException, InterruptedException, SQLException {
+    List<String> all = new ArrayList<>(List.of(LastSurvivor.TAKEOVER));
+    all.addAll(sets);
+    try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
+        ProxyNetwork cables = ProxyNetwork.create(drill.cluster());
+        var _ = drill.cluster().closeOnSignal(narrator)) {
+      return new SplitBrain(drill, cables, narrator, messages).run(rounds);
+    }
+  }
+
+  private boolean run(int number) throws IOException, InterruptedException, SQLException {
+    narrator.chapter(
+        "Three servers in %s. Each round kills one, disconnects the other two from each other, lets users"
+                .formatted(drill.cluster().folder())
+            + " write on both sides, and reconnects all.");
+    boolean held =
+        rounds.run(
+            number,
+            () -> {
+              for (Member member : drill.cluster().members()) {
+                cables.start(member.id());
+              }
+              drill.awaitAllUp();
+            },
+            this::round);
+    if (held) {
+      narrator.good(
+          "%d rounds: every message of both sides exists exactly once on all three servers"
+              .formatted(number));
+    }
+    return held;
+  }
+
+  private boolean round(int round)
+      throws InterruptedException, DrillException, IOException, SQLException {
+    LocalCluster cluster = drill.cluster();
+    ServerId third = cluster.members().get(round % SERVERS).id();
+    rounds.awaitTolerated(1);
+    try (SplitUsers people = SplitUsers.signUp(round, cluster.members(), drill.acknowledged())) {
+      cluster.kill(third);
+      awaitPairWithout(third);
+      List<Member> pair =
+          cluster.members().stream().filter(member -> !member.id().equals(third)).toList();
+      Member left = pair.getFirst();
+      Member right = pair.getLast();
+      cables.disconnect(left.id(), right.id());
+      rounds.awaitSolo(left);
+      rounds.awaitSolo(right);
+      people.write(left, right, messages);
+      // Alternates between restarting the third server before and after the reconnection.
+      boolean thirdFirst = round % 2 == 0;
+      if (thirdFirst) {
+        cables.start(third);
+      }
+      cables.heal();
+      if (!thirdFirst) {
+        cables.start(third);
+      }
+      drill.awaitAllUp();
+      rounds.awaitTolerated(1);
+      rounds.awaitRescued();
+      people.writeTogether();
+      return conclude(round, left, right);
+    } catch (ChatException e) {
+      throw new DrillException("unexpected refusal: " + e.getMessage());
+    }
+  }
+
+  /// Waits until the remaining two servers are the only voters. Only then may either continue
+  /// alone.
+  private void awaitPairWithout(ServerId third) throws InterruptedException, DrillException {
+    boolean gone =
+        Poll.until(
+                START_MAX,
+                () -> drill.status().primary().filter(primary -> isPairWithout(primary, third)))
+            .isPresent();
+    if (!gone) {
+      throw new DrillException("server " + third + " is dead but still a voter");
+    }
+  }
+
+  private static boolean isPairWithout(ClusterStatus.Answer primary, ServerId third) {
+    return !primary.member().id().equals(third)
+        && primary.status().failuresTolerated() >= 1
+        && primary.status().servers().stream()
+            .noneMatch(row -> row.voter() && row.serverId().equals(third.toString()));
+  }
+
+  private boolean conclude(int round, Member left, Member right)
+      throws InterruptedException, DrillException, SQLException {
+    SortedMap<ServerId, Path> files = drill.cluster().databases();
+    // Messages of the losing timeline get new seqs, in the same order.
+    LossCheck.Report report = LossCheck.compareSettled(files, List.of(), START_MAX);
+    List<String> faults = rounds.faults(report);
+    // The databases may have been equal just before the last messages were committed to them.
+    Path file = files.get(left.id());
+    if (Poll.until(START_MAX, () -> Optional.of(missing(file)).filter(List::isEmpty)).isEmpty()) {
+      faults.addAll(missing(file));
+    }
+    String line =
+        "round %2d: servers %s and %s each alone; together %s messages, %s"
+            .formatted(
+                round,
+                left.id(),
+                right.id(),
+                Narrator.grouped(report.messages()),
+                faults.isEmpty() ? "equal on all three" : "WITH FAULTS");
+    return rounds.report(line, faults);
+  }
+
+  /// Returns the acknowledged messages that are missing from this database, or stored before an
+  /// earlier one of their sender.
+  private List<String> missing(Path file) throws SQLException {
+    Map<List<String>, Long> stored = new HashMap<>();
+    try (Connection database = LossCheck.open(file);
+        Statement statement = database.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "SELECT a.username, m.text, m.id FROM message m JOIN account a ON a.id ="
+                    + " m.sender")) {
+      while (row.next()) {
+        stored.put(List.of(row.getString(1), row.getString(2)), row.getLong(3));
+      }
+    }
+    List<String> faults = new ArrayList<>();
+    Map<String, Long> last = new HashMap<>();
+    for (LossCheck.Acknowledged message : drill.acknowledged().entries()) {
+      long id = stored.getOrDefault(List.of(message.sender(), message.text()), 0L);
+      if (id <= last.getOrDefault(message.sender(), 0L)) {
+        faults.add("missing or reordered: '" + message.text() + "' of " + message.sender());
+      }
+      last.merge(message.sender(), id, Math::max);
+    }
+    return faults;
+  }
+}

@@ -1,0 +1,91 @@
+package holdfast.tools;
+
+import holdfast.config.ServerConfig;
+import holdfast.demo.DrillException;
+import holdfast.demo.LossCheck;
+import holdfast.demo.Narrator;
+import holdfast.demo.SteadyLoad;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Writes to running servers until its standard input ends, and then verifies their databases. For
+/// scripts that cause faults in a cluster meanwhile.
+public final class WriteVerifier {
+  /// Time between two messages of a writer.
+  private static final Duration PACE = Duration.ofMillis(20);
+
+  /// Maximum time for the servers to become equal at the end.
+  private static final Duration SETTLED_MAX = Duration.ofSeconds(60);
+
+  private static final int WRITERS = 6;
+
+  private WriteVerifier() {}
+
+  /// Takes the servers' configuration file as its argument.
+  public static void main(String[] arguments) throws Exception {
+    ServerConfig config = ServerConfig.load(Path.of(arguments[0]), Map.of(), List.of());
+    System.exit(run(config, WRITERS, System.in, CheckProgram.narrator()) ? 0 : 1);
+  }
+
+  /// Writes until `end` is at its end. Returns true if every acknowledged message is on the disk of
+  /// each server exactly once and in order, and all databases are equal. The data directories must
+  /// be on this machine, and the accounts must not exist yet.
+  private static boolean run(ServerConfig config, int writers, InputStream end, Narrator narrator)
+      throws IOException, InterruptedException, SQLException {
+    LossCheck acknowledged = new LossCheck();
+    long begun = System.nanoTime();
+    try (SteadyLoad load = SteadyLoad.start(writers, PACE, acknowledged, config.servers())) {
+      load.resume();
+      load.awaitProgressSince(begun);
+      narrator.say("%d writers are running".formatted(writers));
+      end.transferTo(OutputStream.nullOutputStream());
+      load.awaitProgressSince(System.nanoTime());
+      load.pause();
+      narrator.say(
+          String.format(
+              Locale.ROOT,
+              "%s messages acknowledged; longest time without an acknowledgement: %d ms",
+              Narrator.grouped(acknowledged.count()),
+              load.longestWaitsSince(begun).stream()
+                  .mapToLong(Duration::toMillis)
+                  .max()
+                  .orElse(0)));
+    } catch (DrillException e) {
+      narrator.bad("FAILED: " + e.getMessage());
+      return false;
+    }
+    return compare(config, acknowledged, narrator);
+  }
+
+  private static boolean compare(ServerConfig config, LossCheck acknowledged, Narrator narrator)
+      throws SQLException, InterruptedException {
+    SortedMap<ServerId, Path> files = new TreeMap<>();
+    for (Member member : config.servers()) {
+      files.put(member.id(), config.directory(member.id()).resolve("holdfast.db"));
+    }
+    LossCheck.Report report = LossCheck.compareSettled(files, acknowledged.entries(), SETTLED_MAX);
+    report
+        .digests()
+        .forEach((id, digest) ->
+            narrator.say(
+                "server %s: %s messages, digest %s"
+                    .formatted(id, Narrator.grouped(report.messages()), digest)));
+    report.faults().forEach(narrator::bad);
+    if (report.faults().isEmpty()) {
+      narrator.good(
+          "no acknowledged message lost, duplicated or reordered; all databases are equal");
+    }
+    return report.faults().isEmpty();
+  }
+}
