@@ -76,7 +76,9 @@ public final class DatabaseCheck {
       }
       unlessTooLong(longRead, main + ", accounts and rooms", () -> changed(sqlite));
       unlessTooLong(longRead, main + ", members of rooms", () -> rooms(sqlite));
+      long begun = System.nanoTime();
       unlessTooLong(longRead, main + ", the indexes", () -> indexes(sqlite));
+      pacer.afterStep(begun);
       searchIndex(sqlite, pacer);
       logFiles.verify();
     } catch (DiskFailedException e) {
@@ -103,7 +105,7 @@ public final class DatabaseCheck {
       soundness(words, longWords, pacer);
     }
     if (Files.exists(search)) {
-      SearchCheck.run(sqlite, search);
+      SearchCheck.run(sqlite, search, pacer);
     }
   }
 

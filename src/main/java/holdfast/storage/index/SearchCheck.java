@@ -2,10 +2,12 @@ package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Compares the words in the full-text index with the texts of the messages. That takes about as
@@ -13,16 +15,23 @@ import java.util.Map;
 public final class SearchCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
+  /// The messages that are compared in one read transaction.
+  private static final int STEP_ROWS = 512;
+
+  /// A message, and the sum over the terms of its text.
+  private record Indexed(long id, int sum) {}
+
   private SearchCheck() {}
 
   /// Checks the index in `file` against the database of `main`.
   ///
   /// @throws DiskFailedException if the index is damaged
-  public static void run(Sqlite main, Path file) {
+  public static void run(Sqlite main, Path file, Pacer pacer) throws InterruptedException {
     if (file.toFile().length() > Sqlite.CHECKED_BYTES_MAX) {
       return;
     }
     try (Sqlite words = Sqlite.open(file, CACHE_KIB)) {
+      long begunNanos = System.nanoTime();
       words.run("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, message_words, instance)");
       words.run("BEGIN");
       long searched = words.number("SELECT id FROM searched");
@@ -35,23 +44,39 @@ public final class SearchCheck {
             return true;
           });
       words.rollBack();
-      // Later edits are not indexed yet. Kinds 0 and 1: see MessageRows.
-      main.query(
-              """
-              SELECT id, low, high, text FROM message WHERE id <= ?1 AND text <> ''
-                AND low BETWEEN 0 AND high AND high > 0
-                AND id NOT IN (SELECT message FROM message_change WHERE id > ?1 AND kind < 2)
-              """)
-          .with(searched)
-          .visit(row -> {
-            ConversationId conversation = new ConversationId(row.getLong(2), row.getLong(3));
-            if (sumOf(conversation, row.getString(4)) != sums.getOrDefault(row.getLong(1), 0)) {
-              throw new DiskFailedException(
-                  file, "it disagrees with the message with id " + row.getLong(1));
-            }
-            return true;
-          });
+      pacer.afterStep(begunNanos);
+      List<Indexed> rows;
+      long after = Long.MIN_VALUE;
+      do {
+        begunNanos = System.nanoTime();
+        rows = indexedAfter(main, after, searched);
+        for (Indexed row : rows) {
+          if (row.sum() != sums.getOrDefault(row.id(), 0)) {
+            throw new DiskFailedException(
+                file, "it disagrees with the message with id " + row.id());
+          }
+          after = Math.max(after, row.id());
+        }
+        pacer.afterStep(begunNanos);
+      } while (rows.size() == STEP_ROWS);
     }
+  }
+
+  /// The next messages that the index must have.
+  private static List<Indexed> indexedAfter(Sqlite main, long after, long searched) {
+    // Later edits are not indexed yet. Kinds 0 and 1: see MessageRows.
+    return main.query(
+            """
+            SELECT id, low, high, text FROM message WHERE id <= ?1 AND id > ?2 AND text <> ''
+              AND low BETWEEN 0 AND high AND high > 0
+              AND id NOT IN (SELECT message FROM message_change WHERE id > ?1 AND kind < 2)
+            ORDER BY id LIMIT ?3
+            """)
+        .with(searched, after, STEP_ROWS)
+        .list(row ->
+            new Indexed(
+                row.getLong(1),
+                sumOf(new ConversationId(row.getLong(2), row.getLong(3)), row.getString(4))));
   }
 
   private static int sumOf(ConversationId conversation, String text) {
