@@ -38,6 +38,9 @@ final class RepeatedLines {
     lines.put(line, new Seen(nowNanos, 0));
     return Optional.of(
         String.format(
-            Locale.ROOT, "%s (%,d times more since this was logged)", line, seen.omitted() + 1));
+            Locale.ROOT,
+            "%s (%,d more times since this was last logged)",
+            line,
+            seen.omitted() + 1));
   }
 }

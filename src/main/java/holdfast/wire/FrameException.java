@@ -24,7 +24,8 @@ public final class FrameException extends Exception {
     this.type = type;
   }
 
-  /// The same, told of the frame it was found in; empty strings stand for what could not be read.
+  /// Returns a copy that names the frame's id and type; an empty string stands for one that could
+  /// not be read.
   FrameException in(Optional<String> frameId, String frameType) {
     return new FrameException(code, getMessage(), frameId.orElse(""), frameType);
   }
@@ -55,7 +56,7 @@ public final class FrameException extends Exception {
   }
 
   /// The frame's `type`, once it is known to be one of ours. NOT_LOGGED_IN comes before
-  /// BAD_REQUEST: whoever answers asks `RequestTypes.needsLogin` of it first.
+  /// BAD_REQUEST: the caller checks `RequestTypes.needsLogin` first.
   public Optional<String> type() {
     return type.isEmpty() ? Optional.empty() : Optional.of(type);
   }

@@ -3,7 +3,6 @@ package holdfast.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.OkPayload;
-import holdfast.command.CheckCommand.TableComparison;
 import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Optional;

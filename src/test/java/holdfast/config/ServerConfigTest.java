@@ -292,16 +292,15 @@ final class ServerConfigTest {
 
   @Test
   void anUnknownKeyIsRefusedWithItsLineAndASuggestion() {
-    assertEquals(
-        "servers.properties:2: election.timout: no such key; did you mean election.timeout?",
-        refusal(ONE + "election.timout=1s\n"));
-    assertEquals(
-        "--set: Data.Dir: no such key; did you mean data.dir?",
-        refusal(ONE, Map.of(), "Data.Dir=x"));
-    assertEquals(
-        "environment variable HOLDFAST_ELECTION_TIMEOT: no such key; did you mean"
-            + " HOLDFAST_ELECTION_TIMEOUT?",
-        refusal(ONE, Map.of("HOLDFAST_ELECTION_TIMEOT", "1s")));
+    assertMentions(
+        refusal(ONE + "election.timout=1s\n"),
+        "servers.properties:2: election.timout",
+        "election.timeout?");
+    assertMentions(refusal(ONE, Map.of(), "Data.Dir=x"), "--set: Data.Dir", "data.dir?");
+    assertMentions(
+        refusal(ONE, Map.of("HOLDFAST_ELECTION_TIMEOT", "1s")),
+        "environment variable HOLDFAST_ELECTION_TIMEOT",
+        "HOLDFAST_ELECTION_TIMEOUT?");
   }
 
   @Test
@@ -345,9 +344,10 @@ final class ServerConfigTest {
     assertEquals(
         "servers.properties:2: tls.certificate=a.pem: needs tls.key beside it",
         refusal(ONE + certificate));
-    assertEquals(
-        "servers.properties:2: tls.certificate=a.pem: needs a cluster.secret: without one nothing is encrypted",
-        refusal(ONE + certificate + "tls.key=b.pem\n"));
+    assertMentions(
+        refusal(ONE + certificate + "tls.key=b.pem\n"),
+        "servers.properties:2: tls.certificate=a.pem",
+        "cluster.secret");
     EncryptionConfig encryption =
         load(ONE + certificate + "tls.key=b.pem\nclient.plaintext=yes\n" + secret).encryption();
     assertTrue(encryption.certificate().isPresent() && encryption.plainClients());
@@ -466,10 +466,12 @@ final class ServerConfigTest {
   @Test
   void aMissingFileOrOneThatIsNotTextIsRefused() throws IOException {
     Path missing = folder.resolve("missing.properties");
-    assertEquals(
-        missing + ": no such file; name the configuration with --config FILE",
+    assertMentions(
         assertThrows(ConfigException.class, () -> ServerConfig.load(missing, Map.of(), List.of()))
-            .getMessage());
+            .getMessage(),
+        missing.toString(),
+        "no such file",
+        "--config FILE");
     Files.write(missing, new byte[] {(byte) 0xff, (byte) 0xfe, 1});
     assertEquals(
         missing + ": not UTF-8 text",

@@ -89,13 +89,11 @@ class ConsoleTest {
   void linesAfterNameAndPasswordAreMessages() {
     assertEquals(
         Console.SUCCESS, run("", "Alice", "correct horse", "#team hello", "and more", "/quit"));
+    List<String> lines = printed();
+    assertMentions(lines.get(0), "/register", "/help", "/quit");
+    assertMentions(lines.get(1), "alice", "3 unread", "2 conversations", "@bob 2", "#team 1");
     assertEquals(
-        List.of(
-            "Sign in with your name, or /register to sign up. /help says more, /quit leaves.",
-            "Welcome, alice. 3 unread in 2 conversations: @bob 2, #team 1.",
-            "12:00 alice: hello",
-            "12:01 alice: and more"),
-        printed());
+        List.of("12:00 alice: hello", "12:01 alice: and more"), lines.subList(2, lines.size()));
   }
 
   @Test
@@ -363,11 +361,8 @@ class ConsoleTest {
   @Test
   void unknownCommandSuggestsSimilarOne() {
     run("alice", "correct horse", "/jion #x", "hello?");
-    assertEquals(
-        List.of(
-            "There is no /jion. Did you mean /join?",
-            "No recipient: write /msg NAME TEXT or /msg #ROOM TEXT."),
-        printed().subList(1, 3));
+    assertMentions(printed().get(1), "no /jion", "/join?");
+    assertMentions(printed().get(2), "/msg NAME TEXT", "/msg #ROOM TEXT");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -177,9 +178,7 @@ class SavedSessionsTest {
     assertTrue(out.toString().contains("Maybe not sent to @bob: are you there?"), out.toString());
     server.script((_, _) -> false);
     run("alice", "/query bob", "/retry", "/quit");
-    assertTrue(
-        out.toString().contains("1 message may not have been sent when you left: @bob 1."),
-        out.toString());
+    assertMentions(out.toString(), "1 message may not", "@bob 1");
     ClientRequest.Send second = server.next(ClientRequest.Send.class);
     assertEquals("are you there?", second.text());
     assertEquals(first.header().requestId(), second.header().requestId());

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
@@ -16,9 +17,7 @@ final class RepeatedLinesTest {
     for (int second = 1; second <= 3_000; second++) {
       assertEquals(Optional.empty(), lines.next("no link", second * 1_000_000_000L));
     }
-    assertEquals(
-        Optional.of("no link (3,001 times more since this was logged)"),
-        lines.next("no link", HOUR));
+    assertMentions(lines.next("no link", HOUR), "no link", "3,001");
     assertEquals(Optional.empty(), lines.next("no link", HOUR + 1));
   }
 

@@ -1,6 +1,7 @@
 /// Whole copies of the state: snapshots for members that are too far behind, backups for operators,
 /// new clusters made from either, and the writes rescued from a lost timeline. Start with
-/// [Snapshots].
+/// [Snapshots]; [BackupFile] writes a backup, and [Salvage] reads what is left of a damaged
+/// database.
 ///
 /// A copy is sent in parts: [SnapshotSource] reads them from a running server, each in a short
 /// transaction, and [SnapshotBuilder] puts them together on the receiver's disk, or in an

@@ -9,13 +9,13 @@ import java.util.Optional;
 
 /// The frames by which two servers prove the cluster's secret to each other, before anything else
 /// is read on the link. Each begins with a nonce for the other to prove itself over. The one that
-/// dialled proves first: whoever only dials gets nothing to test guesses with. Then each tells who
-/// it is. A server that is to become a member says JOIN instead, and the connection ends with the
-/// answer.
+/// dialled proves first: a caller without the secret gets nothing for offline guessing. Then each
+/// tells who it is. A server that is to become a member says JOIN instead, and the connection ends
+/// with the answer.
 public sealed interface HandshakeFrame {
   /// PEER_HELLO, from the dialler.
   ///
-  /// @param cluster the cluster's name, for the log of whoever dials the wrong one
+  /// @param cluster the cluster's name, for the log of a server that dials the wrong one
   record Hello(String nonce, String cluster, Versions protocol) implements HandshakeFrame {}
 
   /// PEER_WELCOME, from the other.

@@ -1,15 +1,11 @@
 package holdfast.wire.peer;
 
-import holdfast.api.ErrorCode;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.ServerId;
-import holdfast.replication.log.SnapshotPart;
 import holdfast.util.Check;
 import holdfast.util.RecordShape;
 import holdfast.wire.FrameException;
 import holdfast.wire.Json;
-import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
 import java.util.List;
 
 /// The peer port's frames as bytes, after the handshake: `{type, term, server_id, payload}`, in
@@ -53,7 +49,7 @@ public final class PeerCodec {
     };
   }
 
-  /// The same with the rows as bytes, not as base64; see `RawRows`.
+  /// Encodes SNAPSHOT_ROWS with the rows as bytes, not as base64; see `RawRows`.
   public static byte[] encodeRaw(ServerId self, PeerFrame.SnapshotRows frame) {
     return RawRows.encode(self, frame);
   }
@@ -100,100 +96,5 @@ public final class PeerCodec {
             json.writeNumberProperty("term", term)
                 .writeStringProperty("server_id", self.toString()),
         payload);
-  }
-
-  /// SNAPSHOT_ROWS with its rows as bytes, for which base64 would take a third more: a zero byte,
-  /// the frame as JSON with empty `rows`, another zero byte, and the rows. Bytes that end a line
-  /// are escaped there.
-  private static final class RawRows {
-    private static final byte[] NO_ROWS = {};
-
-    /// Before and after the JSON text, which has none.
-    private static final byte BORDER = 0;
-
-    private static final byte ESCAPE = 0x1b;
-
-    /// Makes another byte of an escaped one, and back.
-    private static final byte CHANGE = 0x40;
-
-    private RawRows() {}
-
-    /// Where the JSON text of such a line ends; 0 if it is another frame.
-    private static int border(byte[] line) {
-      if (line.length == 0 || line[0] != BORDER) {
-        return 0;
-      }
-      for (int i = 1; i < line.length; i++) {
-        if (line[i] == BORDER) {
-          return i;
-        }
-      }
-      return 0;
-    }
-
-    static boolean isRaw(byte[] line) {
-      return border(line) > 0;
-    }
-
-    private static boolean isEscaped(byte value) {
-      return value == '\n' || value == '\r' || value == ESCAPE;
-    }
-
-    static byte[] encode(ServerId self, PeerFrame.SnapshotRows frame) {
-      byte[] rows = frame.part().rows();
-      byte[] head =
-          PeerCodec.encode(
-              self, new PeerFrame.SnapshotRows(frame.term(), withRows(frame.part(), NO_ROWS)));
-      ByteArrayOutputStream line =
-          new ByteArrayOutputStream(head.length + rows.length + rows.length / 50 + 2);
-      line.write(BORDER);
-      // Without its newline.
-      line.write(head, 0, head.length - 1);
-      line.write(BORDER);
-      for (byte value : rows) {
-        if (isEscaped(value)) {
-          line.write(ESCAPE);
-          line.write(value ^ CHANGE);
-        } else {
-          line.write(value);
-        }
-      }
-      line.write('\n');
-      return line.toByteArray();
-    }
-
-    static PeerCodec.PeerReceived decode(byte[] line) throws FrameException {
-      int border = border(line);
-      PeerCodec.PeerReceived head = PeerReader.read(Arrays.copyOfRange(line, 1, border));
-      if (!(head.frame() instanceof PeerFrame.SnapshotRows frame)) {
-        throw bad();
-      }
-      byte[] rows = new byte[line.length - border - 1];
-      int length = 0;
-      for (int i = border + 1; i < line.length; i++) {
-        byte value = line[i];
-        if (value == ESCAPE) {
-          i++;
-          value = i < line.length ? (byte) (line[i] ^ CHANGE) : 0;
-          if (!isEscaped(value)) {
-            throw bad();
-          }
-        }
-        rows[length++] = value;
-      }
-      return new PeerCodec.PeerReceived(
-          head.from(),
-          new PeerFrame.SnapshotRows(
-              frame.term(), withRows(frame.part(), Arrays.copyOf(rows, length))));
-    }
-
-    private static FrameException bad() {
-      return new FrameException(ErrorCode.BAD_FRAME, "no SNAPSHOT_ROWS with bytes");
-    }
-
-    private static SnapshotPart withRows(SnapshotPart part, byte[] rows) {
-      return new SnapshotPart(
-          part.from(), part.to(), part.schema(), part.last(), part.bytes(), rows);
-    }
   }
 }

@@ -140,7 +140,7 @@ public sealed interface PeerFrame {
   /// The part of the snapshot that the member asked for.
   record SnapshotRows(long term, @As(FLAT) SnapshotPart part) implements PeerFrame {}
 
-  /// What has become of a snapshot at its receiver.
+  /// The receiver's progress with a snapshot.
   ///
   /// @param reached how far it has got, in the words of the part that it received last
   /// @param lastIndex the end of the receiver's log, if the snapshot has ended

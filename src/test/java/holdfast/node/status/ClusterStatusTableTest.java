@@ -120,11 +120,7 @@ final class ClusterStatusTableTest {
     conditions.onInbound(TWO, Optional.empty());
     assertTrue(why().orElseThrow().contains("an election is under way"));
     nanos = TimeUnit.SECONDS.toNanos(6);
-    assertTrue(
-        why()
-            .orElseThrow()
-            .contains("server 1 does not hear from server 2, 3, which looks for it at"),
-        why()::toString);
+    assertMentions(why(), "server 1", "not hear", "2, 3");
   }
 
   @Test

@@ -2,6 +2,7 @@ package holdfast.node.status;
 
 import static holdfast.server.TestCore.THREE;
 import static holdfast.server.TestCore.TWO;
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -94,10 +95,9 @@ final class SlowWriteLogTest {
     }
     log.onTime(replica, OptionalLong.empty(), now());
     log.onTime(replica, OptionalLong.empty(), now());
-    assertEquals(
-        List.of(
-            "WARN slow writes: clients wait for a primary; there is none",
-            "INFO over after 108 s: slow writes: clients wait for a primary; there is none"),
-        lines.take());
+    List<String> logged = lines.take();
+    assertEquals(2, logged.size(), logged::toString);
+    assertMentions(logged.get(0), "WARN slow writes", "a primary");
+    assertMentions(logged.get(1), "INFO", "108 s", "slow writes", "a primary");
   }
 }

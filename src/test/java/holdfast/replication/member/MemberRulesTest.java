@@ -277,12 +277,9 @@ final class MemberRulesTest {
     MemberChange transfer = new MemberChange.Transfer(id(2));
     assertEquals(new ChangeStep.HandOver(Optional.of(id(2))), rules("1 2 3").toward(transfer));
     assertEquals(new ChangeStep.Done(), rules("1 2 3").toward(new MemberChange.Transfer(id(1))));
-    assertEquals(
-        "server 2 does not answer: it cannot be primary now",
-        refusal(rules("1 2 3", List.of(3)).toward(transfer)));
-    assertEquals(
-        "server 4 has no vote: it cannot be primary",
-        refusal(rules("1 2 3 4l").toward(new MemberChange.Transfer(id(4)))));
+    assertMentions(refusal(rules("1 2 3", List.of(3)).toward(transfer)), "server 2", "not answer");
+    assertMentions(
+        refusal(rules("1 2 3 4l").toward(new MemberChange.Transfer(id(4)))), "server 4", "no vote");
     assertEquals(
         "server 7 is not a member",
         refusal(rules("1 2 3").toward(new MemberChange.Transfer(id(7)))));

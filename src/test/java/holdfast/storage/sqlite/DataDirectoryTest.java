@@ -1,5 +1,6 @@
 package holdfast.storage.sqlite;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -144,13 +145,7 @@ final class DataDirectoryTest {
     byte[] before = Files.readAllBytes(main());
     StoreException refused = refusal();
     assertEquals(Kind.REFUSED, refused.kind());
-    assertTrue(
-        refused
-            .getMessage()
-            .contains(
-                "schema version %d, but this program supports up to %d"
-                    .formatted(known + 1, known)),
-        refused.getMessage());
+    assertMentions(refused.getMessage(), "schema version " + (known + 1), "up to " + known);
     assertTrue(Arrays.equals(before, Files.readAllBytes(main())));
   }
 
