@@ -2,7 +2,7 @@ package holdfast.node;
 
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
-import holdfast.util.LatencyHistogram;
+import io.prometheus.metrics.core.metrics.Histogram;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -38,27 +38,27 @@ public final class NodeMetrics {
   }
 
   /// How long the writes of this server's clients took until they were answered.
-  public LatencyHistogram writeTimes() {
+  public Histogram writeTimes() {
     return driver.pendingWrites().writeTimes();
   }
 
   /// How long writes waited for the replica thread.
-  public LatencyHistogram queueTimes() {
+  public Histogram queueTimes() {
     return driver.pendingWrites().queueTimes();
   }
 
   /// How long syncs of the log took.
-  public LatencyHistogram syncTimes() {
+  public Histogram syncTimes() {
     return store.syncTimes();
   }
 
   /// How long entries of this primary took until a quorum had them.
-  public LatencyHistogram commitTimes() {
+  public Histogram commitTimes() {
     return driver.requests().slowWrites().commitTimes();
   }
 
   /// How long it took to apply the entries of each step.
-  public LatencyHistogram applyTimes() {
+  public Histogram applyTimes() {
     return loop.applyTimes();
   }
 }

@@ -17,8 +17,10 @@ import holdfast.storage.Store;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Check;
 import holdfast.util.Durations;
-import holdfast.util.LatencyHistogram;
+import holdfast.util.Latencies;
 import holdfast.wire.peer.Peers;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +68,10 @@ public final class ReplicaLoop {
   private final LongSupplier nanoTime;
   private final long tickNanos;
   private final long startNanos;
-  private final LatencyHistogram applyTimes = new LatencyHistogram();
+  private final Histogram applyTimes =
+      Latencies.histogram(
+          "holdfast_log_apply_seconds",
+          "Time to apply a batch of committed entries to the database");
   private long ticks;
 
   /// The ticks that the thread meant to wait for input since the last pass, at least 1.
@@ -287,12 +292,12 @@ public final class ReplicaLoop {
     long begun = nanoTime.getAsLong();
     applied.addAll(applier.apply(replica));
     if (!applied.isEmpty()) {
-      applyTimes.record(nanoTime.getAsLong() - begun);
+      applyTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - begun));
     }
   }
 
   /// Any thread: how long it took to apply the entries of each step.
-  LatencyHistogram applyTimes() {
+  Histogram applyTimes() {
     return applyTimes;
   }
 

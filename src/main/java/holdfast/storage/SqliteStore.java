@@ -33,7 +33,7 @@ import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
 import holdfast.storage.sqlite.SyncedFile;
 import holdfast.util.Check;
-import holdfast.util.LatencyHistogram;
+import io.prometheus.metrics.core.metrics.Histogram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -355,7 +355,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   /// How long each sync of the log took, for any thread.
-  public LatencyHistogram syncTimes() {
+  public Histogram syncTimes() {
     return disk.syncTimes();
   }
 

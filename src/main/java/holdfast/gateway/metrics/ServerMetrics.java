@@ -7,21 +7,17 @@ import holdfast.node.NodeMetrics;
 import holdfast.replication.log.ServerId;
 import holdfast.session.ResultCounts;
 import holdfast.transport.tls.ServerCertificates;
-import holdfast.util.LatencyHistogram;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,7 +26,6 @@ import java.util.function.Supplier;
 /// The metrics of a server, in the text format of Prometheus. They are read from the parts of the
 /// server when a page is made; docs/OPERATING.md lists them. Thread-safe.
 public final class ServerMetrics {
-  private static final double NANOS_A_SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final double MS_A_SECOND = TimeUnit.SECONDS.toMillis(1);
 
   private final Sources from;
@@ -169,31 +164,11 @@ public final class ServerMetrics {
   }
 
   private void addWrites(PrometheusRegistry to) {
-    histogram(
-        to,
-        "holdfast_write_seconds",
-        "Time of a client's write from its arrival to its reply",
-        from.node().writeTimes());
-    histogram(
-        to,
-        "holdfast_write_queue_seconds",
-        "Time of a client's write from its arrival until it is proposed or forwarded to the primary",
-        from.node().queueTimes());
-    histogram(
-        to,
-        "holdfast_log_sync_seconds",
-        "Time to write entries of the log to this server's disk",
-        from.node().syncTimes());
-    histogram(
-        to,
-        "holdfast_log_commit_seconds",
-        "On the primary: time from appending entries until a quorum has them on disk",
-        from.node().commitTimes());
-    histogram(
-        to,
-        "holdfast_log_apply_seconds",
-        "Time to apply a batch of committed entries to the database",
-        from.node().applyTimes());
+    to.register(from.node().writeTimes());
+    to.register(from.node().queueTimes());
+    to.register(from.node().syncTimes());
+    to.register(from.node().commitTimes());
+    to.register(from.node().applyTimes());
     gauge(
         to,
         "holdfast_log_applied_index",
@@ -301,24 +276,5 @@ public final class ServerMetrics {
         .labelNames(labels)
         .callback(callback -> values.accept(callback::call))
         .register(to);
-  }
-
-  private static void histogram(
-      PrometheusRegistry to, String name, String help, LatencyHistogram times) {
-    double[] bounds =
-        Arrays.stream(LatencyHistogram.bounds()).mapToDouble(b -> b / NANOS_A_SECOND).toArray();
-    double[] withInfinity = Arrays.copyOf(bounds, bounds.length + 1);
-    withInfinity[bounds.length] = Double.POSITIVE_INFINITY;
-    to.register(() ->
-        HistogramSnapshot.builder()
-            .name(name)
-            .help(help)
-            .dataPoint(
-                HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                    .classicHistogramBuckets(
-                        ClassicHistogramBuckets.of(withInfinity, times.counts()))
-                    .sum(times.totalNanos() / NANOS_A_SECOND)
-                    .build())
-            .build());
   }
 }

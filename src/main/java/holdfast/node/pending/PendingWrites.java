@@ -9,7 +9,9 @@ import holdfast.chat.model.RequestKey;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;
-import holdfast.util.LatencyHistogram;
+import holdfast.util.Latencies;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -54,8 +56,13 @@ public final class PendingWrites {
 
   private long nextSessionId;
   private long pendingBytes;
-  private final LatencyHistogram queueTimes = new LatencyHistogram();
-  private final LatencyHistogram writeTimes = new LatencyHistogram();
+  private final Histogram queueTimes =
+      Latencies.histogram(
+          "holdfast_write_queue_seconds",
+          "Time of a client's write from its arrival until it is proposed or forwarded to the primary");
+  private final Histogram writeTimes =
+      Latencies.histogram(
+          "holdfast_write_seconds", "Time of a client's write from its arrival to its reply");
 
   /// Identifies a pending write when its command is applied. It omits the content: the apply result
   /// already is the first outcome, or BAD_REQUEST for other content.
@@ -195,7 +202,7 @@ public final class PendingWrites {
     long now = nanoTime.getAsLong();
     write.sending = isForward ? forwards.onSent(write.body.length, now) : 0;
     if (!write.mayBeLogged()) {
-      queueTimes.record(now - write.arrivedNanos);
+      queueTimes.observe(Unit.nanosToSeconds(now - write.arrivedNanos));
     }
     write.onSent(now);
     return true;
@@ -406,7 +413,7 @@ public final class PendingWrites {
   }
 
   private void finish(WriteSession session, PendingWrite write) {
-    writeTimes.record(nanoTime.getAsLong() - write.arrivedNanos);
+    writeTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - write.arrivedNanos));
     pendingBytes -= write.body.length;
     if (session.pending.peekFirst() == write) {
       session.pending.removeFirst();
@@ -551,12 +558,12 @@ public final class PendingWrites {
   }
 
   /// Any thread: how long writes waited before they were proposed or forwarded.
-  public LatencyHistogram queueTimes() {
+  public Histogram queueTimes() {
     return queueTimes;
   }
 
   /// Any thread: how long writes took until their reply, also those that failed.
-  public LatencyHistogram writeTimes() {
+  public Histogram writeTimes() {
     return writeTimes;
   }
 

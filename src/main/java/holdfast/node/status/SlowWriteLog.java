@@ -5,8 +5,10 @@ import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Durations;
-import holdfast.util.LatencyHistogram;
+import holdfast.util.Latencies;
 import holdfast.util.LogThrottle;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,7 +37,10 @@ public final class SlowWriteLog {
 
   private final LongSupplier nanoTime;
   private final LogThrottle throttle = new LogThrottle(PAUSE);
-  private final LatencyHistogram commitTimes = new LatencyHistogram();
+  private final Histogram commitTimes =
+      Latencies.histogram(
+          "holdfast_log_commit_seconds",
+          "On the primary: time from appending entries until a quorum has them on disk");
 
   /// Steps with entries that are not committed yet, then those not applied yet. Both in log order.
   private final ArrayDeque<Step> uncommitted = new ArrayDeque<>();
@@ -97,7 +102,7 @@ public final class SlowWriteLog {
     while (!uncommitted.isEmpty() && uncommitted.getFirst().lastIndex <= effects.commitIndex()) {
       Step step = uncommitted.removeFirst();
       step.committedNanos = now;
-      commitTimes.record(now - step.begunNanos);
+      commitTimes.observe(Unit.nanosToSeconds(now - step.begunNanos));
       committed.add(step);
     }
     if (!effects.entries().isEmpty() && uncommitted.size() < STEPS_MAX) {
@@ -107,7 +112,7 @@ public final class SlowWriteLog {
   }
 
   /// Any thread: how long the entries of each step took until a quorum had them.
-  public LatencyHistogram commitTimes() {
+  public Histogram commitTimes() {
     return commitTimes;
   }
 

@@ -1,6 +1,8 @@
 package holdfast.storage.sqlite;
 
-import holdfast.util.LatencyHistogram;
+import holdfast.util.Latencies;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,7 +25,9 @@ public final class DiskCondition {
   private final Path directory;
   private final long[] syncNanos = new long[REMEMBERED];
   private int next;
-  private final LatencyHistogram syncTimes = new LatencyHistogram();
+  private final Histogram syncTimes =
+      Latencies.histogram(
+          "holdfast_log_sync_seconds", "Time to write entries of the log to this server's disk");
 
   public DiskCondition(Path directory) {
     this.directory = directory;
@@ -34,12 +38,12 @@ public final class DiskCondition {
     long since = System.nanoTime();
     sync.run();
     syncNanos[next] = System.nanoTime() - since;
-    syncTimes.record(syncNanos[next]);
+    syncTimes.observe(Unit.nanosToSeconds(syncNanos[next]));
     next = (next + 1) % REMEMBERED;
   }
 
   /// How long each sync of the log took. Any thread may read it.
-  public LatencyHistogram syncTimes() {
+  public Histogram syncTimes() {
     return syncTimes;
   }
 
