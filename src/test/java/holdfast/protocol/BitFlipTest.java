@@ -69,7 +69,9 @@ final class BitFlipTest {
       Path directory = cluster.directory(victim);
       List<Path> files = new ArrayList<>();
       for (Path file : FlippedCluster.filesIn(directory)) {
-        if (directory.relativize(file).toString().startsWith(kind)
+        // SQLite discards its shared memory when it opens the file.
+        if (!file.toString().endsWith("-shm")
+            && directory.relativize(file).toString().startsWith(kind)
             && usedOffsets(file).length > 0) {
           files.add(file);
         }

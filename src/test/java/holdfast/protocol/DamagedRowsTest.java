@@ -93,6 +93,15 @@ final class DamagedRowsTest {
   }
 
   @Test
+  void aTimeInTheFutureEndsNeitherTheStartNorWrites() throws Exception {
+    start();
+    restartAfter("UPDATE message SET time = time + (1 << 36) WHERE seq = 1");
+    try (RawClient client = servers.as(ann, 1)) {
+      client.ok("SEND", "{'to':'#town','text':'word three'}");
+    }
+  }
+
+  @Test
   void listsOfAnAccountLeadToNoConversationOfOthers() throws Exception {
     start();
     restartAfter(

@@ -24,6 +24,7 @@ public final class DedupTableLoader {
     // Counting them would read all rows once more. There are no more requests than ids.
     boolean allFit = newest(main, recent, Long.MAX_VALUE, 0) - oldest(main, recent) < limit;
     long from = allFit ? recent : Math.max(recent, newest(main, recent, Long.MAX_VALUE, limit) + 1);
+    Consumer<RememberedRequest> ordered = new InOrder(main.number("SELECT time FROM state"), into);
     main.query(
             """
             SELECT id, time, sender, payload_high, payload_low, 1, request_id, 0 FROM message
@@ -35,10 +36,36 @@ public final class DedupTableLoader {
             """)
         .with(from)
         .visit(row -> {
-          into.accept(RawRow.read(row, DedupTableLoader::requestOf));
+          ordered.accept(RawRow.read(row, DedupTableLoader::requestOf));
           return true;
         });
     return newest(main, 0, from - 1, 0);
+  }
+
+  /// Passes requests on with ascending ids and times, as the table requires. One wrong bit in a row
+  /// would otherwise end every start.
+  private static final class InOrder implements Consumer<RememberedRequest> {
+    private final long timeMax;
+    private final Consumer<RememberedRequest> into;
+    private long lastId;
+    private long lastTime;
+
+    /// @param clusterTime the time of the last command; 0: unknown
+    InOrder(long clusterTime, Consumer<RememberedRequest> into) {
+      this.timeMax = clusterTime > 0 ? clusterTime : Long.MAX_VALUE;
+      this.into = into;
+    }
+
+    @Override
+    public void accept(RememberedRequest request) {
+      if (request.id() > lastId) {
+        lastId = request.id();
+        lastTime = Math.max(lastTime, Math.min(request.time(), timeMax));
+        into.accept(
+            new RememberedRequest(
+                lastId, lastTime, request.principal(), request.key(), request.payload()));
+      }
+    }
   }
 
   /// The lowest id from which on every row of the table has a time of at least `since`.
