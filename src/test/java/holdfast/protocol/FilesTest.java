@@ -261,7 +261,7 @@ final class FilesTest {
       }
       restartAll(cluster);
       for (int number : List.of(1, 2, 3)) {
-        awaitStatus(cluster, number, "servers 2 and 3 have fetched", 0, 1);
+        awaitStatus(cluster, number, "waiting for servers 2, 3", 0, 1);
       }
       List<Member> members = cluster.config().servers();
       await()
@@ -279,6 +279,21 @@ final class FilesTest {
       Files.delete(copies.get(2).getParent());
       restartAll(cluster);
       awaitStatus(cluster, 1, "1 lost file", 1, 0);
+    }
+  }
+
+  @Test
+  void aGrownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path own) throws Exception {
+    try (TestServers cluster = TestServers.start(own, 1)) {
+      Person alice = cluster.person("alice");
+      String id;
+      try (RawClient client = cluster.as(alice, 1)) {
+        id = send(client, "@" + alice.name(), picture(1_000));
+      }
+      cluster.join(1);
+      cluster.join(1);
+      awaitStatus(cluster, 1, "", 1, 0);
+      assertTrue(copyAt(cluster, 2, id).isPresent() || copyAt(cluster, 3, id).isPresent());
     }
   }
 

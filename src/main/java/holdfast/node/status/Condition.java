@@ -255,8 +255,8 @@ public sealed interface Condition {
   record FilesAwaited(ServerId server, List<ServerId> incomplete) implements SeenByPrimary {
     @Override
     public String text() {
-      return "fewer servers may fail until %s fetched all files of messages"
-          .formatted(have(incomplete));
+      return "fewer servers may fail until more of them have all files: waiting for %s"
+          .formatted(names(incomplete, ", "));
     }
   }
 
