@@ -126,18 +126,23 @@ final class DamagedRowsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ban_of_account", "sqlite_autoindex_account_1", "message_index"})
+  @ValueSource(
+      strings = {"ban_of_account", "sqlite_autoindex_account_1", "message_index", "sqlite_master"})
   void aBadPageOfAnIndexIsRebuilt(String index) throws Exception {
     start();
     String before = seenBy(bob) + seenBy(ann);
     servers.endAll();
     long page =
         Long.parseLong(
-            value("SELECT rootpage FROM sqlite_master WHERE name = '%s'".formatted(index)));
+            value(
+                "SELECT coalesce(max(rootpage), 1) FROM sqlite_master WHERE name = '%s'"
+                    .formatted(index)));
     try (RandomAccessFile file =
         new RandomAccessFile(directory().resolve("holdfast.db").toFile(), "rw")) {
-      file.seek((page - 1) * Schema.PAGE_BYTES);
-      file.write(new byte[Schema.PAGE_BYTES]);
+      // The list of tables begins on page 1, after the header of the file.
+      int header = page == 1 ? 100 : 0;
+      file.seek((page - 1) * Schema.PAGE_BYTES + header);
+      file.write(new byte[Schema.PAGE_BYTES - header]);
     }
     try (LogLines log = new LogLines(DatabaseFile.class)) {
       servers.restart(1);

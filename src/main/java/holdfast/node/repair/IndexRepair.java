@@ -60,7 +60,8 @@ public final class IndexRepair implements Workers.Work {
     if (damage.fault().isPresent() && !isConfirmed) {
       awaitConfirmation();
     }
-    if (isConfirmed || store.isSearchIndexLost()) {
+    // A database that is known to be damaged gets a snapshot, and new indexes with it.
+    if ((isConfirmed || store.isSearchIndexLost()) && trust.damage().isEmpty()) {
       if (!hasWaited) {
         hasWaited = true;
         return delay.toNanos();

@@ -23,6 +23,10 @@ final class DamagedFile implements AutoCloseable {
   private static final int SCHEMA_FORMAT_AT = 44;
   private static final int SCHEMA_FORMAT = 4;
   private static final int UTF_8 = 1;
+  private static final int HEADER_BYTES = 100;
+
+  /// The header of a table's leaf page without cells (§1.6).
+  private static final byte[] EMPTY_LEAF = {13, 0, 0, 0, 0, Schema.PAGE_BYTES >> Byte.SIZE, 0, 0};
 
   private final Sqlite sqlite;
   private final Sqlite model;
@@ -38,7 +42,7 @@ final class DamagedFile implements AutoCloseable {
   /// Opens a copy of `source` at `scratch`, which `close` deletes.
   ///
   /// @param model a database with the tables that `source` should have
-  /// @throws DiskFailedException if not even the list of its tables can be read
+  /// @throws DiskFailedException if SQLite cannot open even the repaired copy
   static DamagedFile open(Path source, Path scratch, Sqlite model) throws IOException {
     try {
       DataDirectory.delete(scratch);
@@ -46,6 +50,11 @@ final class DamagedFile implements AutoCloseable {
       repairHeader(scratch);
       try (Sqlite copy = Sqlite.openDamaged(scratch)) {
         repairSchema(copy, Schema.definitions(model));
+      } catch (DiskFailedException e) {
+        if (e.damagedFile().isEmpty()) {
+          throw e;
+        }
+        replaceSchema(scratch, model);
       }
       return new DamagedFile(Sqlite.openDamaged(scratch), model);
     } catch (IOException | RuntimeException e) {
@@ -65,6 +74,29 @@ final class DamagedFile implements AutoCloseable {
       // The default cache size, and no auto-vacuum.
       header.writeLong(0);
       header.writeInt(UTF_8);
+    }
+  }
+
+  /// Replaces a list of tables that cannot be read. Every database creates its tables in the same
+  /// order, so they begin at the same pages as in `model`.
+  private static void replaceSchema(Path file, Sqlite model) throws IOException {
+    repairHeader(file);
+    try (RandomAccessFile firstPage = new RandomAccessFile(file.toFile(), "rw")) {
+      firstPage.seek(HEADER_BYTES);
+      firstPage.write(EMPTY_LEAF);
+    }
+    try (Sqlite copy = Sqlite.openDamaged(file)) {
+      model
+          .query(
+              "SELECT name, rootpage, replace(sql, ' UNIQUE', '') FROM sqlite_master WHERE type = 'table'")
+          .visit(row -> {
+            copy.query("INSERT INTO sqlite_master VALUES ('table', ?1, ?1, ?2, ?3)")
+                .set(1, row.getString(1))
+                .set(2, row.getLong(2))
+                .set(3, row.getString(3))
+                .update();
+            return true;
+          });
     }
   }
 
