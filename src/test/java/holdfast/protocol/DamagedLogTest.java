@@ -152,9 +152,11 @@ final class DamagedLogTest {
   @Test
   void checkFindsADamagedSealAndFailsIfItSkipsAServer() throws Exception {
     start(2, "log.keep=1MiB");
-    while (!Files.exists(directory(1).resolve("log/0000000003"))) {
-      send("\ud83d\ude00".repeat(8_000), 1);
-    }
+    await()
+        .until(() -> {
+          send("\ud83d\ude00".repeat(8_000), 1);
+          return Files.exists(directory(1).resolve("log/0000000003"));
+        });
     send(LAST, 1);
     Path sealed = directory(1).resolve("log/0000000001");
     byte[] bytes = Files.readAllBytes(sealed);

@@ -138,10 +138,13 @@ final class FlippedCluster {
     client.ok("SEND", "{'to':'%s','text':'draft'}".formatted(notes));
     String edit = "{'conversation':'%s','seq':1,'text':'%s'}";
     for (int number = 1; number <= size(); number++) {
-      while (Files.exists(directory(number).resolve("log/0000000001"))) {
-        client.ok("EDIT", edit.formatted(notes, "\ud83d\ude00".repeat(8_000)));
-        client.forgetEvents();
-      }
+      Path first = directory(number).resolve("log/0000000001");
+      await()
+          .until(() -> {
+            client.ok("EDIT", edit.formatted(notes, "\ud83d\ude00".repeat(8_000)));
+            client.forgetEvents();
+            return Files.notExists(first);
+          });
     }
     client.ok("EDIT", edit.formatted(notes, "final"));
   }
