@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The `accept-loss` command: lets a server vote again whose last log record was damaged.
+/// The `check accept-loss` command: lets a server vote again whose last log record was damaged.
 @Command(
     name = "accept-loss",
     description = "Let server N vote again although the end of its log was damaged.",
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
           + "with a primary that the others elect. Use this command only if `status` suggests it and "
           + "the others cannot elect one: their disks are gone, or there are no others.",
       "Exit status: 0 success, 1 cancelled or no answer, 4 refused.",
-      "Example: accept-loss 2"
+      "Example: check accept-loss 2"
     },
     mixinStandardHelpOptions = true)
 final class AcceptLossCommand extends ConfiguredCommand {

@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
 /// The `check` command: checks the tables of all servers and compares them, or tries out a backup.
 @Command(
     name = "check",
+    subcommands = AcceptLossCommand.class,
     description = "Check the tables of all servers and compare them; or try out a backup.",
     footer = {
       "",

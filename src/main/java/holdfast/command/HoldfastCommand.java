@@ -66,7 +66,6 @@ public final class HoldfastCommand implements Runnable {
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
           FoundCommand.class,
-          AcceptLossCommand.class,
           SurvivorCommand.class,
           ServerCommand.class,
           BenchCommand.class,

@@ -138,7 +138,7 @@ final class DamagedLogTest {
     damageLastMessage(1);
     servers.restart(1);
     await().until(() -> status(1, "why").contains("accept-loss 1"));
-    assertEquals(0, command("accept-loss", "1", "--yes"), said::toString);
+    assertEquals(0, command("check", "accept-loss", "1", "--yes"), said::toString);
     await().until(() -> !status(1, "primary").isEmpty());
     assertEquals(LAST, lastMessage(1));
     servers.endAll();

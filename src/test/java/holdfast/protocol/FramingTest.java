@@ -6,10 +6,12 @@ import static holdfast.protocol.RawClient.json;
 import static holdfast.protocol.RawClient.okPayload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.TestServers.Door;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -199,12 +201,31 @@ final class FramingTest {
       okPayload(client.reply("a"));
       okPayload(client.reply("b"));
       okPayload(client.reply("c"));
-      assertEquals(1, okPayload(client.reply("d")).path("messages").size());
+      okPayload(client.reply("d"));
       // Only events may still be in flight.
       Optional<JsonNode> rest = client.nextOrEnd();
       while (rest.isPresent()) {
         assertEquals("MESSAGE", rest.get().path("type").asString());
         rest = client.nextOrEnd();
+      }
+    }
+  }
+
+  /// A read waits 250 ms for the write before it (PROTOCOL, Reads), which a busy machine may
+  /// exceed.
+  @Test
+  void aReadRightBehindAWriteSeesItOrHasWaitedForIt() throws IOException {
+    try (RawClient client = client()) {
+      String name = TestServers.freshName("pipe");
+      client.ok("REGISTER", TestServers.credentials(name));
+      client.ok("LOGIN", TestServers.credentials(name));
+      for (int sent = 1; sent <= 5; sent++) {
+        long begun = System.nanoTime();
+        String write = client.send("SEND", "{'to':'@%s','text':'hi'}".formatted(name));
+        JsonNode history = client.ok("HISTORY", "{'conversation':'@%s'}".formatted(name));
+        boolean hasWaited = Duration.ofNanos(System.nanoTime() - begun).toMillis() >= 250;
+        assertTrue(history.path("messages").size() == sent || hasWaited, history::toString);
+        okPayload(client.reply(write));
       }
     }
   }

@@ -103,7 +103,7 @@ public sealed interface Condition {
   record LogInDoubt(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "the end of the log of server %s was damaged and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the others elect. Start all servers. If they cannot elect one without it, `accept-loss %s` gives up those writes"
+      return "the end of the log of server %s was damaged and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the others elect. Start all servers. If they cannot elect one without it, `check accept-loss %s` gives up those writes"
           .formatted(server, server);
     }
   }
@@ -476,7 +476,7 @@ public sealed interface Condition {
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not vote, because its log is damaged; start all servers, or see `accept-loss %s`"
+      return "no primary: server %s does not vote, because its log is damaged; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
     }
   }

@@ -212,7 +212,7 @@ public final class ReplicatedLog {
   private void requireUncommitted(long index) {
     if (index <= commitIndex) {
       throw new EntriesLostException(
-          "the primary's log lacks entry %d, which this server knows to be committed: an operator has accepted its loss (`holdfast accept-loss`), or other disks have lost data; keep the directory, which may have the only copy, and replace this server (`holdfast replace`)"
+          "the primary's log lacks entry %d, which this server knows to be committed: an operator has accepted its loss (`holdfast check accept-loss`), or other disks have lost data; keep the directory, which may have the only copy, and replace this server (`holdfast replace`)"
               .formatted(index));
     }
   }

@@ -49,6 +49,9 @@ public final class DiskBudget {
           new LogThrottle(LOG_PAUSE));
   private final ConcurrentHashMap<Long, Own> accounts = new ConcurrentHashMap<>();
 
+  /// The time of the last counted entry, ms since the epoch.
+  private volatile long countedMs;
+
   /// In bytes of log entries. The database grows by about as much for good.
   static final class Limits {
     static final long GUESTS_HOUR = 64_000_000;
@@ -99,6 +102,7 @@ public final class DiskBudget {
       return;
     }
     Shared shared = kind.get();
+    countedMs = timeMs;
     long now = TimeUnit.MILLISECONDS.toNanos(timeMs);
     Own own = accounts.get(account.id());
     if (own == null || !own.shared().equals(shared)) {
@@ -124,7 +128,7 @@ public final class DiskBudget {
   public void checkWrite(long account) throws RequestRefused {
     Own own = accounts.get(account);
     if (own != null) {
-      long now = TimeUnit.MILLISECONDS.toNanos(time.getAsLong());
+      long now = nowNanos();
       long waitMs = own.shared().bucket().waitMs(now);
       refuseUnless(own.shared(), waitMs == 0 ? 0 : Math.min(waitMs, own.bucket().waitMs(now)));
     }
@@ -141,7 +145,13 @@ public final class DiskBudget {
   }
 
   private void checkNew(Shared shared) throws RequestRefused {
-    refuseUnless(shared, shared.bucket().waitMs(TimeUnit.MILLISECONDS.toNanos(time.getAsLong())));
+    refuseUnless(shared, shared.bucket().waitMs(nowNanos()));
+  }
+
+  /// Never earlier than a counted entry. When the cluster's time jumps forward, an entry may have
+  /// the new time before this server's clock does, and would look like a debt of the whole jump.
+  private long nowNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }
 
   private void refuseUnless(Shared shared, long waitMs) throws RequestRefused {

@@ -65,6 +65,13 @@ final class DiskBudgetTest {
   }
 
   @Test
+  void anEntryThatIsAheadOfThisServersTimeUsesUpNoBudget() {
+    budget.onApplied(member(1, true), true, MESSAGE, now + TimeUnit.DAYS.toMillis(365));
+    assertDoesNotThrow(() -> budget.checkWrite(1));
+    assertDoesNotThrow(budget::checkUninvited);
+  }
+
+  @Test
   void inADayGuestsWriteNoMoreThanTheirBudget() throws Exception {
     long written = 0;
     long end = now + TimeUnit.DAYS.toMillis(1);
