@@ -4,8 +4,6 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
-import holdfast.util.As;
-import holdfast.util.RecordShape;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -18,15 +16,9 @@ public final class ClientCodec {
   public static final int LINE_BYTES_MAX = 262_144;
 
   private static final Map<String, Class<? extends ServerEvent>> EVENTS =
-      RecordShape.byTypeName(ServerEvent.class);
+      RecordCodec.byTypeName(ServerEvent.class);
 
-  private record ErrorPayload(
-      String code,
-      String message,
-      boolean retry,
-      @As(max = Json.INTEGER_MAX) Optional<Long> retryAfterMs) {}
-
-  private record AcceptedPayload(boolean accepted) {}
+  private static final byte[] NOTHING = {'{', '}'};
 
   private ClientCodec() {}
 
@@ -42,24 +34,17 @@ public final class ClientCodec {
 
   /// The reply to the request with this `id` (JSON text, as `RequestFrame` holds it).
   public static byte[] ok(Optional<String> id, OkPayload payload) {
-    return frame(
-        "OK", id, payload instanceof OkPayload.Accepted ? new AcceptedPayload(true) : payload);
+    return ReplyWriter.ok(id, payload);
   }
 
   /// The refusal of the request with this `id`, or, without, what is said before closing.
   public static byte[] error(
       Optional<String> id, ErrorCode code, String message, OptionalLong retryAfterMs) {
-    Optional<Long> after = retryAfterMs.stream().boxed().findFirst();
-    return frame("ERROR", id, new ErrorPayload(code.name(), message, code.retry(), after));
+    return ReplyWriter.error(id, code, message, retryAfterMs);
   }
 
   public static byte[] event(ServerEvent event) {
-    return frame(RecordShape.of(event.getClass()).typeName(), Optional.empty(), event);
-  }
-
-  private static byte[] frame(String type, Optional<String> id, Object payload) {
-    return Json.frame(
-        type, json -> id.ifPresent(text -> json.writeName("id").writeRawValue(text)), payload);
+    return ReplyWriter.event(event);
   }
 
   /// The request's line. `id` is JSON text, as `RequestFrame` holds it.
@@ -71,29 +56,44 @@ public final class ClientCodec {
   ///
   /// @throws FrameException if it is no frame, or lacks a field that its type always has
   public static ServerFrame parseServer(byte[] line) throws FrameException {
-    Envelope frame = Envelope.of(line);
-    String type = frame.type();
+    Utf8.check(line);
+    JsonFields frame =
+        JsonFields.document(
+            line,
+            (name, parser) ->
+                name.equals("payload") && parser.isExpectedStartObjectToken()
+                    ? JsonFields.slice(line, parser)
+                    : JsonFields.Nested.skip(parser));
+    if (!frame.isText("type")) {
+      throw FrameException.badFrame("the line is not a JSON object with a string `type`");
+    }
+    String type = frame.needText("type");
+    Optional<String> id = RequestReader.readableId(frame);
+    byte[] payload = frame.nested("payload", byte[].class, "an object").orElse(NOTHING);
     if (type.equals("OK")) {
-      return new ServerFrame.Ok(frame.id(), frame.payload());
+      return new ServerFrame.Ok(id, payload);
     }
     if (type.equals("ERROR")) {
-      return error(frame.id(), frame.payload(ErrorPayload.class));
+      return readError(id, JsonFields.document(payload, JsonFields.Nested.KEPT));
     }
     return EVENTS.containsKey(type)
-        ? new ServerFrame.Pushed(frame.payload(EVENTS.get(type)))
+        ? new ServerFrame.Pushed(
+            RecordCodec.read(
+                EVENTS.get(type), JsonFields.document(payload, JsonFields.Nested.KEPT)))
         : new ServerFrame.Unknown(type);
   }
 
-  private static ServerFrame error(Optional<String> id, ErrorPayload error) {
+  private static ServerFrame readError(Optional<String> id, JsonFields fields)
+      throws FrameException {
+    String name = fields.needText("code");
+    Optional<Long> after = fields.integer("retry_after_ms", 0, Json.INTEGER_MAX);
     return new ServerFrame.Error(
         id,
-        error.code(),
-        Arrays.stream(ErrorCode.values())
-            .filter(code -> code.name().equals(error.code()))
-            .findFirst(),
-        error.message(),
-        error.retry(),
-        error.retryAfterMs().map(OptionalLong::of).orElse(OptionalLong.empty()));
+        name,
+        Arrays.stream(ErrorCode.values()).filter(code -> code.name().equals(name)).findFirst(),
+        fields.needText("message"),
+        fields.needFlag("retry"),
+        after.isPresent() ? OptionalLong.of(after.get()) : OptionalLong.empty());
   }
 
   /// Reads an OK's payload as what the request asked for.
@@ -101,7 +101,7 @@ public final class ClientCodec {
   /// @throws FrameException if a field is missing or of another kind
   public static <T extends OkPayload> T payload(Class<T> type, byte[] payload)
       throws FrameException {
-    return Json.read(type, payload);
+    return RecordCodec.read(type, JsonFields.document(payload, JsonFields.Nested.KEPT));
   }
 
   /// A client's line: a request, and the `id` by which its reply is known.

@@ -1,6 +1,5 @@
 package holdfast.replication.log;
 
-import holdfast.util.As;
 import holdfast.util.Check;
 import java.util.Optional;
 
@@ -11,13 +10,13 @@ import java.util.Optional;
 /// @param moved whether the address was changed by an operator after the member was added; older
 ///   configuration files name another one
 public record Member(
-    @As(name = "server_id") ServerId id,
+    ServerId id,
     String host,
-    @As(max = As.PORT_MAX) int clientPort,
-    @As(max = As.PORT_MAX) int peerPort,
+    int clientPort,
+    int peerPort,
     boolean voter,
-    @As(name = "member_key") Optional<String> key,
-    @As(As.Form.UNLESS_ZERO) boolean moved) {
+    Optional<String> key,
+    boolean moved) {
   public Member {
     Check.that(!host.isEmpty(), "member %s has no host", id);
   }

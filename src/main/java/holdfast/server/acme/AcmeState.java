@@ -4,7 +4,9 @@ import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
 import holdfast.transport.tls.PublicCertificate;
 import holdfast.wire.FrameException;
-import holdfast.wire.Json;
+import holdfast.wire.JsonFields;
+import holdfast.wire.JsonWriter;
+import holdfast.wire.RecordCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -107,14 +109,19 @@ public record AcmeState(
     try {
       return preference.isEmpty()
           ? NONE
-          : Json.read(AcmeState.class, preference.get().getBytes(StandardCharsets.UTF_8));
+          : RecordCodec.read(
+              AcmeState.class,
+              JsonFields.document(
+                  preference.get().getBytes(StandardCharsets.UTF_8), JsonFields.Nested.KEPT));
     } catch (FrameException e) {
       return NONE;
     }
   }
 
   String text() {
-    return new String(Json.write(this), StandardCharsets.UTF_8);
+    JsonWriter json = new JsonWriter(2 * chain.length).open();
+    RecordCodec.write(json, this, "");
+    return new String(json.close().toBytes(), StandardCharsets.UTF_8);
   }
 
   // ---- the order
