@@ -141,6 +141,9 @@ public final class DatabaseFile {
   private static void installRebuilt(DataDirectory data, String reason) throws IOException {
     data.sync();
     putAside(data, reason);
+    // After a crash the mark must not condemn the rebuilt database.
+    Files.deleteIfExists(DataDirectory.besides(data.main(), CONDEMNED));
+    data.sync();
     Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
     data.sync();
     log.warn("{}: only derived data was damaged, and is rebuilt; check the disk", data.main());

@@ -136,11 +136,14 @@ public final class Reads {
     return onReader(reader -> work.apply(reader.main));
   }
 
-  /// Runs `work` on a reading thread. Reports a failure of the disk to `onFailure`.
+  /// Runs `work` on a reading thread. Reports a failure of the disk to `onFailure`. An invalid row fails only this read.
   private <T> T onReader(Function<Connections, T> work) {
     try {
       return pool.read(work);
     } catch (DiskFailedException e) {
+      if (e.isInvalidRow()) {
+        throw e;
+      }
       if (e.damagedFile().filter(file -> file.endsWith(DataDirectory.MAIN)).isPresent()) {
         index.damage().report(e.getMessage());
       }

@@ -103,16 +103,20 @@ final class BackupFolder {
 
   /// Deletes all but the newest backups, and then the files that no backup names. Incomplete
   /// backups that were made again do not count, so that they do not displace those of earlier days.
+  /// The newest complete backup always stays.
   ///
   /// @param due when the newest backup was due
   void prune(Instant due) throws IOException {
     int kept = 0;
+    boolean hasComplete = false;
     for (Backup backup : newestFirst()) {
       boolean isRepeated = kept > 0 && !backup.isComplete() && !backup.begun().isBefore(due);
-      if (isRepeated || kept == keep) {
+      boolean isNewestComplete = backup.isComplete() && !hasComplete;
+      if (!isNewestComplete && (isRepeated || kept >= keep)) {
         Files.deleteIfExists(backup.file());
       } else {
         kept++;
+        hasComplete |= backup.isComplete();
       }
     }
     BackupFiles.prune(FileDirectory.in(folder), usersOfFiles());

@@ -35,6 +35,12 @@ public final class DiskFailedException extends RuntimeException implements LostD
     return damagedFile;
   }
 
+  /// Whether only a value of one row is invalid. Copies may have the same value, so neither a copy
+  /// nor new indexes are a remedy; a comparison of the rows finds out.
+  public boolean isInvalidRow() {
+    return damagedFile.isPresent() && getCause() instanceof RuntimeException;
+  }
+
   /// Only for the log: a database is replaced by the next start, and a disk that was gone may be
   /// back.
   @Override

@@ -31,4 +31,19 @@ final class BackupFolderTest {
         List.of(newest, yesterday, before),
         backups.newestFirst().stream().map(BackupFolder.Backup::file).toList());
   }
+
+  @Test
+  void theNewestCompleteBackupOutlastsAnyNumberOfIncompleteOnes() throws IOException {
+    Path newest = Files.createFile(folder.resolve("chat-20261222-030000.incomplete.backup"));
+    Files.createFile(folder.resolve("chat-20261221-030000.incomplete.backup"));
+    Path complete = Files.createFile(folder.resolve("chat-20261220-030000.backup"));
+    Files.createFile(folder.resolve("chat-20261219-030000.backup"));
+    BackupFolder backups = new BackupFolder(new BackupConfig(folder, 3, 1), "chat");
+
+    backups.prune(Instant.parse("2026-12-22T03:00:00Z"));
+
+    assertEquals(
+        List.of(newest, complete),
+        backups.newestFirst().stream().map(BackupFolder.Backup::file).toList());
+  }
 }
