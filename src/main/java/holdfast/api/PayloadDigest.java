@@ -66,8 +66,10 @@ public final class PayloadDigest {
   /// Returns what `toString` returned in version 1.0.0.
   private static String text(Object value) {
     return switch (value) {
-      case List<?> items -> items.stream().map(PayloadDigest::text).collect(joining(", ", "[", "]"));
-      case Optional<?> optional -> optional.map(item -> "Optional[" + text(item) + "]").orElse("Optional.empty");
+      case List<?> items ->
+          items.stream().map(PayloadDigest::text).collect(joining(", ", "[", "]"));
+      case Optional<?> optional ->
+          optional.map(item -> "Optional[" + text(item) + "]").orElse("Optional.empty");
       case Record fields ->
           RecordShape.of(fields.getClass()).components().stream()
               .filter(component -> !isAddedAndAbsent(component, component.of(fields)))

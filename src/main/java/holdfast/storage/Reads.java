@@ -136,7 +136,8 @@ public final class Reads {
     return onReader(reader -> work.apply(reader.main));
   }
 
-  /// Runs `work` on a reading thread. Reports a failure of the disk to `onFailure`. An invalid row fails only this read.
+  /// Runs `work` on a reading thread. Reports a failure of the disk to `onFailure`. An invalid row
+  /// fails only this read.
   private <T> T onReader(Function<Connections, T> work) {
     try {
       return pool.read(work);

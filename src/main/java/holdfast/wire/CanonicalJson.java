@@ -29,7 +29,7 @@ public final class CanonicalJson {
     return fits;
   }
 
-  /// The same, and that nothing is left.
+  /// Whether everything was as expected, and nothing is left.
   public boolean fitsToTheEnd() {
     return fits && at == json.length;
   }

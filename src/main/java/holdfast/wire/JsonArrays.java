@@ -35,8 +35,8 @@ public final class JsonArrays {
     return new Numbers(values);
   }
 
-  /// The same, but for an array with something else in it what skipping gives: whoever asks for the
-  /// field will say what is wrong with it. Keeps the first `max` numbers.
+  /// Reads an array of integers, and keeps the first `max`. Any other array is skipped; the reader
+  /// of the field reports that.
   static Object numbersOrOther(JsonParser parser, int max) throws FrameException {
     List<Long> values = new ArrayList<>();
     boolean fits = true;

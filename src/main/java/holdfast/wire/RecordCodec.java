@@ -40,7 +40,7 @@ public final class RecordCodec {
     return byTypeName(RecordShape.records(common));
   }
 
-  /// The same for some records only.
+  /// The given records by their names in the protocol.
   public static <T> Map<String, Class<? extends T>> byTypeName(List<Class<? extends T>> types) {
     Map<String, Class<? extends T>> byName = new LinkedHashMap<>();
     types.forEach(type -> byName.put(typeName(type), type));
@@ -124,7 +124,7 @@ public final class RecordCodec {
     return read(type, fields, Optional.empty());
   }
 
-  /// The same for a record whose first component is in no field: `first`, if given.
+  /// Reads a record whose first component is in no field: `first`, if given.
   static <T> T read(Class<T> type, JsonFields fields, Optional<?> first) throws FrameException {
     RecordShape shape = RecordShape.of(type);
     Object[] values = new Object[shape.components().size()];

@@ -69,8 +69,16 @@ final class GoldenDigestsTest {
       byte[] again =
           switch (CommandCodec.decode(entry.bytes())) {
             case Command.Write write -> codec.commandOf(write);
-            case Command.Found f -> CommandCodec.founding(f.time(), f.clusterId(), f.tokenKey(), members.orElseThrow().members(), f.commandVersion());
-            case Command.Members m -> CommandCodec.members(m.time(), members.orElseThrow(), m.outside(), m.commandVersion());
+            case Command.Found f ->
+                CommandCodec.founding(
+                    f.time(),
+                    f.clusterId(),
+                    f.tokenKey(),
+                    members.orElseThrow().members(),
+                    f.commandVersion());
+            case Command.Members m ->
+                CommandCodec.members(
+                    m.time(), members.orElseThrow(), m.outside(), m.commandVersion());
             case Command.Seen seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
             case Command other -> CommandCodec.body(other);
           };

@@ -1,19 +1,15 @@
 package holdfast.wire.peer;
 
-import holdfast.api.ErrorCode;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.member.MemberChange;
 import holdfast.util.Check;
 import holdfast.wire.FrameException;
 import holdfast.wire.JsonWriter;
 import holdfast.wire.RecordCodec;
 import holdfast.wire.RequestWriter;
-import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
