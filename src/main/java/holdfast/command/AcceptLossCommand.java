@@ -10,9 +10,11 @@ import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /// The `check accept-loss` command: lets a server vote again whose last log record was damaged.
 @Command(
@@ -27,10 +29,11 @@ import picocli.CommandLine.Parameters;
       "Example: check accept-loss 2"
     },
     mixinStandardHelpOptions = true)
-final class AcceptLossCommand extends ConfiguredCommand {
-
+final class AcceptLossCommand implements Callable<Integer> {
   /// Longer than the server takes to refuse.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+
+  @ParentCommand private CheckCommand check;
 
   @Parameters(paramLabel = "N", description = "The server whose log was damaged.")
   private ServerId server;
@@ -40,27 +43,28 @@ final class AcceptLossCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws Exception {
-    ServerConfig config = options.load();
+    ServerConfig config = check.options.load();
     Member member = config.server(server);
     if (!yes) {
       printRisk(config);
-      if (!isConfirmed("give up the damaged record of server " + server)) {
+      if (!check.isConfirmed("give up the damaged record of server " + server)) {
         return ExitStatus.FAILED;
       }
     }
     try (DirectClient link = OperatorClient.connect(config, member)) {
       link.ask(new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, ANSWER_MAX);
-      say("server %s votes again; check its disk".formatted(server));
+      check.say("server %s votes again; check its disk".formatted(server));
       return 0;
     }
   }
 
   private void printRisk(ServerConfig config) throws InterruptedException {
-    say("The last writes before the damage are lost, unless a server that runs now has them.");
+    check.say(
+        "The last writes before the damage are lost, unless a server that runs now has them.");
     ClusterStatus status = ClusterStatus.askCluster(config);
     for (Member member : config.servers()) {
       if (status.of(member).isEmpty()) {
-        say(
+        check.say(
             "Server %s does not answer. Start it instead if you can: if it has those writes and returns later, it must be replaced."
                 .formatted(member.id()));
       }
