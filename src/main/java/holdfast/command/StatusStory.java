@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Tells what happened in the cluster while somebody watches: servers that go and come, and each
+/// Reports the changes between two polls of the status: servers that go down or return, and each
 /// new primary.
 final class StatusStory {
   /// The lines that are shown.

@@ -24,7 +24,7 @@ final class GuestRegistry {
   /// client whose server died, goes on with its token.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// Replaces `AWAY_NANOS_MAX` while somebody else wants the guest's name. It is often the same
+  /// Replaces `AWAY_NANOS_MAX` while another login requests the guest's name. It is often the same
   /// person: IRC clients cannot keep a token.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 
 /// Finds the log entries that members which were away had time to fetch. Only time counts in which
 /// this server ran and knew a primary; clocks also advance while the whole cluster is off or
-/// suspended. Counts anew after each start. Owned by the replica thread.
+/// suspended. Resets at each start. Owned by the replica thread.
 final class TimeToReturn {
   /// How long an entry can be fetched before it may be deleted.
   static final Duration MIN = Duration.ofDays(3);

@@ -161,7 +161,7 @@ final class BackupFolder {
       LocalDateTime begun = LocalDateTime.parse(name.substring(prefix.length(), end), TIME);
       return Optional.of(new Backup(file, begun.toInstant(ZoneOffset.UTC), isComplete));
     } catch (DateTimeException e) {
-      // Somebody else's file.
+      // Ignores a file that the schedule did not create.
       return Optional.empty();
     }
   }

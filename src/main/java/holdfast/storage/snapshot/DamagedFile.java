@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Reads the tables of a damaged database as far as SQLite can, in a scratch copy. There the header
-/// and the schema are written anew, and the SQL indexes are removed: all of that can be derived.
+/// and the schema are rewritten, and the SQL indexes are removed: all of that can be derived.
 final class DamagedFile implements AutoCloseable {
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final byte[] FORMAT =

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Copies the readable rows of a damaged database into a new one, makes them consistent, and says
-/// what is missing. All derived data is built anew. The damaged file is not changed.
+/// what is missing. All derived data is rebuilt. The damaged file is not changed.
 public final class Salvage {
   private static final int CACHE_KIB = 8 * 1024;
 
