@@ -4,6 +4,7 @@ import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.InviteCode;
 import holdfast.util.As;
+import holdfast.util.InEnvelope;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Optional;
 /// add one.
 ///
 /// Every constructor throws InvalidRequestException, which names the field that breaks its rule.
+@InEnvelope("header")
 public sealed interface ClientRequest {
   /// The longest text of a message, in characters.
   int TEXT_CHARACTERS_MAX = 8_192;

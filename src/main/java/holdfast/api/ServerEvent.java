@@ -29,6 +29,10 @@ public sealed interface ServerEvent {
       @As(UNLESS_ZERO) List<OkPayload.FileInfo> files,
       String cursor)
       implements ServerEvent {
+    public Message {
+      text = deleted ? "" : text;
+    }
+
     /// A message of somebody who is no guest.
     public Message(
         String conversation,

@@ -10,11 +10,13 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.util.As;
+import holdfast.util.InEnvelope;
 import java.util.List;
 import java.util.Optional;
 
 /// A command of the log. It refers to things by id, never by name or seq: the server that accepted
 /// the request has resolved those. The rules are checked again when the command is applied.
+@InEnvelope("time")
 public sealed interface Command {
   /// The first entry of a term; changes nothing.
   record Noop() implements Command {}

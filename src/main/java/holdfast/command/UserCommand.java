@@ -7,11 +7,11 @@ import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
 import holdfast.console.TerminalSanitizer;
 import holdfast.operate.OperatorClient;
+import holdfast.util.As;
 import holdfast.util.OwnerOnly;
 import holdfast.util.SpokenSecret;
 import holdfast.util.StandardOutput;
-import holdfast.wire.JsonWriter;
-import holdfast.wire.RecordCodec;
+import holdfast.wire.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -48,7 +48,6 @@ final class UserCommand extends ConfiguredCommand {
   private static final int PAGE = 200;
 
   /// The size of a usual line of an export; longer ones grow.
-  private static final int LINE_BYTES = 512;
 
   private static final String ONE_TIME =
       "It is valid for 24 hours, and only to choose a new password.";
@@ -243,10 +242,10 @@ final class UserCommand extends ConfiguredCommand {
     return messages;
   }
 
+  private record ExportLine(String type, @As(As.Form.FLAT) Object content) {}
+
   private static String line(String type, Object content) {
-    JsonWriter json = new JsonWriter(LINE_BYTES).open().field("type", type);
-    RecordCodec.write(json, content, "");
-    return new String(json.close().toBytes(), StandardCharsets.UTF_8);
+    return new String(Json.write(new ExportLine(type, content)), StandardCharsets.UTF_8);
   }
 
   /// Creates the file, and deletes it if the export fails. An existing file is not touched.

@@ -3,10 +3,12 @@ package holdfast.replication;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.util.As;
+import holdfast.util.InEnvelope;
 import java.util.List;
 import java.util.Optional;
 
 /// The messages between replicas. `term` is the sender's current term, except in a pre-vote.
+@InEnvelope("term")
 public sealed interface PeerMessage {
   long term();
 

@@ -170,6 +170,7 @@ public final class Server implements AutoCloseable {
   /// Starts it with other surroundings.
   public static Server start(ServerConfig config, ServerId self, Surroundings surroundings)
       throws StartException {
+    CodecWarmUp.begin();
     ClusterSecret secret = secret(config);
     SqliteStore store = StoreOpening.open(config, self, secret, surroundings.wallClock());
     Membership configured = new Membership(0, config.servers());
@@ -248,6 +249,7 @@ public final class Server implements AutoCloseable {
   }
 
   private void open() throws IOException {
+    CodecWarmUp.await();
     encryption.logState(own);
     peers.start();
     node.start();

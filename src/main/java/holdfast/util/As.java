@@ -5,7 +5,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// How a record's component is written as a field, where not as itself.
+/// How a record's component is written as a field, where not as itself. It stands in for Jackson's
+/// annotations, which the pure packages may not use.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface As {
@@ -18,8 +19,14 @@ public @interface As {
   /// or form says what is meant.
   String absent() default REQUIRED;
 
+  /// The largest value of an integer that is read.
+  long max() default Long.MAX_VALUE;
+
   /// Left out of digests: a secret, or what the key of a request has already.
   boolean secret() default false;
+
+  /// The `max` of a port number.
+  int PORT_MAX = 65_535;
 
   /// Stands for no value.
   String REQUIRED = "\0";
@@ -33,6 +40,8 @@ public @interface As {
     UNLESS_ZERO,
     /// The fields of this record are among those of the outer one. If it is Optional, the first of
     /// them tells whether it is there.
-    FLAT
+    FLAT,
+    /// The bytes are a JSON object, which is embedded and read back exactly as it is.
+    RAW
   }
 }

@@ -1,16 +1,16 @@
 package holdfast.util;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -26,58 +26,68 @@ public final class RecordShape {
         }
       };
 
-  private static final MethodType CREATE = MethodType.methodType(Object.class, Object[].class);
-
   private final String typeName;
   private final int since;
-  private final MethodHandle constructor;
+  private final Constructor<?> constructor;
   private final List<Component> components;
 
   /// A component of a record.
   ///
   /// @param name of the field
   /// @param absent the value if there is no such field; empty: there must be one
+  /// @param max see [As]
   /// @param secret see [As]
   /// @param since see [Since]; 0: as long as the record
+  /// @param isInEnvelope see [InEnvelope]
   public record Component(
       String name,
       As.Form form,
       Type type,
       Optional<Object> absent,
+      long max,
       boolean secret,
       int since,
-      MethodHandle accessor) {
+      boolean isInEnvelope,
+      Method accessor) {
     /// The component's value in `source`.
     public Object of(Object source) {
       try {
-        return accessor.invokeExact(source);
-      } catch (Throwable e) {
+        return accessor.invoke(source);
+      } catch (ReflectiveOperationException e) {
         throw failed(e);
       }
+    }
+
+    /// Whether a field with this value is left out, or written as `null`.
+    public boolean isLeftOut(Object value) {
+      boolean isOptional = value instanceof Optional<?> || value instanceof OptionalInt;
+      return (isOptional || form == As.Form.NULLABLE || form == As.Form.UNLESS_ZERO)
+          && absent.equals(Optional.of(value));
     }
   }
 
   private RecordShape(Class<?> type) {
     RecordComponent[] all = type.getRecordComponents();
-    MethodType parameters =
-        MethodType.methodType(
-            void.class, Arrays.stream(all).map(RecordComponent::getType).toList());
     try {
-      this.constructor =
-          MethodHandles.publicLookup()
-              .findConstructor(type, parameters)
-              .asSpreader(Object[].class, all.length)
-              .asType(CREATE);
-      List<Component> found = new ArrayList<>();
-      for (RecordComponent component : all) {
-        found.add(component(component));
-      }
-      this.components = List.copyOf(found);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("a record of the protocol must be public: " + type, e);
+      constructor =
+          type.getDeclaredConstructor(
+              Arrays.stream(all).map(RecordComponent::getType).toArray(Class<?>[]::new));
+    } catch (NoSuchMethodException e) {
+      throw failed(e);
     }
-    this.since = since(type);
-    this.typeName = snakeCase(type.getSimpleName()).toUpperCase(Locale.ROOT);
+    Optional<String> inEnvelope = inEnvelope(type);
+    components = Arrays.stream(all).map(one -> component(one, inEnvelope)).toList();
+    since = since(type);
+    typeName = snakeCase(type.getSimpleName()).toUpperCase(Locale.ROOT);
+  }
+
+  private static Optional<String> inEnvelope(Class<?> type) {
+    return Optional.ofNullable(type.getAnnotation(InEnvelope.class))
+        .map(InEnvelope::value)
+        .or(() ->
+            Arrays.stream(type.getInterfaces())
+                .flatMap(above -> inEnvelope(above).stream())
+                .findFirst());
   }
 
   private static int since(AnnotatedElement element) {
@@ -98,7 +108,7 @@ public final class RecordShape {
     }
   }
 
-  private static Component component(RecordComponent component) throws IllegalAccessException {
+  private static Component component(RecordComponent component, Optional<String> inEnvelope) {
     Optional<As> as = Optional.ofNullable(component.getAnnotation(As.class));
     As.Form form = as.map(As::value).orElse(As.Form.PLAIN);
     return new Component(
@@ -106,11 +116,11 @@ public final class RecordShape {
         form,
         component.getGenericType(),
         absent(component.getType(), form, as.map(As::absent).orElse(As.REQUIRED)),
+        as.map(As::max).orElse(Long.MAX_VALUE),
         as.map(As::secret).orElse(false),
         since(component),
-        MethodHandles.publicLookup()
-            .unreflect(component.getAccessor())
-            .asType(MethodType.methodType(Object.class, Object.class)));
+        inEnvelope.equals(Optional.of(component.getName())),
+        component.getAccessor());
   }
 
   private static Optional<Object> absent(Class<?> type, As.Form form, String given) {
@@ -145,8 +155,6 @@ public final class RecordShape {
   }
 
   /// The shape of a record.
-  ///
-  /// @throws IllegalStateException if the record is not public
   public static RecordShape of(Class<?> type) {
     return SHAPES.get(type);
   }
@@ -165,6 +173,13 @@ public final class RecordShape {
     return List.copyOf(found);
   }
 
+  /// The records below the sealed interface `common` by their names in the protocol.
+  public static <T> Map<String, Class<? extends T>> byTypeName(Class<T> common) {
+    Map<String, Class<? extends T>> byName = new LinkedHashMap<>();
+    records(common).forEach(type -> byName.put(of(type).typeName(), type));
+    return byName;
+  }
+
   /// The record's name in the protocol, like MESSAGE_EDITED for MessageEdited.
   public String typeName() {
     return typeName;
@@ -175,6 +190,11 @@ public final class RecordShape {
     return since;
   }
 
+  /// The canonical constructor.
+  public Constructor<?> constructor() {
+    return constructor;
+  }
+
   public List<Component> components() {
     return components;
   }
@@ -183,18 +203,19 @@ public final class RecordShape {
   /// out as it is.
   public Object create(Object... values) {
     try {
-      return constructor.invokeExact(values);
-    } catch (Throwable e) {
+      return constructor.newInstance(values);
+    } catch (ReflectiveOperationException e) {
       throw failed(e);
     }
   }
 
-  private static RuntimeException failed(Throwable e) {
-    return switch (e) {
-      case RuntimeException unchecked -> unchecked;
-      case Error error -> throw error;
-      default -> new IllegalStateException("records throw no checked exceptions", e);
-    };
+  private static RuntimeException failed(ReflectiveOperationException e) {
+    if (e.getCause() instanceof Error error) {
+      throw error;
+    }
+    return e.getCause() instanceof RuntimeException unchecked
+        ? unchecked
+        : new IllegalStateException("the record is not public", e);
   }
 
   /// Like `reply_to` for replyTo.

@@ -4,6 +4,8 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
+import holdfast.util.As;
+import holdfast.util.RecordShape;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +18,15 @@ public final class ClientCodec {
   public static final int LINE_BYTES_MAX = 262_144;
 
   private static final Map<String, Class<? extends ServerEvent>> EVENTS =
-      RecordCodec.byTypeName(ServerEvent.class);
+      RecordShape.byTypeName(ServerEvent.class);
 
-  private static final byte[] NOTHING = {'{', '}'};
+  private record ErrorPayload(
+      String code,
+      String message,
+      boolean retry,
+      @As(max = Json.INTEGER_MAX) Optional<Long> retryAfterMs) {}
+
+  private record AcceptedPayload(boolean accepted) {}
 
   private ClientCodec() {}
 
@@ -34,17 +42,24 @@ public final class ClientCodec {
 
   /// The reply to the request with this `id` (JSON text, as `RequestFrame` holds it).
   public static byte[] ok(Optional<String> id, OkPayload payload) {
-    return ReplyWriter.ok(id, payload);
+    return frame(
+        "OK", id, payload instanceof OkPayload.Accepted ? new AcceptedPayload(true) : payload);
   }
 
   /// The refusal of the request with this `id`, or, without, what is said before closing.
   public static byte[] error(
       Optional<String> id, ErrorCode code, String message, OptionalLong retryAfterMs) {
-    return ReplyWriter.error(id, code, message, retryAfterMs);
+    Optional<Long> after = retryAfterMs.stream().boxed().findFirst();
+    return frame("ERROR", id, new ErrorPayload(code.name(), message, code.retry(), after));
   }
 
   public static byte[] event(ServerEvent event) {
-    return ReplyWriter.event(event);
+    return frame(RecordShape.of(event.getClass()).typeName(), Optional.empty(), event);
+  }
+
+  private static byte[] frame(String type, Optional<String> id, Object payload) {
+    return Json.frame(
+        type, json -> id.ifPresent(text -> json.writeName("id").writeRawValue(text)), payload);
   }
 
   /// The request's line. `id` is JSON text, as `RequestFrame` holds it.
@@ -56,44 +71,29 @@ public final class ClientCodec {
   ///
   /// @throws FrameException if it is no frame, or lacks a field that its type always has
   public static ServerFrame parseServer(byte[] line) throws FrameException {
-    Utf8.check(line);
-    JsonFields frame =
-        JsonFields.document(
-            line,
-            (name, parser) ->
-                name.equals("payload") && parser.isExpectedStartObjectToken()
-                    ? JsonFields.slice(line, parser)
-                    : JsonFields.Nested.skip(parser));
-    if (!frame.isText("type")) {
-      throw FrameException.badFrame("the line is not a JSON object with a string `type`");
-    }
-    String type = frame.needText("type");
-    Optional<String> id = RequestReader.readableId(frame);
-    byte[] payload = frame.nested("payload", byte[].class, "an object").orElse(NOTHING);
+    Envelope frame = Envelope.of(line);
+    String type = frame.type();
     if (type.equals("OK")) {
-      return new ServerFrame.Ok(id, payload);
+      return new ServerFrame.Ok(frame.id(), frame.payload());
     }
     if (type.equals("ERROR")) {
-      return readError(id, JsonFields.document(payload, JsonFields.Nested.KEPT));
+      return error(frame.id(), frame.payload(ErrorPayload.class));
     }
     return EVENTS.containsKey(type)
-        ? new ServerFrame.Pushed(
-            RecordCodec.read(
-                EVENTS.get(type), JsonFields.document(payload, JsonFields.Nested.KEPT)))
+        ? new ServerFrame.Pushed(frame.payload(EVENTS.get(type)))
         : new ServerFrame.Unknown(type);
   }
 
-  private static ServerFrame readError(Optional<String> id, JsonFields fields)
-      throws FrameException {
-    String name = fields.needText("code");
-    Optional<Long> after = fields.integer("retry_after_ms", 0, Json.INTEGER_MAX);
+  private static ServerFrame error(Optional<String> id, ErrorPayload error) {
     return new ServerFrame.Error(
         id,
-        name,
-        Arrays.stream(ErrorCode.values()).filter(code -> code.name().equals(name)).findFirst(),
-        fields.needText("message"),
-        fields.needFlag("retry"),
-        after.isPresent() ? OptionalLong.of(after.get()) : OptionalLong.empty());
+        error.code(),
+        Arrays.stream(ErrorCode.values())
+            .filter(code -> code.name().equals(error.code()))
+            .findFirst(),
+        error.message(),
+        error.retry(),
+        error.retryAfterMs().map(OptionalLong::of).orElse(OptionalLong.empty()));
   }
 
   /// Reads an OK's payload as what the request asked for.
@@ -101,7 +101,7 @@ public final class ClientCodec {
   /// @throws FrameException if a field is missing or of another kind
   public static <T extends OkPayload> T payload(Class<T> type, byte[] payload)
       throws FrameException {
-    return RecordCodec.read(type, JsonFields.document(payload, JsonFields.Nested.KEPT));
+    return Json.read(type, payload);
   }
 
   /// A client's line: a request, and the `id` by which its reply is known.

@@ -1,24 +1,24 @@
 package holdfast.wire;
 
+import holdfast.api.ErrorCode;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
-import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Digest;
-import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.ServerId;
+import holdfast.util.As;
 import holdfast.util.Check;
 import holdfast.util.RecordShape;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import tools.jackson.core.JsonParser;
 
 /// The log's commands as bytes: compact JSON text that begins `{"v":1,`. A command is turned into
 /// bytes once, without its time; the primary splices its stamp in, and from there on only these
@@ -41,10 +41,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   private static final byte[] FOUND = ascii("FOUND\"");
   private static final byte[] MEMBERS = ascii("MEMBERS\"");
 
-  /// Bytes of a command beyond its text, roughly.
-  private static final int COMMAND_BYTES = 192;
-
-  private static final int MEMBER_BYTES = 128;
+  private static final Map<String, Class<? extends Command>> TYPES =
+      RecordShape.byTypeName(Command.class);
 
   /// Digits of a number below 2^53.
   private static final int TIME_DIGITS_MAX = 16;
@@ -52,11 +50,17 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The bytes of a command of clients or servers, without its time: its fields as its record has
   /// them.
   public static byte[] body(Command command) {
-    JsonWriter json =
-        head(COMMAND_BYTES + textLength(command), versionNeeded(command))
-            .field("type", RecordCodec.typeName(command.getClass()));
-    RecordCodec.write(json, command, "time");
-    return json.close().toBytes();
+    return body(versionNeeded(command), RecordShape.of(command.getClass()).typeName(), command);
+  }
+
+  /// Splices the version and the type in front of the record's fields.
+  private static byte[] body(int version, String type, Object record) {
+    byte[] fields = Json.write(record);
+    boolean isEmpty = fields.length == "{}".length();
+    byte[] head = ascii("{\"v\":" + version + ",\"type\":\"" + type + (isEmpty ? "\"" : "\","));
+    byte[] body = Arrays.copyOf(head, head.length + fields.length - 1);
+    copy(fields, 1, fields.length - 1, body, head.length);
+    return body;
   }
 
   /// The version that a server must know to read the command: the newest of its type and of the
@@ -65,17 +69,13 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     RecordShape shape = RecordShape.of(command.getClass());
     int version = Math.max(1, shape.since());
     for (RecordShape.Component component : shape.components()) {
-      Optional<?> value = RecordCodec.present(component, command);
-      if (value.isPresent()) {
-        version = Math.max(version, component.since());
-        version = Math.max(version, RecordShape.sinceOf(value.get()));
+      Object value = component.of(command);
+      if (!component.isLeftOut(value)) {
+        Object content = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
+        version = Math.max(version, Math.max(component.since(), RecordShape.sinceOf(content)));
       }
     }
     return version;
-  }
-
-  private static int textLength(Command command) {
-    return command instanceof Command.Send send ? send.text().length() : 0;
   }
 
   /// The version of a command, which a server must know to read it; 0: these bytes are no command.
@@ -125,12 +125,61 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   ///
   /// @throws UnreadableCommandException if this version cannot; never skip it
   public static Command decode(byte[] command) throws UnreadableCommandException {
-    return CommandReader.read(command);
+    return read(command, CommandCodec::command);
+  }
+
+  private static <T> T read(byte[] command, Envelope.Body<T> body)
+      throws UnreadableCommandException {
+    int version = versionOf(command);
+    if (version > VERSION) {
+      throw new UnreadableCommandException(
+          "a command of the log is of version "
+              + version
+              + "; this server reads up to "
+              + VERSION
+              + ": update it");
+    }
+    if (version == 0) {
+      throw new UnreadableCommandException(
+          "a command of the log is damaged: it does not begin with its version");
+    }
+    try {
+      return Envelope.readCommand(command, body);
+    } catch (FrameException e) {
+      throw new UnreadableCommandException(
+          e.code() == ErrorCode.UNKNOWN_TYPE
+              ? e.getMessage()
+              : "a command of the log is damaged: " + e.getMessage());
+    }
+  }
+
+  /// Unknown fields are ignored; an unknown version or type never is.
+  private static Command command(Envelope head, Envelope.Binder body) throws FrameException {
+    Class<? extends Command> type = TYPES.get(head.type());
+    if (type == null) {
+      throw new FrameException(
+          ErrorCode.UNKNOWN_TYPE,
+          "a command of the log is of a type that this server does not know: update it");
+    }
+    if (type == Command.Found.class) {
+      FoundFields found = body.bind(FoundFields.class);
+      byte[] tokenKey =
+          ScalarTypes.bytes(Base64.getUrlDecoder(), found.tokenKey())
+              .orElseThrow(() -> FrameException.badRequest("`token_key` is not base64url"));
+      return new Command.Found(
+          head.count("time"), found.clusterId(), tokenKey, found.commandVersion().orElse(1));
+    }
+    if (type == Command.Members.class) {
+      MembersFields members = body.bind(MembersFields.class);
+      return new Command.Members(
+          head.count("time"), members.outside(), members.commandVersion().orElse(1));
+    }
+    return body.bind(type);
   }
 
   /// What a primary appends first in its term.
   public static byte[] noop() {
-    return head(COMMAND_BYTES).field("type", "NOOP").close().toBytes();
+    return body(new Command.Noop());
   }
 
   /// The entry that founds a cluster.
@@ -140,14 +189,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// @param version see `Command.Members`
   public static byte[] founding(
       long time, String clusterId, byte[] tokenKey, List<Member> members, int version) {
-    JsonWriter json = head(COMMAND_BYTES + MEMBER_BYTES * members.size());
-    json.field("time", time)
-        .field("type", "FOUND")
-        .field("cluster_id", clusterId)
-        .field("token_key", CommandFields.text(tokenKey));
-    memberList(json, members);
-    commandVersion(json, version);
-    return json.close().toBytes();
+    FoundFields fields =
+        new FoundFields(clusterId, ScalarTypes.base64Url(tokenKey), members, stated(version));
+    return stamp(body(1, "FOUND", fields), time);
   }
 
   /// A list of members that says nothing about versions.
@@ -160,25 +204,15 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// @param outside see `Command.Members`
   /// @param version see `Command.Members`
   public static byte[] members(long time, Membership membership, boolean outside, int version) {
-    List<Member> members = membership.members();
-    JsonWriter json = head(COMMAND_BYTES + MEMBER_BYTES * members.size());
-    json.field("time", time).field("type", "MEMBERS");
-    memberList(json, members);
-    json.name("retired").openList();
-    membership.retired().forEach(id -> json.value(id.value()));
-    json.closeList();
-    if (outside) {
-      json.field("outside", true);
-    }
-    commandVersion(json, version);
-    return json.close().toBytes();
+    List<Integer> retired = membership.retired().stream().map(ServerId::value).toList();
+    MembersFields fields =
+        new MembersFields(membership.members(), Optional.of(retired), outside, stated(version));
+    return stamp(body(1, "MEMBERS", fields), time);
   }
 
-  /// Version 1 goes without saying.
-  private static void commandVersion(JsonWriter json, int version) {
-    if (version > 1) {
-      json.field("command_version", version);
-    }
+  /// Version 1 is not stated.
+  private static Optional<Integer> stated(int version) {
+    return Optional.of(version).filter(_ -> version > 1);
   }
 
   /// The list that a FOUND or MEMBERS entry states. Looks at the first bytes only of any other.
@@ -189,7 +223,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       return Optional.empty();
     }
     try {
-      return Optional.of(CommandReader.membership(entry));
+      return Optional.of(read(command, (_, body) -> body.bind(MembersFields.class).of(entry)));
     } catch (UnreadableCommandException e) {
       // Going on with another list than the other servers' could elect two primaries.
       throw new IllegalStateException("entry " + entry + ": " + e.getMessage(), e);
@@ -220,30 +254,14 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
             || startsWith(command, type + TYPE.length, MEMBERS));
   }
 
-  private static JsonWriter head(int expected) {
-    return head(expected, 1);
-  }
-
-  private static JsonWriter head(int expected, int version) {
-    return new JsonWriter(expected).open().field("v", version);
-  }
-
-  public static void memberList(JsonWriter json, List<Member> members) {
-    json.name("members").openList();
-    for (Member member : members) {
-      json.open()
-          .field("server_id", member.id().toString())
-          .field("host", member.host())
-          .field("client_port", member.clientPort())
-          .field("peer_port", member.peerPort())
-          .field("voter", member.voter());
-      member.key().ifPresent(key -> json.field("member_key", key));
-      if (member.moved()) {
-        json.field("moved", true);
-      }
-      json.close();
+  /// Checks a list of members that was read.
+  ///
+  /// @throws FrameException if it has an id twice
+  public static List<Member> distinct(List<Member> members) throws FrameException {
+    if (members.stream().map(Member::id).distinct().count() < members.size()) {
+      throw FrameException.badRequest("`members` has one twice");
     }
-    json.closeList();
+    return members;
   }
 
   private static int digitsEnd(byte[] bytes, int start) {
@@ -268,134 +286,28 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// Reads the log's commands. Fields it does not know are ignored; a version or type that it does
-  /// not know never is. Messages, of which there are most by far, are read without a parser if they
-  /// are as this version writes them: every server reads every command, and a parser for each took
-  /// a twelfth of the replica thread's time.
-  private static final class CommandReader {
-    private static final Map<String, Class<? extends Command>> TYPES =
-        RecordCodec.byTypeName(Command.class);
+  private record FoundFields(
+      String clusterId, String tokenKey, List<Member> members, Optional<Integer> commandVersion) {}
 
-    private CommandReader() {}
-
-    static Command read(byte[] command) throws UnreadableCommandException {
-      try {
-        Optional<Command> send = canonicalSend(command);
-        return send.isPresent()
-            ? send.get()
-            : command(fields(command, CommandReader::withoutMembers));
-      } catch (FrameException e) {
-        throw unreadable(e);
+  /// The fields of MEMBERS. Those of FOUND can be read as these, too.
+  ///
+  /// @param retired the ids that are never given again; absent in FOUND
+  private record MembersFields(
+      List<Member> members,
+      Optional<List<Integer>> retired,
+      @As(As.Form.UNLESS_ZERO) boolean outside,
+      Optional<Integer> commandVersion) {
+    Membership of(LogEntry entry) throws FrameException {
+      List<ServerId> ids = new ArrayList<>();
+      for (int id : retired.orElse(List.of())) {
+        if (id < 1
+            || id > ServerId.MAX
+            || members.stream().anyMatch(member -> member.id().value() == id)) {
+          throw FrameException.badRequest("`retired` has a member in it, or no id");
+        }
+        ids.add(new ServerId(id));
       }
-    }
-
-    /// The SEND that this is, if it is one as `CommandCodec` writes it.
-    private static Optional<Command> canonicalSend(byte[] command) throws FrameException {
-      CanonicalJson json = new CanonicalJson(command).open();
-      json.name("v").integer(1, 1);
-      long time = json.name("time").integer(0, Json.INTEGER_MAX);
-      json.name("type").value("SEND");
-      if (!json.fits()) {
-        return Optional.empty();
-      }
-      long account = json.name("account").integer(0, Long.MAX_VALUE);
-      String requestId = json.name("request_id").text();
-      String digest = json.name("digest").text();
-      Optional<Long> since =
-          json.hasName("since") ? Optional.of(json.integer(0, Long.MAX_VALUE)) : Optional.empty();
-      ConversationId conversation = conversation(json);
-      String text = json.name("text").text();
-      Optional<Long> replyTo =
-          json.hasName("reply_to")
-              ? Optional.of(json.integer(1, Long.MAX_VALUE))
-              : Optional.empty();
-      if (!json.close().fitsToTheEnd()) {
-        return Optional.empty();
-      }
-      RequestKey request =
-          new RequestKey(
-              account, Optional.empty(), requestId, CommandFields.digest("digest", digest), since);
-      return Optional.of(new Command.Send(time, request, conversation, text, replyTo));
-    }
-
-    private static ConversationId conversation(CanonicalJson json) {
-      if (json.hasName("room")) {
-        return ConversationId.room(json.integer(1, Long.MAX_VALUE));
-      }
-      long low = json.name("direct").openList().integer(1, Long.MAX_VALUE);
-      long high = json.integer(low, Long.MAX_VALUE);
-      json.closeList();
-      return new ConversationId(low, high);
-    }
-
-    /// The list that a FOUND or MEMBERS entry states.
-    static Membership membership(LogEntry entry) throws UnreadableCommandException {
-      try {
-        JsonFields fields = fields(entry.command(), CommandReader::members);
-        List<Member> members = JsonArrays.members(fields);
-        return new Membership(
-            entry.index(), entry.term(), members, JsonArrays.retired(fields, members));
-      } catch (FrameException e) {
-        throw unreadable(e);
-      }
-    }
-
-    private static UnreadableCommandException unreadable(FrameException e) {
-      return new UnreadableCommandException("a command of the log is damaged: " + e.getMessage());
-    }
-
-    private static JsonFields fields(byte[] command, JsonFields.Nested nested)
-        throws FrameException, UnreadableCommandException {
-      JsonFields fields = JsonFields.document(command, nested);
-      long version = fields.needCount("v");
-      if (version < 1 || version > CommandCodec.VERSION) {
-        throw new UnreadableCommandException(
-            "a command of the log is of version "
-                + version
-                + "; this server reads up to "
-                + CommandCodec.VERSION
-                + ": update it");
-      }
-      return fields;
-    }
-
-    private static Object members(String name, JsonParser parser) throws FrameException {
-      return switch (name) {
-        case "retired" -> JsonArrays.numbers(parser);
-        case "members" -> JsonArrays.rows(parser, JsonFields.Nested.SKIPPED);
-        default -> JsonFields.Nested.skip(parser);
-      };
-    }
-
-    private static Object withoutMembers(String name, JsonParser parser) throws FrameException {
-      return name.equals("members") || name.equals("retired")
-          ? JsonFields.Nested.skip(parser)
-          : JsonFields.Nested.KEPT.read(name, parser);
-    }
-
-    private static Command command(JsonFields fields)
-        throws FrameException, UnreadableCommandException {
-      Class<? extends Command> type = TYPES.get(fields.needText("type"));
-      if (type == null) {
-        throw new UnreadableCommandException(
-            "a command of the log is of a type that this server does not know: update it");
-      }
-      if (type == Command.Found.class) {
-        return new Command.Found(
-            fields.needCount("time"),
-            fields.needText("cluster_id"),
-            CommandFields.bytes("token_key", fields.needText("token_key")),
-            commandVersion(fields));
-      }
-      if (type == Command.Members.class) {
-        return new Command.Members(
-            fields.needCount("time"), fields.flag("outside"), commandVersion(fields));
-      }
-      return RecordCodec.read(type, fields);
-    }
-
-    private static int commandVersion(JsonFields fields) throws FrameException {
-      return fields.integer("command_version", 1, Integer.MAX_VALUE).orElse(1L).intValue();
+      return new Membership(entry.index(), entry.term(), distinct(members), ids);
     }
   }
 
@@ -407,86 +319,6 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
     UnreadableCommandException(String message) {
       super(message);
-    }
-  }
-
-  /// The values that stand in a command as several fields, or as text of their own form.
-  static final class CommandFields {
-    private static final int DIGEST_TEXT_LENGTH = 22;
-    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
-
-    private CommandFields() {}
-
-    /// Who asked for it, and what makes a repeat recognisable.
-    static void write(JsonWriter json, RequestKey request) {
-      if (request.username().isPresent()) {
-        json.field("username", request.username().get());
-      } else {
-        json.field("account", request.account());
-      }
-      json.field("request_id", request.requestId()).field("digest", text(request.payload()));
-      request.since().ifPresent(since -> json.field("since", since));
-    }
-
-    static RequestKey request(JsonFields fields) throws FrameException {
-      Optional<String> username =
-          fields.has("account") ? Optional.empty() : Optional.of(fields.needText("username"));
-      return new RequestKey(
-          username.isPresent() ? 0 : fields.needInteger("account", 0, Long.MAX_VALUE),
-          username,
-          fields.needText("request_id"),
-          digest("digest", fields.needText("digest")),
-          fields.integer("since", 0, Long.MAX_VALUE));
-    }
-
-    static void write(JsonWriter json, ConversationId conversation) {
-      if (conversation.isRoom()) {
-        json.field("room", conversation.roomId());
-      } else {
-        json.name("direct")
-            .openList()
-            .value(conversation.low())
-            .value(conversation.high())
-            .closeList();
-      }
-    }
-
-    static ConversationId conversation(JsonFields fields) throws FrameException {
-      if (fields.has("room")) {
-        return ConversationId.room(fields.needInteger("room", 1, Long.MAX_VALUE));
-      }
-      List<?> pair = fields.needNested("direct", List.class, "an array of integers");
-      if (pair.size() == 2
-          && pair.get(0) instanceof Long low
-          && pair.get(1) instanceof Long high
-          && low >= 1
-          && high >= low) {
-        return new ConversationId(low, high);
-      }
-      throw FrameException.badRequest("`direct` must be two accounts, the lower one first");
-    }
-
-    static String text(Digest digest) {
-      return text(digest.toBytes());
-    }
-
-    static String text(byte[] bytes) {
-      return BASE64.encodeToString(bytes);
-    }
-
-    static Digest digest(String name, String text) throws FrameException {
-      if (text.length() != DIGEST_TEXT_LENGTH) {
-        throw FrameException.badRequest("`" + name + "` is not 16 bytes");
-      }
-      return Digest.fromBytes(bytes(name, text));
-    }
-
-    static byte[] bytes(String name, String text) throws FrameException {
-      try {
-        return Base64.getUrlDecoder().decode(text);
-      } catch (IllegalArgumentException e) {
-        throw FrameException.badRequest("`" + name + "` is not base64url");
-      }
     }
   }
 }

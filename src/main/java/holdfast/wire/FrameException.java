@@ -38,6 +38,13 @@ public final class FrameException extends Exception {
     return new FrameException(ErrorCode.BAD_REQUEST, message);
   }
 
+  /// Returns the value of a field that is required only in some cases.
+  ///
+  /// @throws FrameException BAD_REQUEST if it is absent
+  public static <T> T require(String field, Optional<T> value) throws FrameException {
+    return value.orElseThrow(() -> badRequest("`" + field + "` is missing"));
+  }
+
   /// What to answer: BAD_FRAME, UNKNOWN_TYPE or BAD_REQUEST.
   public ErrorCode code() {
     return code;

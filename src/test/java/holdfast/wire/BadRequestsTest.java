@@ -289,6 +289,14 @@ class BadRequestsTest {
   }
 
   @Test
+  void aPayloadCannotReplaceTheHeader() throws FrameException {
+    assertEquals(
+        new ClientRequest.JoinRoom(RequestHeader.PLAIN, "#r"),
+        parsed(
+            "{\"type\":\"JOIN_ROOM\",\"payload\":{\"header\":{\"ack\":\"all\"},\"room\":\"#r\"}}"));
+  }
+
+  @Test
   void theOrderOfFieldsDoesNotMatter() throws FrameException {
     assertEquals(
         parsed("{\"type\":\"JOIN_ROOM\",\"id\":5,\"payload\":{\"room\":\"#r\"}}"),
@@ -406,6 +414,17 @@ class BadRequestsTest {
         "DELETE        | seqs         | {'conversation':'@bob','seq':1,'seqs':[2]}",
         "DELETE        | seqs         | {'conversation':'@bob','seqs':[]}",
         "DELETE        | seqs         | {'conversation':'@bob','seqs':['1']}",
+        "DELETE        | seqs         | {'conversation':'@bob','seqs':[null]}",
+        "DELETE        | seqs         | {'conversation':'@bob','seqs':''}",
+        "DELETE        | seq          | {'conversation':'@bob','seq':0}",
+        "PROFILES      | usernames    | {'usernames':'bob'}",
+        "PROFILES      | usernames    | {'usernames':[7]}",
+        "SEND          | files        | {'to':'@bob','text':'a','files':[null]}",
+        "SEND          | files        | {'to':'@bob','text':'a','files':['']}",
+        "SEND          | files        | {'to':'@bob','text':'a','files':[7]}",
+        "SEND          | files        | {'to':'@bob','text':'a','files':[[]]}",
+        "SEND          | file         | {'to':'@bob','text':'a','files':[{}]}",
+        "ADD_SERVER    | peer_port    | {'server_id':'4','host':'h','client_port':1,'peer_port':65536}",
         "DELETE        | for          | {'conversation':'@bob','seq':1,'for':'you'}",
         "REACT         | emoji        | {'conversation':'@bob','seq':1}",
         "REACT         | emoji        | {'conversation':'@bob','seq':1,'emoji':'a b'}",

@@ -303,6 +303,9 @@ public class CommandCodecTest {
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\",\"room\":1,\"whom\":2,\"role\":\"king\"}",
         "{\"v\":1,\"time\":5,\"type\":\"DELETE_ACCOUNT\",\"account\":1,\"request_id\":\"r\","
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\",\"verified\":\"short\"}",
+        "{\"v\":1,\"time\":5,\"type\":\"PURGE\",\"room\":0,\"messages\":[1]}",
+        "{\"v\":1,\"time\":5,\"type\":\"SEEN\",\"accounts\":[1],\"accounts\":[2]}",
+        "{\"v\":1,\"time\":5,\"type\":\"SEEN\"}",
         "{\"v\":1,\"type\":\"SEEN\",\"accounts\":[1]}",
         "{\"v\":1,\"time\":5,\"type\":\"NOOP\"",
         "{}",

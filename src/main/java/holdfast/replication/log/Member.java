@@ -1,5 +1,6 @@
 package holdfast.replication.log;
 
+import holdfast.util.As;
 import holdfast.util.Check;
 import java.util.Optional;
 
@@ -10,13 +11,13 @@ import java.util.Optional;
 /// @param moved whether the address was changed by an operator after the member was added; older
 ///   configuration files name another one
 public record Member(
-    ServerId id,
+    @As(name = "server_id") ServerId id,
     String host,
-    int clientPort,
-    int peerPort,
+    @As(max = As.PORT_MAX) int clientPort,
+    @As(max = As.PORT_MAX) int peerPort,
     boolean voter,
-    Optional<String> key,
-    boolean moved) {
+    @As(name = "member_key") Optional<String> key,
+    @As(As.Form.UNLESS_ZERO) boolean moved) {
   public Member {
     Check.that(!host.isEmpty(), "member %s has no host", id);
   }

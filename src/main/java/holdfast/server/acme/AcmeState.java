@@ -4,9 +4,7 @@ import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
 import holdfast.transport.tls.PublicCertificate;
 import holdfast.wire.FrameException;
-import holdfast.wire.JsonFields;
-import holdfast.wire.JsonWriter;
-import holdfast.wire.RecordCodec;
+import holdfast.wire.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -109,19 +107,14 @@ public record AcmeState(
     try {
       return preference.isEmpty()
           ? NONE
-          : RecordCodec.read(
-              AcmeState.class,
-              JsonFields.document(
-                  preference.get().getBytes(StandardCharsets.UTF_8), JsonFields.Nested.KEPT));
+          : Json.read(AcmeState.class, preference.get().getBytes(StandardCharsets.UTF_8));
     } catch (FrameException e) {
       return NONE;
     }
   }
 
   String text() {
-    JsonWriter json = new JsonWriter(2 * chain.length).open();
-    RecordCodec.write(json, this, "");
-    return new String(json.close().toBytes(), StandardCharsets.UTF_8);
+    return new String(Json.write(this), StandardCharsets.UTF_8);
   }
 
   // ---- the order

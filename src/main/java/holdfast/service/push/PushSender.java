@@ -20,7 +20,7 @@ import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.PushReads.Receiver;
 import holdfast.util.LogThrottle;
-import holdfast.wire.JsonWriter;
+import holdfast.wire.Json;
 import holdfast.wire.peer.PeerFrame.PushProgress;
 import java.io.IOException;
 import java.net.URI;
@@ -63,7 +63,6 @@ public final class PushSender implements Workers.Work {
 
   private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
   private static final int TEXT_CHARACTERS_MAX = 160;
-  private static final int PAYLOAD_BYTES = 512;
 
   /// The HTTP statuses of a subscription that has ended.
   private static final Set<Integer> GONE = Set.of(404, 410);
@@ -223,22 +222,25 @@ public final class PushSender implements Workers.Work {
         .map(message -> payload(account, name, message, hasText));
   }
 
+  /// What the page's service worker receives.
+  ///
+  /// @param name the sender's real name
+  private record Payload(
+      String conversation,
+      long seq,
+      String sender,
+      long time,
+      Optional<String> name,
+      Optional<String> text) {}
+
   private byte[] payload(long account, String conversation, Message message, boolean hasText) {
     String sender = names.accountName(message.sender());
-    JsonWriter json =
-        new JsonWriter(PAYLOAD_BYTES)
-            .open()
-            .field("conversation", conversation)
-            .field("seq", message.seq())
-            .field("sender", sender)
-            .field("time", message.time());
-    reads.profiles(account, List.of(sender), false).stream()
-        .flatMap(profile -> profile.name().stream())
-        .forEach(name -> json.field("name", name));
-    if (hasText) {
-      json.field("text", shortened(message.text()));
-    }
-    return json.close().toBytes();
+    Optional<String> name =
+        reads.profiles(account, List.of(sender), false).stream()
+            .flatMap(profile -> profile.name().stream())
+            .findFirst();
+    Optional<String> text = hasText ? Optional.of(shortened(message.text())) : Optional.empty();
+    return Json.write(new Payload(conversation, message.seq(), sender, message.time(), name, text));
   }
 
   private static String shortened(String text) {

@@ -6,7 +6,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.transport.tls.ClusterAuthority;
-import holdfast.wire.JsonWriter;
+import holdfast.wire.Json;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -241,14 +241,9 @@ public final class WebPush implements AutoCloseable {
         endpoint.getPort() == -1 || endpoint.getPort() == HTTPS_PORT
             ? ""
             : ":" + endpoint.getPort();
-    byte[] claims =
-        new JsonWriter(PADDED_BYTES)
-            .open()
-            .field("aud", endpoint.getScheme() + "://" + endpoint.getHost() + port)
-            .field("exp", expiry)
-            .field("sub", contact)
-            .close()
-            .toBytes();
+    record Claims(String aud, long exp, String sub) {}
+    String audience = endpoint.getScheme() + "://" + endpoint.getHost() + port;
+    byte[] claims = Json.write(new Claims(audience, expiry, contact));
     String signed =
         text("{\"typ\":\"JWT\",\"alg\":\"ES256\"}".getBytes(UTF_8)) + "." + text(claims);
     Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");

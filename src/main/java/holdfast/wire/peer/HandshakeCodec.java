@@ -1,14 +1,15 @@
 package holdfast.wire.peer;
 
+import static holdfast.wire.FrameException.require;
+
 import holdfast.api.ErrorCode;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.CommandCodec;
+import holdfast.wire.Envelope;
 import holdfast.wire.FrameException;
-import holdfast.wire.JsonArrays;
-import holdfast.wire.JsonFields;
-import holdfast.wire.JsonWriter;
-import holdfast.wire.RecordCodec;
-import tools.jackson.core.JsonParser;
+import java.util.List;
+import java.util.Optional;
 
 /// The handshake's frames as bytes. Lines go in without their newline and come out with it.
 public final class HandshakeCodec {
@@ -16,7 +17,20 @@ public final class HandshakeCodec {
   /// 2, and numbered commands and frames differently: they must never be linked.
   public static final HandshakeFrame.Versions PROTOCOL = new HandshakeFrame.Versions(3, 3);
 
-  private static final int FRAME_BYTES = 320;
+  /// JOIN_REPLY: the first two fields after `accepted` if that is true, else the last two.
+  private record JoinReply(
+      boolean accepted,
+      Optional<String> clusterId,
+      Optional<List<Member>> members,
+      Optional<String> code,
+      Optional<String> reason) {
+    HandshakeFrame frame() throws FrameException {
+      return accepted
+          ? new HandshakeFrame.Joined(
+              require("cluster_id", clusterId), CommandCodec.distinct(require("members", members)))
+          : new HandshakeFrame.JoinRefused(require("code", code), require("reason", reason));
+    }
+  }
 
   private HandshakeCodec() {}
 
@@ -25,23 +39,19 @@ public final class HandshakeCodec {
 
   /// `self`: the sender's number.
   public static byte[] encode(int self, HandshakeFrame frame) {
-    JsonWriter json = PeerCodec.head(new ServerId(self), type(frame), 0, FRAME_BYTES);
-    switch (frame) {
-      case HandshakeFrame.Joined f -> {
-        json.field("accepted", true).field("cluster_id", f.clusterId());
-        CommandCodec.memberList(json, f.members());
-      }
-      case HandshakeFrame.JoinRefused _ ->
-          RecordCodec.write(json.field("accepted", false), frame, "");
-      case HandshakeFrame.Hello _,
-          HandshakeFrame.Welcome _,
-          HandshakeFrame.Proof _,
-          HandshakeFrame.Identity _,
-          HandshakeFrame.Refused _,
-          HandshakeFrame.Join _ ->
-          RecordCodec.write(json, frame, "");
+    return PeerCodec.line(new ServerId(self), type(frame), 0, payload(frame));
+  }
+
+  private static Object payload(HandshakeFrame frame) {
+    if (frame instanceof HandshakeFrame.Joined(String clusterId, List<Member> members)) {
+      return new JoinReply(
+          true, Optional.of(clusterId), Optional.of(members), Optional.empty(), Optional.empty());
     }
-    return json.close().close().toLine();
+    if (frame instanceof HandshakeFrame.JoinRefused(String code, String reason)) {
+      return new JoinReply(
+          false, Optional.empty(), Optional.empty(), Optional.of(code), Optional.of(reason));
+    }
+    return frame;
   }
 
   private static String type(HandshakeFrame frame) {
@@ -60,38 +70,26 @@ public final class HandshakeCodec {
   ///
   /// @throws FrameException if it is none of the handshake's
   public static Received decode(byte[] line) throws FrameException {
-    JsonFields frame = PeerReader.envelope(line, HandshakeCodec::nested);
-    String type = frame.needText("type");
-    int from = JsonArrays.serverId(frame.needText("server_id")).value();
-    JsonFields payload = frame.needNested("payload", JsonFields.class, "an object");
-    return new Received(from, frame(type, payload));
+    Envelope frame = Envelope.of(line);
+    return new Received(frame.sender().value(), frame(frame));
   }
 
-  private static HandshakeFrame frame(String type, JsonFields payload) throws FrameException {
-    return switch (type) {
-      case "PEER_HELLO" -> RecordCodec.read(HandshakeFrame.Hello.class, payload);
-      case "PEER_WELCOME" -> RecordCodec.read(HandshakeFrame.Welcome.class, payload);
-      case "PEER_PROOF" -> RecordCodec.read(HandshakeFrame.Proof.class, payload);
-      case "PEER_IDENTITY" -> RecordCodec.read(HandshakeFrame.Identity.class, payload);
-      case "PEER_REFUSED" -> RecordCodec.read(HandshakeFrame.Refused.class, payload);
+  private static HandshakeFrame frame(Envelope frame) throws FrameException {
+    return switch (frame.type()) {
+      case "PEER_HELLO" -> frame.payload(HandshakeFrame.Hello.class);
+      case "PEER_WELCOME" -> frame.payload(HandshakeFrame.Welcome.class);
+      case "PEER_PROOF" -> frame.payload(HandshakeFrame.Proof.class);
+      case "PEER_IDENTITY" -> frame.payload(HandshakeFrame.Identity.class);
+      case "PEER_REFUSED" -> frame.payload(HandshakeFrame.Refused.class);
       case "JOIN" -> {
-        JsonArrays.host(payload);
-        JsonArrays.port(payload, "client_port");
-        JsonArrays.port(payload, "peer_port");
-        yield RecordCodec.read(HandshakeFrame.Join.class, payload);
+        HandshakeFrame.Join join = frame.payload(HandshakeFrame.Join.class);
+        if (join.host().isEmpty()) {
+          throw FrameException.badRequest("`host` is empty");
+        }
+        yield join;
       }
-      case "JOIN_REPLY" ->
-          payload.needFlag("accepted")
-              ? new HandshakeFrame.Joined(
-                  payload.needText("cluster_id"), JsonArrays.members(payload))
-              : RecordCodec.read(HandshakeFrame.JoinRefused.class, payload);
+      case "JOIN_REPLY" -> frame.payload(JoinReply.class).frame();
       default -> throw new FrameException(ErrorCode.UNKNOWN_TYPE, "no frame of the handshake");
     };
-  }
-
-  private static Object nested(String name, JsonParser parser) throws FrameException {
-    return name.equals("members") && parser.isExpectedStartArrayToken()
-        ? JsonArrays.rows(parser, JsonFields.Nested.SKIPPED)
-        : JsonFields.Nested.KEPT.read(name, parser);
   }
 }

@@ -44,7 +44,11 @@ public sealed interface HandshakeFrame {
   }
 
   /// JOIN: who the dialler is, and where it is to be reached as a member.
-  record Join(@As(FLAT) PeerIdentity identity, String host, int clientPort, int peerPort)
+  record Join(
+      @As(FLAT) PeerIdentity identity,
+      String host,
+      @As(max = As.PORT_MAX) int clientPort,
+      @As(max = As.PORT_MAX) int peerPort)
       implements HandshakeFrame {}
 
   /// JOIN_REPLY with `accepted` true: it is a member now.

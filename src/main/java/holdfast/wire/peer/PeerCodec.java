@@ -1,28 +1,17 @@
 package holdfast.wire.peer;
 
 import holdfast.replication.PeerMessage;
-import holdfast.replication.log.LogEntry;
-import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.replication.member.MemberChange;
 import holdfast.util.Check;
+import holdfast.util.RecordShape;
 import holdfast.wire.FrameException;
-import holdfast.wire.JsonWriter;
-import holdfast.wire.RecordCodec;
-import holdfast.wire.RequestWriter;
-import java.util.Locale;
-import java.util.Optional;
+import holdfast.wire.Json;
+import java.util.List;
 
 /// The peer port's frames as bytes, after the handshake: `{type, term, server_id, payload}`, in
 /// this order. Lines go in without their newline and come out with it. A command is embedded as its
 /// own bytes, and sliced out as exactly those.
 public final class PeerCodec {
-  /// Bytes of a frame beyond its commands, roughly.
-  private static final int FRAME_BYTES = 256;
-
-  /// Bytes of an entry beyond its command, at most.
-  private static final int ENTRY_BYTES = 72;
-
   private PeerCodec() {}
 
   /// A frame and the server that says it sent it: the caller checks that this is the server its
@@ -34,39 +23,25 @@ public final class PeerCodec {
       case PeerFrame.Core(PeerMessage message) -> core(self, message);
       case PeerFrame.Heartbeat f -> bound(self, f.message().term(), f);
       case PeerFrame.HeartbeatAck f -> bound(self, f.message().term(), f);
-      case PeerFrame.VoteResponse(PeerMessage.VoteResponse m, long time) ->
-          voteResponse(self, m, time);
-      case PeerFrame.Forward f ->
-          end(
-              numbered(self, "FORWARD", f.term(), f.session(), f.number(), f.command().length)
-                  .field("ack", f.ack().name().toLowerCase(Locale.ROOT))
-                  .rawField("command", f.command()));
+      case PeerFrame.VoteResponse f ->
+          line(self, "VOTE_RESPONSE", f.message().term(), PeerPayloads.VoteResponse.of(f));
+      case PeerFrame.Forward f -> line(self, "FORWARD", f.term(), PeerPayloads.Forward.of(f));
       case PeerFrame.Forwarded f ->
-          end(
-              numbered(self, "FORWARD_REPLY", f.term(), f.session(), f.number(), 0)
-                  .field("index", f.index())
-                  .field("entry_term", f.entryTerm())
-                  .field("acked", f.acked()));
+          line(self, "FORWARD_REPLY", f.term(), PeerPayloads.ForwardReply.of(f));
       case PeerFrame.ForwardRefused f ->
-          end(
-              numbered(self, "FORWARD_REPLY", f.term(), f.session(), f.number(), 0)
-                  .field("code", f.code())
-                  .field("expected", f.expected()));
+          line(self, "FORWARD_REPLY", f.term(), PeerPayloads.ForwardReply.of(f));
       case PeerFrame.ReadIndex f -> bound(self, f.term(), f);
-      case PeerFrame.ReadIndexReply f -> {
-        JsonWriter json = head(self, "READ_INDEX_REPLY", f.term(), 0).field("read_id", f.readId());
-        yield end(f.index() < 0 ? json.nullField("index") : json.field("index", f.index()));
-      }
+      case PeerFrame.ReadIndexReply f ->
+          line(self, "READ_INDEX_REPLY", f.term(), PeerPayloads.ReadIndexReply.of(f));
       case PeerFrame.SnapshotOffer f -> bound(self, f.term(), f);
       case PeerFrame.SnapshotRows f -> bound(self, f.term(), f);
       case PeerFrame.SnapshotAck f -> bound(self, f.term(), f);
-      case PeerFrame.Change f -> change(self, f);
+      case PeerFrame.Change f -> line(self, "CHANGE", f.term(), PeerPayloads.Change.of(f));
       case PeerFrame.ChangeReply f -> bound(self, f.term(), f);
       case PeerFrame.DiskFull f -> bound(self, f.term(), f);
       case PeerFrame.Presence f -> bound(self, f.term(), f);
       case PeerFrame.Typing f -> bound(self, f.term(), f);
       case PeerFrame.Warnings f -> bound(self, f.term(), f);
-
       case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
       case PeerFrame.Obsolete _ ->
@@ -79,19 +54,15 @@ public final class PeerCodec {
     return RawRows.encode(self, frame);
   }
 
-  private static byte[] bound(ServerId self, long term, PeerFrame frame) {
-    JsonWriter json = head(self, RecordCodec.typeName(frame.getClass()), term, 0);
-    RecordCodec.write(json, frame, "term");
-    return end(json);
+  private static byte[] bound(ServerId self, long term, Object record) {
+    return line(self, RecordShape.of(record.getClass()).typeName(), term, record);
   }
 
-  private static byte[] voteResponse(ServerId self, PeerMessage.VoteResponse m, long time) {
-    JsonWriter json =
-        head(self, "VOTE_RESPONSE", m.term(), 0)
-            .field("pre_vote", m.preVote())
-            .field("granted", m.granted());
-    m.denial().ifPresent(denial -> json.field("reason", denial.name()));
-    return end(json.field("time", time));
+  /// Builds the readers and writers that the replica thread needs, so that their first use cannot
+  /// delay a heartbeat. Takes a few tenths of a second in a new process.
+  public static void prepare() {
+    Json.prepare(PeerPayloads.TYPES);
+    Json.prepare(List.of(PeerFrame.Heartbeat.class, PeerFrame.HeartbeatAck.class));
   }
 
   /// Reads a frame.
@@ -103,26 +74,13 @@ public final class PeerCodec {
 
   private static byte[] core(ServerId self, PeerMessage message) {
     return switch (message) {
-      case PeerMessage.RequestVote m ->
-          end(
-              head(self, "REQUEST_VOTE", m.term(), 0)
-                  .field("pre_vote", m.preVote())
-                  .field("take_over", m.takeOver())
-                  .field("last_log_index", m.last().index())
-                  .field("last_log_term", m.last().term()));
-      case PeerMessage.Replicate m -> replicate(self, m);
-      case PeerMessage.ReplicateAck m ->
-          end(head(self, "REPLICATE_ACK", m.term(), 0).field("match_index", m.matchIndex()));
+      case PeerMessage.RequestVote m -> bound(self, m.term(), PeerPayloads.RequestVote.of(m));
+      case PeerMessage.Replicate m -> bound(self, m.term(), PeerPayloads.Replicate.of(m));
+      case PeerMessage.ReplicateAck m -> bound(self, m.term(), PeerPayloads.ReplicateAck.of(m));
       case PeerMessage.ReplicateConflict m ->
-          end(
-              head(self, "REPLICATE_ACK", m.term(), 0)
-                  .field("prev_log_index", m.prevIndex())
-                  .field("conflict_index", m.conflict().index())
-                  .field("conflict_term", m.conflict().term()));
-      case PeerMessage.Commit m ->
-          end(head(self, "COMMIT", m.term(), 0).field("commit_index", m.commitIndex()));
-      case PeerMessage.TakeOver m -> end(head(self, "TAKE_OVER", m.term(), 0));
-      case PeerMessage.TakeMeIn m -> end(head(self, "TAKE_ME_IN", m.term(), 0));
+          bound(self, m.term(), PeerPayloads.ReplicateAck.of(m));
+      case PeerMessage.Commit m -> bound(self, m.term(), new PeerPayloads.Commit(m.commitIndex()));
+      case PeerMessage.TakeOver _, PeerMessage.TakeMeIn _ -> bound(self, message.term(), message);
       case PeerMessage.Heartbeat _, PeerMessage.HeartbeatAck _, PeerMessage.VoteResponse _ -> {
         Check.that(false, "heartbeats and votes travel as frames of their own");
         yield new byte[0];
@@ -130,62 +88,13 @@ public final class PeerCodec {
     };
   }
 
-  private static byte[] replicate(ServerId self, PeerMessage.Replicate m) {
-    int bytes = 0;
-    for (LogEntry entry : m.entries()) {
-      bytes += entry.command().length + ENTRY_BYTES;
-    }
-    JsonWriter json =
-        head(self, "REPLICATE", m.term(), bytes)
-            .field("prev_log_index", m.prev().index())
-            .field("prev_log_term", m.prev().term())
-            .field("commit_index", m.commitIndex())
-            .name("entries")
-            .openList();
-    for (LogEntry entry : m.entries()) {
-      json.open()
-          .field("index", entry.index())
-          .field("term", entry.term())
-          .rawField("command", entry.command())
-          .close();
-    }
-    return end(json.closeList());
-  }
-
-  private static byte[] change(ServerId self, PeerFrame.Change f) {
-    JsonWriter json =
-        head(self, "CHANGE", f.term(), 0)
-            .field("change_id", f.changeId())
-            .field("change", RecordCodec.typeName(f.change().getClass()));
-    RequestWriter.change(json, "subject", f.change());
-    Optional<String> key =
-        switch (f.change()) {
-          case MemberChange.Add(Member member) -> member.key();
-          case MemberChange.Replace(_, Member successor) -> successor.key();
-          case MemberChange.Remove _, MemberChange.Move _, MemberChange.Transfer _ ->
-              Optional.empty();
-        };
-    key.ifPresent(text -> json.field("member_key", text));
-    return end(json);
-  }
-
-  private static JsonWriter numbered(
-      ServerId self, String type, long term, long session, long number, int more) {
-    return head(self, type, term, more).field("session", session).field("number", number);
-  }
-
-  /// Opens the frame and its payload.
-  static JsonWriter head(ServerId self, String type, long term, int more) {
-    return new JsonWriter(FRAME_BYTES + more)
-        .open()
-        .field("type", type)
-        .field("term", term)
-        .field("server_id", self.toString())
-        .name("payload")
-        .open();
-  }
-
-  private static byte[] end(JsonWriter json) {
-    return json.close().close().toLine();
+  /// Returns a frame with its newline.
+  static byte[] line(ServerId self, String type, long term, Object payload) {
+    return Json.frame(
+        type,
+        json ->
+            json.writeNumberProperty("term", term)
+                .writeStringProperty("server_id", self.toString()),
+        payload);
   }
 }

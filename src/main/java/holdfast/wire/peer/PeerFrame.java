@@ -13,11 +13,13 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.member.MemberChange;
 import holdfast.util.As;
+import holdfast.util.InEnvelope;
 import java.util.List;
 import java.util.Optional;
 
 /// A frame of the peer port without its `type`, `term` and `server_id`. Core messages carry their
 /// term themselves.
+@InEnvelope("term")
 public sealed interface PeerFrame {
   /// A message between replicas; `HEARTBEAT`, `HEARTBEAT_ACK` and `VOTE_RESPONSE` travel with more,
   /// see below.

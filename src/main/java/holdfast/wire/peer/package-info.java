@@ -1,5 +1,4 @@
 /// The frames between servers, and the handshake before them.
 ///
-/// Start with [PeerFrame] and [PeerCodec]. [PeerReader.FastPeerReader] reads the frequent ones
-/// without a parser.
+/// Start with [PeerFrame] and [PeerCodec].
 package holdfast.wire.peer;

@@ -1,0 +1,101 @@
+package holdfast.server;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.PayloadDigest;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerEvent;
+import holdfast.chat.Command;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.RequestKey;
+import holdfast.replication.PeerMessage;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.LogPosition;
+import holdfast.replication.log.ServerId;
+import holdfast.wire.ClientCodec;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.FrameException;
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Loads jackson-databind while the store opens, once per process. On the replica thread its first
+/// use would delay heartbeats, and could cause an election. Other records take a few milliseconds
+/// each when they are first used.
+final class CodecWarmUp {
+  private static final CompletableFuture<Void> DONE = new CompletableFuture<>();
+  private static final AtomicBoolean BEGUN = new AtomicBoolean();
+
+  private CodecWarmUp() {}
+
+  /// Starts the warm-up on a thread of its own, unless it has begun.
+  static void begin() {
+    if (!BEGUN.getAndSet(true)) {
+      CompletableFuture<Void> _ =
+          DONE.completeAsync(
+              CodecWarmUp::run,
+              task -> Thread.ofPlatform().name("codec-warm-up").daemon().start(task));
+    }
+  }
+
+  /// Waits for the end of the warm-up.
+  static void await() {
+    begin();
+    DONE.join();
+  }
+
+  private static Void run() {
+    PeerCodec.prepare();
+    try {
+      encodeAndDecodeAWrite();
+      encodeAndDecodeOwnCommands();
+    } catch (FrameException | CommandCodec.UnreadableCommandException e) {
+      throw new IllegalStateException("the codecs cannot read what they write", e);
+    }
+    return null;
+  }
+
+  /// Runs the codecs on the path of one message. Jackson links accessors only at their first call.
+  private static void encodeAndDecodeAWrite()
+      throws FrameException, CommandCodec.UnreadableCommandException {
+    ClientRequest request =
+        new ClientRequest.Send(RequestHeader.of("1"), "#a", "a", Optional.empty());
+    ClientCodec.parse(withoutNewline(ClientCodec.request(Optional.of("1"), request)));
+    RequestKey key = new RequestKey(1, Optional.empty(), "1", PayloadDigest.of(request));
+    byte[] body =
+        CommandCodec.body(new Command.Send(0, key, ConversationId.room(1), "a", Optional.empty()));
+    LogEntry entry = new LogEntry(1, 1, CommandCodec.stamp(body, 1));
+    CommandCodec.decode(entry.command());
+    for (PeerFrame frame :
+        List.of(
+            new PeerFrame.Forward(1, 1, 1, body, RequestHeader.AckLevel.MAJORITY),
+            new PeerFrame.Core(new PeerMessage.Replicate(1, LogPosition.NONE, List.of(entry), 0)),
+            new PeerFrame.Core(new PeerMessage.ReplicateAck(1, 1)),
+            new PeerFrame.Core(new PeerMessage.Commit(1, 1)))) {
+      PeerCodec.decode(withoutNewline(PeerCodec.encode(new ServerId(1), frame)));
+    }
+    ClientCodec.ok(Optional.of("1"), new OkPayload.Sent("#a", 1, 1, "", OptionalInt.empty()));
+    ClientCodec.event(
+        new ServerEvent.Message("#a", 1, "a", "a", 1, Optional.empty(), Optional.empty(), ""));
+  }
+
+  /// Runs the codec on the commands that servers log unasked, beside the first writes.
+  private static void encodeAndDecodeOwnCommands() throws CommandCodec.UnreadableCommandException {
+    for (Command command :
+        List.of(
+            new Command.Noop(),
+            new Command.Seen(0, List.of(1L)),
+            new Command.Sessions(0, List.of(new Command.SeenSession(1, 1, 1, "a", 1))))) {
+      CommandCodec.decode(CommandCodec.stamp(CommandCodec.body(command), 1));
+    }
+  }
+
+  private static byte[] withoutNewline(byte[] line) {
+    return Arrays.copyOf(line, line.length - 1);
+  }
+}

@@ -1,0 +1,69 @@
+package holdfast.wire;
+
+import static holdfast.wire.FrameException.require;
+
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import holdfast.replication.member.MemberChange;
+import holdfast.util.As;
+import java.util.Optional;
+
+/// The fields of a change of members besides its kind and subject, in requests and between servers.
+///
+/// @param successor who replaces the subject
+/// @param host with the ports: where the new or moved member listens
+public record ChangeFields(
+    Optional<ServerId> successor,
+    Optional<String> host,
+    @As(max = As.PORT_MAX) Optional<Integer> clientPort,
+    @As(max = As.PORT_MAX) Optional<Integer> peerPort) {
+  /// Returns the fields that `change` has.
+  public static ChangeFields of(MemberChange change) {
+    return switch (change) {
+      case MemberChange.Add(Member member) ->
+          at(Optional.empty(), member.host(), member.clientPort(), member.peerPort());
+      case MemberChange.Move move ->
+          at(Optional.empty(), move.host(), move.clientPort(), move.peerPort());
+      case MemberChange.Replace(_, Member next) ->
+          at(Optional.of(next.id()), next.host(), next.clientPort(), next.peerPort());
+      case MemberChange.Remove _, MemberChange.Transfer _ ->
+          new ChangeFields(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    };
+  }
+
+  private static ChangeFields at(
+      Optional<ServerId> successor, String host, int clientPort, int peerPort) {
+    return new ChangeFields(
+        successor, Optional.of(host), Optional.of(clientPort), Optional.of(peerPort));
+  }
+
+  /// Returns the change that adds `subject`.
+  public MemberChange.Add add(ServerId subject, Optional<String> key) throws FrameException {
+    return new MemberChange.Add(learner(subject, key));
+  }
+
+  /// Returns the change that replaces `subject`.
+  public MemberChange.Replace replace(ServerId subject, Optional<String> key)
+      throws FrameException {
+    return new MemberChange.Replace(subject, learner(require("successor", successor), key));
+  }
+
+  /// Returns the change that moves `subject`.
+  public MemberChange.Move move(ServerId subject) throws FrameException {
+    Member moved = learner(subject, Optional.empty());
+    return new MemberChange.Move(subject, moved.host(), moved.clientPort(), moved.peerPort());
+  }
+
+  private Member learner(ServerId id, Optional<String> key) throws FrameException {
+    if (require("host", host).isEmpty()) {
+      throw FrameException.badRequest("`host` is empty");
+    }
+    return new Member(
+        id,
+        host.orElseThrow(),
+        require("client_port", clientPort),
+        require("peer_port", peerPort),
+        false,
+        key);
+  }
+}

@@ -1,0 +1,52 @@
+package holdfast.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerEvent;
+import holdfast.chat.Command;
+import holdfast.util.As;
+import holdfast.util.RecordShape;
+import holdfast.wire.peer.HandshakeFrame;
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class JsonTest {
+  /// Jackson finds a mistake in a record's definition only when the record is first used.
+  @Test
+  void everyRecordOfTheProtocolsCanBeBound() {
+    for (Class<?> common :
+        List.of(
+            ClientRequest.class,
+            OkPayload.class,
+            ServerEvent.class,
+            Command.class,
+            PeerFrame.class,
+            HandshakeFrame.class)) {
+      Json.prepare(RecordShape.records(common));
+    }
+    PeerCodec.prepare();
+  }
+
+  /// Jackson writes a long text in segments, and a surrogate pair may cross their border.
+  @Test
+  void aLongTextIsWrittenAsPlainUtf8() {
+    for (String begin : List.of("", "a")) {
+      String text = begin + "🐙".repeat(8_192);
+      assertEquals('"' + text + '"', new String(Json.write(text), UTF_8));
+    }
+  }
+
+  @Test
+  void aFlatComponentMayBeOfAnyRecord() {
+    record Inner(long count) {}
+    record Middle(String name, @As(As.Form.FLAT) Inner inner) {}
+    record Line(String type, @As(As.Form.FLAT) Object content) {}
+    byte[] line = Json.write(new Line("x", new Middle("y", new Inner(7))));
+    assertEquals("{\"type\":\"x\",\"name\":\"y\",\"count\":7}", new String(line, UTF_8));
+  }
+}
