@@ -4,7 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
-import holdfast.transport.Connection;
+import holdfast.transport.FrameWriter;
 import holdfast.transport.LineReader;
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.ClientCodec;
@@ -50,7 +50,7 @@ final class ServerConnection {
 
   private final KnownServer target;
   private final InputStream in;
-  private final Connection connection;
+  private final FrameWriter writer;
   private final Semaphore eventPermits;
   private final long openedAt;
   private final Map<Long, Long> outstanding = new LinkedHashMap<>();
@@ -82,7 +82,10 @@ final class ServerConnection {
       throws IOException {
     this.target = target;
     this.in = socket.in();
-    this.connection = new Connection(socket, "client-" + target.address(), QUEUE_BYTES_MAX);
+    socket.socket().setTcpNoDelay(true);
+    socket.socket().setKeepAlive(true);
+    this.writer =
+        new FrameWriter(socket, QUEUE_BYTES_MAX, Thread.ofVirtual().name("client-writer")::start);
     this.eventPermits = eventPermits;
     this.openedAt = System.nanoTime();
     this.lastHeard = openedAt;
@@ -180,7 +183,9 @@ final class ServerConnection {
   /// full.
   boolean send(long id, byte[] line, long now) {
     outstanding.put(id, now);
-    return connection.send(line);
+    boolean isQueued = writer.send(line);
+    writer.flush();
+    return isQueued;
   }
 
   /// Sends one of the client's own requests.
@@ -285,7 +290,7 @@ final class ServerConnection {
 
   /// Closes the socket and interrupts a reader that waits for the listener or the loop.
   void close() {
-    connection.close();
+    writer.close();
     reader.ifPresent(Thread::interrupt);
   }
 }

@@ -16,7 +16,6 @@ import holdfast.storage.DatabaseFile;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerFrame;
@@ -69,7 +68,7 @@ public final class Node {
             new Scrubber.Database(
                 store.check()::digests,
                 executor.loop()::commitStore,
-                executor::postFromPeer,
+                task -> executor.postFromPeer(task, 0),
                 store.trust()));
   }
 
@@ -129,11 +128,6 @@ public final class Node {
   }
 
   // ---- for the links to other servers
-
-  /// Where the links leave the frames of other servers.
-  public PeerInbox inbox() {
-    return executor.inbox();
-  }
 
   /// Creates what the links report to.
   ///

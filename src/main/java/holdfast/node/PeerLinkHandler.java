@@ -19,13 +19,13 @@ import holdfast.wire.peer.PeerIdentity;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles events of the links to other servers and decides which servers may connect. Called on
-/// the links' threads, except `onFrame`, which the replica thread calls.
+/// the links' threads, which decode frames and pass everything on to the replica thread.
 public final class PeerLinkHandler implements PeerLinks.Handler {
   /// Codes of refusals, as sent to the other server.
   static final String OTHER_CLUSTER = "OTHER_CLUSTER";
@@ -41,16 +41,16 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   private final ServerId self;
   private final Supplier<PeerIdentity> identity;
   private final ClusterViews views;
-  private final Consumer<Runnable> tasks;
+  private final ObjIntConsumer<Runnable> tasks;
   private final ReplicaDriver driver;
   private final BiConsumer<ServerId, PeerFrame.FileFrame> files;
 
   /// @param identity who this server is
-  /// @param tasks runs tasks on the replica thread, in order
+  /// @param tasks runs tasks on the replica thread, in order; each with the bytes that it holds
   public PeerLinkHandler(
       ServerId self,
       Supplier<PeerIdentity> identity,
-      Consumer<Runnable> tasks,
+      ObjIntConsumer<Runnable> tasks,
       ReplicaDriver driver,
       BiConsumer<ServerId, PeerFrame.FileFrame> files) {
     this.self = self;
@@ -64,12 +64,12 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   @Override
   public Optional<PeerLinks.Refusal> admit(int peer, PeerIdentity other) {
     if (other.hasCluster() && views.current().clusterId().isEmpty()) {
-      tasks.accept(() -> driver.founding().onSeen(new ServerId(peer), other));
+      post(() -> driver.founding().onSeen(new ServerId(peer), other));
     }
     Optional<PeerLinks.Refusal> refusal =
         strangerRefusal(peer, other).or(() -> versionRefusal(peer, other));
-    refusal.ifPresent(why ->
-        tasks.accept(() -> driver.peerConditions().onRefusal(new ServerId(peer), why.sentence())));
+    refusal.ifPresent(
+        why -> post(() -> driver.peerConditions().onRefusal(new ServerId(peer), why.sentence())));
     return refusal;
   }
 
@@ -147,10 +147,14 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
               .formatted(from, received.from()));
     }
     if (received.frame() instanceof PeerFrame.FileFrame frame) {
-      files.accept(from, frame);
+      tasks.accept(() -> files.accept(from, frame), line.length);
     } else {
-      driver.onFrame(from, memberKey, received.frame());
+      tasks.accept(() -> driver.onFrame(from, memberKey, received.frame()), line.length);
     }
+  }
+
+  private void post(Runnable task) {
+    tasks.accept(task, 0);
   }
 
   /// No frame from a peer may stop this server.
@@ -165,37 +169,37 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
 
   @Override
   public void onLinkUp(int peer, PeerIdentity other) {
-    tasks.accept(() -> driver.onLinkUp(new ServerId(peer), other));
+    post(() -> driver.onLinkUp(new ServerId(peer), other));
   }
 
   @Override
   public void onLinkDown(int peer) {
-    tasks.accept(() -> driver.onLinkDown(new ServerId(peer)));
+    post(() -> driver.onLinkDown(new ServerId(peer)));
   }
 
   @Override
   public void onPeerDied(int peer) {
-    tasks.accept(() -> driver.onPeerDied(new ServerId(peer)));
+    post(() -> driver.onPeerDied(new ServerId(peer)));
   }
 
   @Override
   public void onInbound(int peer, Optional<String> from) {
-    tasks.accept(() -> driver.peerConditions().onInbound(new ServerId(peer), from));
+    post(() -> driver.peerConditions().onInbound(new ServerId(peer), from));
   }
 
   @Override
   public void onNoLink(int peer, PeerLinks.NoLink why) {
-    tasks.accept(() -> driver.peerConditions().onNoLink(new ServerId(peer), why));
+    post(() -> driver.peerConditions().onNoLink(new ServerId(peer), why));
   }
 
   @Override
   public void onRefused(int peer, PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {
     ServerId id = new ServerId(peer);
-    by.ifPresent(other -> tasks.accept(() -> driver.founding().onRefused(id, other, refusal)));
+    by.ifPresent(other -> post(() -> driver.founding().onRefused(id, other, refusal)));
     switch (refusal.code()) {
       // Sent repeatedly until this server stops, which `MembershipManager` decides.
       case PeerLinks.Refusal.REMOVED, LOST_DISK, PeerLinks.Refusal.COPY ->
-          tasks.accept(() -> driver.members().onRefusedBy(id, refusal));
+          post(() -> driver.members().onRefusedBy(id, refusal));
       case OTHER_CLUSTER -> by.ifPresent(other -> onStranger(id, other));
       // The link has logged the reason and tries again. A server with an outdated membership
       // refuses new members until it catches up.
@@ -205,7 +209,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
 
   private void onStranger(ServerId peer, PeerIdentity other) {
     Condition condition = new Condition.OtherCluster(peer, other, self, identity.get());
-    tasks.accept(() -> driver.members().onStranger(condition));
+    post(() -> driver.members().onStranger(condition));
   }
 
   @Override
@@ -243,7 +247,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     log.info(
         "server {} requests to join with address {}:{}", newcomer, join.host(), join.peerPort());
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
-    tasks.accept(() -> driver.changeMembers(new MemberChange.Add(member), result));
+    post(() -> driver.changeMembers(new MemberChange.Add(member), result));
     return result.thenApply(made -> joinReply(own.get(), member, made));
   }
 

@@ -16,7 +16,6 @@ import holdfast.session.WriteSession;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.transport.PeerInbox;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.Peers;
@@ -39,8 +38,7 @@ public final class ReplicaExecutor {
 
   private final ReplicaDriver driver;
   private final SessionRegistry sessions;
-  private final PeerInbox inbox = new PeerInbox();
-  private final TaskQueue tasks = new TaskQueue(inbox);
+  private final TaskQueue tasks = new TaskQueue();
   private final ReplicaLoop loop;
   private final Thread thread;
 
@@ -79,9 +77,11 @@ public final class ReplicaExecutor {
     return tasks.add(() -> task.accept(driver, sessions), 0);
   }
 
-  /// Queues a task about a link to another server, ahead of all others.
-  void postFromPeer(Runnable task) {
-    tasks.addFromPeer(task);
+  /// Queues a frame or a link's event, ahead of all other tasks. Waits while too many are queued.
+  ///
+  /// @param bytes the memory that the task holds
+  void postFromPeer(Runnable task, int bytes) {
+    tasks.addFromPeer(task, bytes);
   }
 
   /// Waits for a result that the replica thread provides `within` the given time.
@@ -152,11 +152,6 @@ public final class ReplicaExecutor {
 
   // ---- the thread
 
-  /// Where the links leave the frames of other servers.
-  PeerInbox inbox() {
-    return inbox;
-  }
-
   ReplicaLoop loop() {
     return loop;
   }
@@ -199,7 +194,7 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Waits for frames, tasks or the next tick, then makes a pass.
+  /// Waits for tasks or the next tick, then makes a pass.
   private void runLoop(Reads reads) {
     sessions.bindToCurrentThread();
     reads.onWaiting(this::onReadWaiting);
@@ -228,7 +223,7 @@ public final class ReplicaExecutor {
       loop.commitStore();
     } else {
       commitRequested = true;
-      inbox.wakeUp();
+      tasks.wakeUp();
     }
   }
 }

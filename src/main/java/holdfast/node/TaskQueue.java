@@ -2,30 +2,33 @@ package holdfast.node;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
-import holdfast.transport.PeerInbox;
 import java.time.Duration;
 import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// The input of the replica thread: frames from other servers, which it reads from the sockets
-/// itself, and tasks from other threads in two queues. Input from servers is processed first, so
-/// that a primary sees its heartbeats answered under any client load. Queuing a client's task never
-/// blocks: the caller may be an I/O thread, which serves many connections.
+/// The input of the replica thread: tasks from other threads, in two queues. Those from other
+/// servers run first, so that a primary sees its heartbeats answered under any client load. A full
+/// queue refuses a client's task, and makes a link's thread wait.
 final class TaskQueue {
-  /// Capacity of each queue in tasks.
+  /// Capacity of the clients' queue in tasks.
   static final int QUEUE_MAX = 65_536;
 
   /// Capacity of the clients' queue in bytes of commands.
   static final int BYTES_MAX = 16 << 20;
+
+  /// Capacity of the peers' queue in bytes of frames.
+  static final int PEER_BYTES_MAX = 4 << 20;
+
+  /// The memory of a task besides its frame.
+  private static final int TASK_BYTES = 128;
 
   /// Tasks run from each queue per call.
   static final int BATCH_MAX = 4_096;
@@ -33,21 +36,21 @@ final class TaskQueue {
   /// Interval at which a waiting `addFromPeer` checks whether the queue is closed.
   private static final long PEER_WAIT_MS = 100;
 
-  private final BlockingQueue<Runnable> fromPeers = new ArrayBlockingQueue<>(QUEUE_MAX);
+  private final Queue<Queued> fromPeers = new ConcurrentLinkedQueue<>();
+  private final Semaphore peerBytes = new Semaphore(PEER_BYTES_MAX, true);
   private final Queue<Queued> fromClients = new ConcurrentLinkedQueue<>();
 
   /// The content of `fromClients`. Concurrent callers may exceed a limit by one task each.
   private final AtomicLong queuedTasks = new AtomicLong();
 
   private final AtomicLong queuedBytes = new AtomicLong();
-  private final PeerInbox inbox;
+
+  /// Has a permit if `await` must not wait.
+  private final Semaphore signal = new Semaphore(0);
+
   private volatile boolean closed;
 
   private record Queued(Runnable task, int bytes) {}
-
-  TaskQueue(PeerInbox inbox) {
-    this.inbox = inbox;
-  }
 
   /// Queues a client's task that holds `bytes` of memory, even if the queue is full. Returns false
   /// if it is closed.
@@ -58,7 +61,7 @@ final class TaskQueue {
     queuedTasks.incrementAndGet();
     queuedBytes.addAndGet(bytes);
     fromClients.add(new Queued(task, bytes));
-    inbox.wakeUp();
+    wakeUp();
     return true;
   }
 
@@ -105,12 +108,15 @@ final class TaskQueue {
     return result.join();
   }
 
-  /// Queues a task about a link to another server. The link's thread waits while the queue is full.
-  void addFromPeer(Runnable task) {
+  /// Queues a task from a link to another server, which holds `bytes` of memory. Waits while the
+  /// queue is full.
+  void addFromPeer(Runnable task, int bytes) {
+    int permits = Math.min(TASK_BYTES + bytes, PEER_BYTES_MAX);
     try {
       while (!closed) {
-        if (fromPeers.offer(task, PEER_WAIT_MS, TimeUnit.MILLISECONDS)) {
-          inbox.wakeUp();
+        if (peerBytes.tryAcquire(permits, PEER_WAIT_MS, TimeUnit.MILLISECONDS)) {
+          fromPeers.add(new Queued(task, permits));
+          wakeUp();
           return;
         }
       }
@@ -127,27 +133,40 @@ final class TaskQueue {
   /// Closes the queue and wakes its waiting thread.
   void close() {
     closed = true;
-    inbox.wakeUp();
+    wakeUp();
   }
 
-  /// Replica thread: waits for a frame or a task, at most `nanos`. An interrupt closes the queue.
+  /// Ends an `await`, or the next one unless `runUntil` comes first.
+  void wakeUp() {
+    if (signal.availablePermits() == 0) {
+      signal.release();
+    }
+  }
+
+  /// Replica thread: waits for a task, at most `nanos`. An interrupt closes the queue.
   void await(long nanos) {
-    if (fromPeers.isEmpty() && fromClients.isEmpty()) {
-      inbox.await(nanos);
+    try {
+      if (fromPeers.isEmpty() && fromClients.isEmpty()) {
+        boolean _ = signal.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
     if (Thread.currentThread().isInterrupted()) {
       close();
     }
   }
 
-  /// Replica thread: processes arrived frames, then runs queued tasks, those about links first.
-  /// Starts none after `deadlineNanos` (System.nanoTime).
+  /// Replica thread: runs queued tasks, those from peers first. Starts none after `deadlineNanos`
+  /// (System.nanoTime).
   void runUntil(long deadlineNanos) {
-    inbox.receive();
+    signal.drainPermits();
     for (int i = 0;
         i < BATCH_MAX && !fromPeers.isEmpty() && System.nanoTime() - deadlineNanos < 0;
         i++) {
-      fromPeers.remove().run();
+      Queued next = fromPeers.remove();
+      peerBytes.release(next.bytes);
+      next.task.run();
     }
     for (int i = 0;
         i < BATCH_MAX && !fromClients.isEmpty() && System.nanoTime() - deadlineNanos < 0;

@@ -37,12 +37,7 @@ final class LinkedPeers implements Peers, FileService.Links {
   /// this object.
   void connect(PeerLinks.Settings settings, OwnIdentity identity, Node node, FileService files) {
     links =
-        new PeerLinks(
-            settings,
-            identity,
-            node.newLinkHandler(identity, files::onFrame),
-            node.inbox(),
-            addresses);
+        new PeerLinks(settings, identity, node.newLinkHandler(identity, files::onFrame), addresses);
   }
 
   /// Opens the peer port.

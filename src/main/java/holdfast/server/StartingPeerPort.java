@@ -9,7 +9,6 @@ import holdfast.server.keys.ServerEncryption;
 import holdfast.server.keys.ServerKeys;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
-import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.peer.HandshakeFrame;
@@ -61,8 +60,7 @@ final class StartingPeerPort implements AutoCloseable {
           new PeerLinks(
               keys.linkSettings(self, encryption.certificates()),
               () -> identity,
-              new Refusing(self),
-              new PeerInbox());
+              new Refusing(self));
       StartingPeerPort port = new StartingPeerPort(encryption, links);
       try {
         links.start(own.host(), own.peerPort());

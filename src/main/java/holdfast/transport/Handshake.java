@@ -1,6 +1,7 @@
 package holdfast.transport;
 
 import holdfast.transport.tls.KeySalt;
+import holdfast.transport.tls.PeerEncryption;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLSocket;
 
 /// The mutual proof of the cluster's secret at the beginning of a link. Each side proves that it
 /// knows the secret over both nonces and both numbers, so that no proof is of use on another link,
@@ -87,13 +89,12 @@ final class Handshake {
     this.socket = socket;
     this.settings = settings;
     this.identity = identity;
-    lines = new LineReader(socket.in(), frameBytesMax);
+    lines = new LineReader(socket.secured().in(), frameBytesMax);
   }
 
-  /// For `askToJoin`, which takes as long as the cluster takes to decide.
+  /// Creates the handshake for `askToJoin`, whose answer lists all members.
   static Handshake ofNewcomer(
       PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
-    socket.timed().extend(PeerLinks.JOIN_MAX);
     return new Handshake(socket, settings, identity, JOIN_REPLY_BYTES_MAX);
   }
 
@@ -186,12 +187,12 @@ final class Handshake {
     }
     checkNonce(welcome.nonce());
     // Only a server of the cluster has such a certificate: nobody else gets a proof.
-    if (socket.tls().isPresent()
-        && !socket.tls().get().isVouchedFor(settings.keys().authorities())) {
+    Optional<SSLSocket> tls = socket.secured().tls();
+    if (tls.isPresent() && !PeerEncryption.isVouchedFor(tls.get(), settings.keys().authorities())) {
       throw new HandshakeException(OTHER_SECRET_REASON);
     }
     List<byte[]> keys = settings.keys().proofs().apply(salt(welcome));
-    String links = "\n%s\n%s\n%d\n%d".formatted(nonce, welcome.nonce(), settings.self(), peer);
+    String links = link(nonce, welcome.nonce(), settings.self(), peer);
     List<String> proofs = keys.stream().map(key -> proof(key, DIALLER + links)).toList();
     send(new HandshakeFrame.Proof(proofs.getFirst(), proofs.stream().skip(1).findFirst()));
     HandshakeFrame other = receive().frame();
@@ -221,7 +222,7 @@ final class Handshake {
     String nonce = nonce();
     KeySalt salt = settings.keys().salt().get();
     send(new HandshakeFrame.Welcome(nonce, salt.text()));
-    String links = "\n%s\n%s\n%d\n%d".formatted(hello.nonce(), nonce, peer, settings.self());
+    String links = link(hello.nonce(), nonce, peer, settings.self());
     if (!(receive().frame() instanceof HandshakeFrame.Proof proof)) {
       throw unexpected();
     }
@@ -286,13 +287,14 @@ final class Handshake {
     };
   }
 
-  /// What came behind the handshake already. Nothing more is read here.
-  byte[] rest() {
-    return lines.rest();
+  /// Returns the reader of the frames that follow the handshake. It may have read some already.
+  LineReader frames() {
+    lines.setMaxBytes(settings.frameBytesMax());
+    return lines;
   }
 
   private void send(HandshakeFrame frame) throws IOException {
-    socket.out().write(HandshakeCodec.encode(settings.self(), frame));
+    socket.secured().out().write(HandshakeCodec.encode(settings.self(), frame));
   }
 
   private HandshakeCodec.Received receive() throws IOException, HandshakeException {
@@ -309,6 +311,9 @@ final class Handshake {
                     + " do versions, cluster.name and cluster.secret agree?",
                 true);
       };
+    } catch (IOException e) {
+      socket.deadline().check();
+      throw e;
     } catch (FrameException e) {
       throw new HandshakeException(
           "it speaks another protocol; does it run the same version of Holdfast? "
@@ -335,18 +340,24 @@ final class Handshake {
     return KeySalt.ofCluster(welcome.salt());
   }
 
-  private boolean isProof(HandshakeFrame.Proof given, byte[] key, String text) {
+  /// What a proof covers besides its direction: nonces, server ids and the TLS connection.
+  private String link(String diallerNonce, String dialledNonce, int dialler, int dialled)
+      throws IOException {
+    return "\n%s\n%s\n%d\n%d%s"
+        .formatted(diallerNonce, dialledNonce, dialler, dialled, socket.binding());
+  }
+
+  private static boolean isProof(HandshakeFrame.Proof given, byte[] key, String text) {
     byte[] expected = proof(key, text).getBytes(StandardCharsets.UTF_8);
     return Stream.concat(Stream.of(given.proof()), given.before().stream())
         .anyMatch(each -> MessageDigest.isEqual(expected, each.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private String proof(byte[] key, String text) {
+  private static String proof(byte[] key, String text) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(new SecretKeySpec(key, ALGORITHM));
-      mac.update(text.getBytes(StandardCharsets.UTF_8));
-      return HEX.formatHex(mac.doFinal(socket.binding().getBytes(StandardCharsets.UTF_8)));
+      return HEX.formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
     }

@@ -3,6 +3,7 @@ package holdfast.transport;
 import holdfast.api.service.ClientChannel;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.Origin;
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.transport.tls.SocketStream;
 import holdfast.transport.tls.TlsPort;
 import java.io.IOException;
@@ -133,7 +134,7 @@ public final class LineChannel implements ClientChannel, AutoCloseable {
             handler().onTooLarge();
           }
         };
-    remote = Connection.address(channel.socket());
+    remote = Origin.address(channel.socket());
     origin = Origin.of(channel.socket());
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
@@ -588,7 +589,7 @@ public final class LineChannel implements ClientChannel, AutoCloseable {
     } finally {
       lock.unlock();
     }
-    Connection.closeQuietly(channel.socket());
+    SecuredSocket.close(channel.socket());
     stream.onClosed();
     account.close();
     // The I/O thread lets go of the channel in its next turn; only then is it gone.

@@ -22,10 +22,10 @@ public final class LineReader {
   private static final int IDLE_BYTES = 512;
 
   /// The buffer grows to this under load, whatever the length of the lines.
-  private static final int READ_AHEAD_BYTES_MAX = 64 * 1_024;
+  private static final int READ_AHEAD_BYTES = 16 << 10;
 
   private final InputStream in;
-  private final int maxBytes;
+  private int maxBytes;
   private byte[] buffer = new byte[IDLE_BYTES];
 
   /// The unread bytes stand in [start, end); those before `scanned` hold no newline.
@@ -66,7 +66,22 @@ public final class LineReader {
     }
   }
 
-  /// What was read ahead, behind the last line. Nothing more is to be read here.
+  /// Changes the length that lines may have from now on.
+  void setMaxBytes(int bytes) {
+    maxBytes = bytes;
+  }
+
+  /// The memory that this reader holds, in bytes.
+  int bufferBytes() {
+    return buffer.length;
+  }
+
+  /// The number of bytes in `rest`.
+  int restBytes() {
+    return end - start;
+  }
+
+  /// The bytes behind the last line. After `End` they are an unfinished last line.
   byte[] rest() {
     return Arrays.copyOfRange(buffer, start, end);
   }
@@ -82,10 +97,10 @@ public final class LineReader {
   private void makeRoom() {
     int unread = end - start;
     int size = buffer.length;
-    if (unread == 0 && size > IDLE_BYTES && lastRead < size / 4) {
+    if (unread == 0 && size > IDLE_BYTES && lastRead < IDLE_BYTES) {
       size = IDLE_BYTES;
-    } else if (lastRead == size && size < READ_AHEAD_BYTES_MAX) {
-      size *= 2;
+    } else if (lastRead == size && size < Math.min(READ_AHEAD_BYTES, maxBytes + 2)) {
+      size = Math.min(READ_AHEAD_BYTES, maxBytes + 2);
     } else if (unread == size) {
       size = Math.min(size * 2, maxBytes + 2);
     }

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.net.BindException;
@@ -198,7 +199,7 @@ public final class Listener implements AutoCloseable {
       return;
     }
     rejections.decrementAndGet();
-    Connection.closeQuietly(channel.socket());
+    SecuredSocket.close(channel.socket());
   }
 
   private void run(
@@ -207,7 +208,7 @@ public final class Listener implements AutoCloseable {
       action.accept(channel, count::decrementAndGet);
     } catch (RuntimeException | Error e) {
       log.error("{}: a connection ended by a bug", name, e);
-      Connection.closeQuietly(channel.socket());
+      SecuredSocket.close(channel.socket());
       count.decrementAndGet();
     }
   }

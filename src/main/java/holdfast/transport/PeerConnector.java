@@ -1,13 +1,12 @@
 package holdfast.transport;
 
-import holdfast.transport.tls.SocketStream;
-import holdfast.transport.tls.SocketStream.PlainStream;
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -17,7 +16,7 @@ import java.util.function.Supplier;
 /// handshake. Owned by the dialler's thread.
 final class PeerConnector {
   /// A connection whose other end has proven who it is.
-  record Proven(SocketStream stream, PeerIdentity other) {}
+  record Proven(SecuredSocket socket, PeerIdentity other) {}
 
   private final PeerLinks.Settings settings;
   private volatile PeerLinks.PeerAddress address;
@@ -57,7 +56,7 @@ final class PeerConnector {
   /// Ends an attempt. For any thread.
   void stop() {
     stopped = true;
-    socket.ifPresent(Connection::closeQuietly);
+    socket.ifPresent(SecuredSocket::close);
   }
 
   /// Makes a connection.
@@ -69,33 +68,34 @@ final class PeerConnector {
   Optional<Proven> connect(Duration within, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     Optional<Proven> proven = Optional.empty();
-    SocketChannel channel = SocketChannel.open();
+    Socket dialled = new Socket(Proxy.NO_PROXY);
     try {
-      socket = Optional.of(channel.socket());
+      socket = Optional.of(dialled);
       if (!stopped) {
-        connect(channel.socket(), within);
-        proven = prove(channel, isWanted);
+        connect(dialled, within);
+        proven = prove(dialled, isWanted);
       }
       return proven;
     } finally {
       if (proven.isEmpty()) {
-        Connection.closeQuietly(channel.socket());
+        SecuredSocket.close(dialled);
       }
     }
   }
 
   private void connect(Socket dialled, Duration within) throws IOException {
     dialled.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    dialled.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
     long begun = System.nanoTime();
     dialled.connect(target, (int) within.toMillis());
     roundTrip = Duration.ofNanos(System.nanoTime() - begun);
   }
 
-  private Optional<Proven> prove(SocketChannel channel, BooleanSupplier isWanted)
+  private Optional<Proven> prove(Socket dialled, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     PeerSocket proving =
-        PeerSocket.dialled(channel, settings.encryption(), settings.handshakeTimeout());
+        PeerSocket.dialled(dialled, settings.encryption(), settings.handshakeTimeout());
     Handshake handshake = new Handshake(proving, settings, identity);
     Optional<PeerIdentity> other = handshake.dial(address.id(), isWanted);
     if (other.isEmpty()) {
@@ -105,8 +105,7 @@ final class PeerConnector {
     if (refusal.isPresent()) {
       throw new HandshakeException("it is refused here: " + refusal.get().sentence());
     }
-    SocketStream stream =
-        proving.tls().<SocketStream>map(tls -> tls).orElse(new PlainStream(channel));
-    return Optional.of(new Proven(stream, other.get()));
+    proving.deadline().cancel();
+    return Optional.of(new Proven(proving.secured(), other.get()));
   }
 }

@@ -1,8 +1,6 @@
 package holdfast.transport;
 
 import holdfast.api.ServerStatus;
-import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.tls.SocketStream;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
@@ -11,11 +9,9 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,17 +42,14 @@ final class PeerDialer {
   private final PeerLinks.Handler handler;
   private final PeerLinks.Places places;
   private final LastWords lastWords;
-  private final IoThreads io;
+  private final Executor writers;
   private final Optional<PeerDialer> before;
   private final Thread thread;
   private final Semaphore hurry = new Semaphore(0);
 
   private volatile boolean stopped;
 
-  /// When something came back on the link last.
-  private volatile long heardNanos;
-
-  private volatile Optional<LineChannel> link = Optional.empty();
+  private volatile Optional<OutboundLink> link = Optional.empty();
 
   /// Who answered on `link`.
   private volatile Optional<PeerIdentity> linked = Optional.empty();
@@ -93,11 +86,11 @@ final class PeerDialer {
       PeerLinks.Handler handler,
       PeerLinks.Places places,
       LastWords lastWords,
-      IoThreads io,
+      Executor writers,
       Optional<PeerDialer> before) {
     this.before = before;
     this.lastWords = lastWords;
-    this.io = io;
+    this.writers = writers;
     this.settings = settings;
     this.address = address;
     this.connector = new PeerConnector(settings, address, identity, handler);
@@ -121,27 +114,19 @@ final class PeerDialer {
   /// Who answers at the peer's address, while there is a link on which something is heard. A
   /// process that ended with its machine does not close its link.
   Optional<PeerIdentity> answering() {
-    return linked.filter(_ -> silentNanos() < settings.silenceDoubted().toNanos());
+    return link.filter(open -> !isDoubted(open)).flatMap(_ -> linked);
   }
 
   /// Queues the frame on the link, for the next `flush`; false if there is none, or if it was full:
   /// then it is closed.
   boolean send(byte[] frame) {
-    Optional<LineChannel> to = link;
-    if (to.isEmpty()) {
-      return false;
-    }
-    if (to.get().send(frame)) {
-      return true;
-    }
-    // Leaving one frame out would break the order of those that count on it.
-    to.get().close();
-    return false;
+    Optional<OutboundLink> to = link;
+    return to.isPresent() && to.get().send(frame);
   }
 
   /// Sends what waits on the link. Never blocks.
   void flush() {
-    link.ifPresent(LineChannel::flush);
+    link.ifPresent(OutboundLink::flush);
   }
 
   /// Dials at once if it is waiting to: there is news of the peer.
@@ -152,7 +137,7 @@ final class PeerDialer {
   void stop() {
     stopped = true;
     hurry.release();
-    link.ifPresent(LineChannel::close);
+    link.ifPresent(open -> open.close("it is not dialled any more"));
     connector.stop();
   }
 
@@ -237,16 +222,11 @@ final class PeerDialer {
       // A time-out was pause enough.
       delay = isTimeout ? settings.retryMin() : doubled(delay);
     }
-    try {
-      Optional<PeerConnector.Proven> found = elsewhere(places.elsewhere(address.id(), false));
-      keepAll(found.isPresent() ? found : elsewhere(Optional.of(address)));
-    } catch (IOException e) {
-      log.debug("the link to server {} could not be opened: {}", address.id(), e.getMessage());
-    }
+    keepAll(
+        elsewhere(places.elsewhere(address.id(), false)).or(() -> elsewhere(Optional.of(address))));
   }
 
-  private void keepAll(Optional<PeerConnector.Proven> first)
-      throws IOException, InterruptedException {
+  private void keepAll(Optional<PeerConnector.Proven> first) throws InterruptedException {
     Optional<PeerConnector.Proven> next = first;
     while (next.isPresent()) {
       next = keep(next.get());
@@ -287,7 +267,7 @@ final class PeerDialer {
   /// Announces the link and watches it until it ends. Returns the one that takes its place, if it
   /// was silent and another connection works.
   private Optional<PeerConnector.Proven> keep(PeerConnector.Proven proven)
-      throws IOException, InterruptedException {
+      throws InterruptedException {
     startingSinceNanos = OptionalLong.empty();
     tried = Optional.empty();
     PeerIdentity other = proven.other();
@@ -297,8 +277,7 @@ final class PeerDialer {
     }
     missing = Optional.empty();
     long begun = System.nanoTime();
-    CompletableFuture<String> end = new CompletableFuture<>();
-    LineChannel opened = open(proven.stream(), end);
+    OutboundLink opened = new OutboundLink(address.id(), proven.socket(), settings, writers);
     Optional<PeerConnector.Proven> next = Optional.empty();
     try {
       link = Optional.of(opened);
@@ -308,14 +287,14 @@ final class PeerDialer {
       }
       linkLog.onLinked(restarted, System.nanoTime());
       handler.onLinkUp(address.id(), reached(other));
-      next = awaitEnd(opened, end);
+      next = awaitEnd(opened);
       if (!stopped) {
-        String why = next.isPresent() ? "nothing was heard on it" : end.join();
+        String why = opened.endReason().orElse("nothing was heard on it");
         linkLog.onEnded(why, hasLasted(begun), System.nanoTime());
       }
       return next;
     } finally {
-      opened.close();
+      opened.close("it is replaced");
       missing = Optional.of(other.bootId());
       if (next.filter(to -> to.other().bootId().equals(other.bootId())).isEmpty()) {
         link = Optional.empty();
@@ -339,22 +318,11 @@ final class PeerDialer {
     return isThere ? other : other.at(Optional.empty());
   }
 
-  private LineChannel open(SocketStream stream, CompletableFuture<String> end) throws IOException {
-    try {
-      heardNanos = System.nanoTime();
-      return io.open(stream, lineSettings(), line -> new Watch(line, end));
-    } catch (IOException e) {
-      Connection.closeQuietly(stream.channel().socket());
-      throw e;
-    }
-  }
-
-  /// Waits until the link ends. While nothing is heard on it, dials anew: after an outage of the
+  /// Waits until the link ends. While nothing is heard on it, dials again: after an outage of the
   /// line TCP goes on only when as much time has passed again. Whichever works first is kept.
-  private Optional<PeerConnector.Proven> awaitEnd(LineChannel opened, CompletableFuture<String> end)
-      throws InterruptedException {
+  private Optional<PeerConnector.Proven> awaitEnd(OutboundLink opened) throws InterruptedException {
     while (true) {
-      long untilDoubt = settings.silenceDoubted().toNanos() - silentNanos();
+      long untilDoubt = settings.silenceDoubted().toNanos() - silentNanos(opened);
       Optional<PeerLinks.PeerAddress> named = places.elsewhere(address.id(), true);
       if (!named.equals(tried)) {
         tried = named;
@@ -363,33 +331,32 @@ final class PeerDialer {
           return there;
         }
       }
-      try {
-        end.get(Math.max(untilDoubt, REDIAL.toNanos()), TimeUnit.NANOSECONDS);
+      if (opened.awaitEnd(Math.max(untilDoubt, REDIAL.toNanos()))) {
         return Optional.empty();
-      } catch (TimeoutException e) {
-        if (silentNanos() >= settings.silenceDoubted().toNanos()) {
-          Optional<PeerConnector.Proven> next = dialBeside(opened);
-          if (next.isPresent()) {
-            return next;
-          }
-        }
-      } catch (ExecutionException e) {
-        throw new IllegalStateException("nothing fails here", e);
+      }
+      Optional<PeerConnector.Proven> next =
+          isDoubted(opened) ? dialBeside(opened) : Optional.empty();
+      if (next.isPresent()) {
+        return next;
       }
     }
   }
 
-  private long silentNanos() {
-    return System.nanoTime() - heardNanos;
+  private boolean isDoubted(OutboundLink open) {
+    return silentNanos(open) >= settings.silenceDoubted().toNanos();
   }
 
-  private Optional<PeerConnector.Proven> dialBeside(LineChannel silent) {
+  private static long silentNanos(OutboundLink open) {
+    return System.nanoTime() - open.heardNanos();
+  }
+
+  private Optional<PeerConnector.Proven> dialBeside(OutboundLink silent) {
     long begun = System.nanoTime();
     Duration within = connector.roundTrip().multipliedBy(CONNECT_ROUND_TRIPS).plus(REDIAL);
     try {
       return connector.connect(
           within.compareTo(settings.connectTimeout()) < 0 ? within : settings.connectTimeout(),
-          () -> heardNanos - begun < 0);
+          () -> silent.heardNanos() - begun < 0);
     } catch (ConnectException e) {
       // Its process has ended, and its machine could not say so at the time.
       silent.close("nothing is heard, and connections are refused");
@@ -401,47 +368,6 @@ final class PeerDialer {
 
   private boolean hasLasted(long begunNanos) {
     return System.nanoTime() - begunNanos >= settings.retryMax().toNanos();
-  }
-
-  private LineChannel.Settings lineSettings() {
-    return new LineChannel.Settings(
-        "peer-" + address.id(),
-        0,
-        settings.queueBytesMax(),
-        new ConnectionBudget(Long.MAX_VALUE, Long.MAX_VALUE));
-  }
-
-  /// Hears the end of a link for sending. Nothing comes back on it but an empty line now and then,
-  /// so that a link that leads nowhere is noticed long before TCP gives up.
-  private final class Watch implements LineHandler {
-    private final LineChannel line;
-    private final CompletableFuture<String> end;
-
-    Watch(LineChannel line, CompletableFuture<String> end) {
-      this.line = line;
-      this.end = end;
-    }
-
-    @Override
-    public boolean onLine(byte[] empty) {
-      heardNanos = System.nanoTime();
-      return true;
-    }
-
-    @Override
-    public void onTooLarge() {
-      line.close("it sent something back on a link for sending");
-    }
-
-    @Override
-    public void onEnd() {
-      line.close("it closed the link");
-    }
-
-    @Override
-    public void onClosed(String why) {
-      end.complete(why);
-    }
   }
 
   private void died() {

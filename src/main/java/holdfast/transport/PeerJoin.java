@@ -4,9 +4,10 @@ import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
-import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Optional;
 
 /// How a server that is to become a member asks for it: once, of any member, on a connection of its
@@ -23,8 +24,9 @@ public final class PeerJoin {
   public static HandshakeFrame ask(
       PeerLinks.Settings settings, PeerIdentity identity, PeerLinks.PeerAddress member, Own own)
       throws IOException {
-    try (SocketChannel channel = SocketChannel.open()) {
-      PeerSocket proving = connect(channel, settings, member);
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      PeerSocket proving =
+          connect(socket, settings, member, settings.handshakeTimeout().plus(PeerLinks.JOIN_MAX));
       return Handshake.ofNewcomer(proving, settings, () -> identity)
           .askToJoin(own.host(), own.clientPort(), own.peerPort());
     } catch (HandshakeException e) {
@@ -38,8 +40,8 @@ public final class PeerJoin {
   /// @throws IOException if nobody answers there
   public static Optional<String> difference(
       PeerLinks.Settings settings, PeerLinks.PeerAddress member) throws IOException {
-    try (SocketChannel channel = SocketChannel.open()) {
-      PeerSocket proving = connect(channel, settings, member);
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      PeerSocket proving = connect(socket, settings, member, settings.handshakeTimeout());
       return new Handshake(
               proving,
               settings,
@@ -51,14 +53,13 @@ public final class PeerJoin {
   }
 
   private static PeerSocket connect(
-      SocketChannel channel, PeerLinks.Settings settings, PeerLinks.PeerAddress member)
+      Socket socket, PeerLinks.Settings settings, PeerLinks.PeerAddress member, Duration within)
       throws IOException {
-    Socket socket = channel.socket();
     socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
     socket.connect(
         new InetSocketAddress(member.host(), member.port()),
         (int) settings.connectTimeout().toMillis());
-    return PeerSocket.dialled(channel, settings.encryption(), settings.handshakeTimeout());
+    return PeerSocket.dialled(socket, settings.encryption(), within);
   }
 
   /// Where the newcomer is to be reached.

@@ -1,12 +1,11 @@
 package holdfast.transport;
 
-import holdfast.transport.PeerInbox.PeerInput;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
-import holdfast.transport.tls.SocketStream;
-import holdfast.transport.tls.SocketStream.PlainStream;
+import holdfast.transport.tls.SecuredSocket;
+import holdfast.util.ProcessEnd;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -18,11 +17,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The links to and from the other servers. Each server dials every other and sends only on the
-/// link it dialled, so that a pair has two, each proven by itself. For any number of threads.
+/// link it dialled, so that a pair has two, each proven by itself. Links run on platform threads,
+/// which no crowd of clients can delay. Thread-safe.
 public final class PeerLinks implements AutoCloseable {
   /// What the links need to know, and their bounds.
   ///
@@ -142,14 +145,14 @@ public final class PeerLinks implements AutoCloseable {
   /// @param text the end of a sentence that begins with the server, and says what to do
   public record NoLink(boolean answers, String text) {}
 
-  /// What the links report, on their own threads but for frames.
+  /// What the links report, on their own threads.
   public interface Handler {
     /// Whether to be linked with a server that has proven the secret; asked on both sides of a
     /// link.
     Optional<Refusal> admit(int peer, PeerIdentity identity);
 
-    /// A frame came on a link proven as `peer`'s, whatever its `server_id` says. Called by
-    /// `PeerInbox.receive`.
+    /// A frame came on a link proven as `peer`'s, whatever its `server_id` says. The frames of one
+    /// peer come one at a time and in order. While this blocks, its link is not read.
     ///
     /// @throws FrameException closes the link
     void onFrame(int peer, String memberKey, byte[] line) throws FrameException;
@@ -196,9 +199,6 @@ public final class PeerLinks implements AutoCloseable {
 
   private static final int PROVING_MAX = CONNECTIONS_MAX / 4 * 3;
 
-  /// How often a link carries a sign of life back. A few may be late before the link is doubted.
-  private static final Duration SIGN_OF_LIFE = Duration.ofMillis(200);
-
   /// A dead process's link ends at once; one that does not is no proof that it lives.
   private static final Duration LAST_WORDS_MAX = Duration.ofMillis(200);
 
@@ -213,31 +213,25 @@ public final class PeerLinks implements AutoCloseable {
   private final Handler handler;
   private final Places places;
   private final ConcurrentHashMap<Integer, PeerDialer> dialers = new ConcurrentHashMap<>();
-  private final PeerInbox inbox;
+  private final Map<Integer, InboundLink> inbound = new ConcurrentHashMap<>();
+  private final Executor writers =
+      Executors.newCachedThreadPool(ProcessEnd.vitalThread("peer-writer").daemon(true).factory());
   private final ConnectionBudget strangers = budget(Runtime.getRuntime().maxMemory());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final RepeatedLines warnings = new RepeatedLines();
   private final AtomicLong nextWarning = new AtomicLong(System.nanoTime());
-  private volatile Optional<IoThreads> io = Optional.empty();
   private volatile Optional<Listener> listener = Optional.empty();
   private volatile boolean closed;
 
   /// `identity`: who this server is, as of now; told only to servers that have proven the secret.
-  /// `inbox`: where frames arrive; closed with the links.
-  public PeerLinks(
-      Settings settings, Supplier<PeerIdentity> identity, Handler handler, PeerInbox inbox) {
-    this(settings, identity, handler, inbox, NO_OTHERS);
+  public PeerLinks(Settings settings, Supplier<PeerIdentity> identity, Handler handler) {
+    this(settings, identity, handler, NO_OTHERS);
   }
 
   /// Creates links that also try other addresses than those of the members.
   public PeerLinks(
-      Settings settings,
-      Supplier<PeerIdentity> identity,
-      Handler handler,
-      PeerInbox inbox,
-      Places places) {
+      Settings settings, Supplier<PeerIdentity> identity, Handler handler, Places places) {
     this.places = places;
-    this.inbox = inbox;
     this.settings = settings;
     this.identity = identity;
     this.handler = handler;
@@ -248,7 +242,6 @@ public final class PeerLinks implements AutoCloseable {
   /// @param port 0: any free one
   /// @throws IOException as `Listener` does
   public void start(String host, int port) throws IOException {
-    io = Optional.of(new IoThreads("peer-io", 1, settings.silenceMax()));
     listener =
         Optional.of(
             new Listener(
@@ -259,11 +252,12 @@ public final class PeerLinks implements AutoCloseable {
                 new Listener.Handler() {
                   @Override
                   public void accepted(SocketChannel channel, Runnable ended) {
-                    Thread.ofVirtual()
+                    Thread.ofPlatform()
+                        .daemon()
                         .name("peer-accepted")
                         .start(() -> {
                           try {
-                            serve(channel);
+                            serve(channel.socket());
                           } finally {
                             ended.run();
                           }
@@ -272,7 +266,7 @@ public final class PeerLinks implements AutoCloseable {
 
                   @Override
                   public void rejected(SocketChannel channel, Runnable ended) {
-                    Connection.closeQuietly(channel.socket());
+                    SecuredSocket.close(channel.socket());
                     ended.run();
                   }
                 }));
@@ -306,7 +300,7 @@ public final class PeerLinks implements AutoCloseable {
               handler,
               places,
               this::awaitInboundEnd,
-              io.orElseThrow(),
+              writers,
               Optional.ofNullable(before));
       dialers.put(address.id(), dialer);
       dialer.start();
@@ -331,16 +325,14 @@ public final class PeerLinks implements AutoCloseable {
     return dialer == null ? 0 : dialer.answering().map(PeerIdentity::frameVersion).orElse(0);
   }
 
-  /// Sends what waits on the links, as far as it can be sent without waiting; the rest follows by
-  /// itself.
+  /// Starts writing the queued frames of all links. Never blocks.
   public void flush() {
     dialers.values().forEach(PeerDialer::flush);
   }
 
-  /// Ends the link that `peer` dialled: dialling anew it will be told whether it is wanted. On the
-  /// thread that receives.
+  /// Ends the link that `peer` dialled. When it dials again, it is told whether it is wanted.
   public void drop(int peer) {
-    inbox.drop(peer);
+    Optional.ofNullable(inbound.get(peer)).ifPresent(InboundLink::close);
   }
 
   /// Ends all links and waits for the dialling threads.
@@ -354,8 +346,7 @@ public final class PeerLinks implements AutoCloseable {
     }
     listener.ifPresent(Listener::close);
     stopping.forEach(PeerDialer::stop);
-    sockets.forEach(Connection::closeQuietly);
-    inbox.close();
+    sockets.forEach(SecuredSocket::close);
     try {
       for (PeerDialer dialer : stopping) {
         dialer.join();
@@ -363,7 +354,6 @@ public final class PeerLinks implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    io.ifPresent(IoThreads::close);
   }
 
   private static ConnectionBudget budget(long heapBytes) {
@@ -374,14 +364,13 @@ public final class PeerLinks implements AutoCloseable {
   // The account is closed before its block ends: a server that has proved the secret is no
   // stranger.
   @SuppressWarnings("try")
-  private void serve(SocketChannel channel) {
-    Socket socket = channel.socket();
-    String remote = Connection.address(socket);
+  private void serve(Socket socket) {
+    String remote = Origin.address(socket);
     String host = socket.getInetAddress().getHostAddress();
     try (socket;
         ConnectionBudget.Account account = strangers.open(Origin.of(socket))) {
       sockets.add(socket);
-      account.onEvict(() -> Connection.closeQuietly(socket));
+      account.onEvict(() -> SecuredSocket.close(socket));
       account.fix(PROVING_BYTES);
       if (closed) {
         return;
@@ -389,24 +378,20 @@ public final class PeerLinks implements AutoCloseable {
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       PeerSocket proving =
-          PeerSocket.accepted(channel, settings.encryption(), settings.handshakeTimeout());
+          PeerSocket.accepted(socket, settings.encryption(), settings.handshakeTimeout());
       Handshake handshake = new Handshake(proving, settings, identity);
       Handshake.Arrived arrived =
           handshake.accept(
               (peer, other) -> copyRefusal(peer, other).or(() -> handler.admit(peer, other)));
       account.close();
+      proving.deadline().cancel();
       if (arrived.join().isPresent()) {
         handshake.answer(join(arrived.peer(), arrived.join().get()));
         return;
       }
       places.onArrived(arrived.peer(), arrived.identity());
-      PeerInbox.Receiver receiver = receiver(arrived.peer(), arrived.identity().memberKey(), host);
-      PeerInbox.Link link =
-          new PeerInbox.Link(arrived.peer(), input(proving, channel, handshake.rest()), receiver);
-      inbox.add(link);
-      while (!link.awaitEnd(SIGN_OF_LIFE)) {
-        link.giveSignOfLife();
-      }
+      receive(
+          arrived, new InboundLink(arrived.peer(), proving.secured()), handshake.frames(), host);
     } catch (HandshakeException e) {
       // Without the port, which is another one each time.
       warn("no link from %s: %s".formatted(host, e.getMessage()));
@@ -444,35 +429,32 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  private PeerInput input(PeerSocket proven, SocketChannel channel, byte[] begun) {
-    SocketStream stream = proven.tls().isPresent() ? proven.tls().get() : new PlainStream(channel);
-    return new PeerInput(stream, begun, settings.frameBytesMax());
-  }
-
-  private PeerInbox.Receiver receiver(int peer, String memberKey, String from) {
-    return new PeerInbox.Receiver() {
-      @Override
-      public void onBegin() {
-        handler.onInbound(peer, Optional.of(from));
-        // A peer that dials this server is listening again, so dial it at once.
-        hurry(peer);
+  /// Reports the frames of a proven link until it ends. The peer's older link ends first, so that
+  /// frames keep their order.
+  private void receive(Handshake.Arrived arrived, InboundLink link, LineReader frames, String from)
+      throws IOException, InterruptedException {
+    int peer = arrived.peer();
+    InboundLink older = inbound.put(peer, link);
+    try {
+      if (older != null) {
+        older.close();
+        older.awaitEnd();
       }
-
-      @Override
-      public void onFrame(byte[] line) throws FrameException {
-        handler.onFrame(peer, memberKey, line);
-      }
-
-      @Override
-      public void onEnd() {
-        handler.onInbound(peer, Optional.empty());
-        hurry(peer);
-      }
-    };
+      Thread.currentThread().setName("peer-" + peer + "-reader");
+      handler.onInbound(peer, Optional.of(from));
+      // A peer that dials this server is listening again, so dial it at once.
+      hurry(peer);
+      link.read(frames, line -> handler.onFrame(peer, arrived.identity().memberKey(), line));
+    } finally {
+      handler.onInbound(peer, Optional.empty());
+      inbound.remove(peer, link);
+      link.onEnded();
+      hurry(peer);
+    }
   }
 
   private void awaitInboundEnd(int peer) throws InterruptedException {
-    Optional<PeerInbox.Link> last = inbox.of(peer);
+    Optional<InboundLink> last = Optional.ofNullable(inbound.get(peer));
     if (last.isPresent() && !last.get().awaitEnd(LAST_WORDS_MAX)) {
       log.debug("the link from server {} outlives its process", peer);
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
-import holdfast.transport.PeerInbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ final class TaskQueueTest {
   /// Never reached: a test that waits that long fails by its timeout.
   private static final long EVER = Duration.ofHours(1).toNanos();
 
-  private final TaskQueue tasks = new TaskQueue(new PeerInbox());
+  private final TaskQueue tasks = new TaskQueue();
   private final List<String> ran = new ArrayList<>();
 
   private static long later() {
@@ -31,16 +30,16 @@ final class TaskQueueTest {
   @Test
   void tasksRunInOrderAndThoseOfPeersFirst() {
     tasks.add(() -> ran.add("client 1"), 0);
-    tasks.addFromPeer(() -> ran.add("peer 1"));
+    tasks.addFromPeer(() -> ran.add("peer 1"), 0);
     tasks.add(() -> ran.add("client 2"), 0);
-    tasks.addFromPeer(() -> ran.add("peer 2"));
+    tasks.addFromPeer(() -> ran.add("peer 2"), 0);
     tasks.runUntil(later());
     assertEquals(List.of("peer 1", "peer 2", "client 1", "client 2"), ran);
   }
 
   @Test
   void tasksAfterTheDeadlineStayQueued() {
-    tasks.addFromPeer(() -> ran.add("peer"));
+    tasks.addFromPeer(() -> ran.add("peer"), 0);
     tasks.add(() -> ran.add("client"), 0);
     tasks.runUntil(System.nanoTime());
     assertEquals(List.of(), ran);
@@ -54,7 +53,7 @@ final class TaskQueueTest {
     IntStream.range(0, 2 * TaskQueue.BATCH_MAX).forEach(i -> tasks.add(() -> ran.add("client"), 0));
     tasks.runUntil(later());
     assertEquals(TaskQueue.BATCH_MAX, ran.size(), "one batch");
-    tasks.addFromPeer(() -> ran.add("peer"));
+    tasks.addFromPeer(() -> ran.add("peer"), 0);
     tasks.runUntil(later());
     assertEquals("peer", ran.get(TaskQueue.BATCH_MAX));
     assertEquals(2 * TaskQueue.BATCH_MAX + 1, ran.size());
@@ -73,10 +72,21 @@ final class TaskQueueTest {
     Thread.ofPlatform().start(consumer);
     for (int i = 0; i < 500; i++) {
       tasks.add(() -> ran.add("client"), 0);
-      tasks.addFromPeer(() -> ran.add("peer"));
+      tasks.addFromPeer(() -> ran.add("peer"), 0);
     }
     consumer.get();
     assertEquals(1_000, ran.size());
+  }
+
+  @Test
+  void aLinkWaitsWhileItsQueueIsFull() throws Exception {
+    tasks.addFromPeer(() -> ran.add("larger than all"), 2 * TaskQueue.PEER_BYTES_MAX);
+    Thread link = Thread.ofPlatform().start(() -> tasks.addFromPeer(() -> ran.add("second"), 1));
+    await().until(() -> link.getState() == Thread.State.TIMED_WAITING);
+    tasks.runUntil(later());
+    link.join();
+    tasks.runUntil(later());
+    assertEquals(List.of("larger than all", "second"), ran);
   }
 
   @Test
@@ -86,7 +96,7 @@ final class TaskQueueTest {
     }
     assertEquals(ErrorCode.BUSY, refusal(() -> tasks.offer(() -> ran.add("refused"), 0)));
     assertTrue(tasks.add(() -> ran.add("closed connection"), 0), "such a task is never lost");
-    tasks.addFromPeer(() -> ran.add("peer"));
+    tasks.addFromPeer(() -> ran.add("peer"), 0);
     for (int i = 0; i <= TaskQueue.QUEUE_MAX; i += TaskQueue.BATCH_MAX) {
       tasks.runUntil(later());
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.config.ClusterSecret;
 import holdfast.config.LocalSecret;
 import holdfast.replication.log.ServerId;
-import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.KeySalt;
@@ -102,7 +101,7 @@ final class RollingUpgradeTest {
             LONG,
             Duration.ofMillis(20),
             Duration.ofSeconds(1));
-    PeerLinks links = new PeerLinks(settings, () -> shown, dialler, new PeerInbox());
+    PeerLinks links = new PeerLinks(settings, () -> shown, dialler);
     links.start("127.0.0.1", 0);
     int port = servers.config().server(new ServerId(to)).peerPort();
     links.peers(List.of(new PeerLinks.PeerAddress(to, "127.0.0.1", port)));

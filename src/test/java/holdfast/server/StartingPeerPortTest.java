@@ -13,7 +13,6 @@ import holdfast.protocol.FreePorts;
 import holdfast.replication.log.ServerId;
 import holdfast.server.keys.ServerKeys;
 import holdfast.storage.StoreBench;
-import holdfast.transport.PeerInbox;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.wire.peer.HandshakeFrame;
@@ -99,8 +98,7 @@ final class StartingPeerPortTest {
                 new ServerKeys(secret, config.clusterName(), KeySalt.ofServer(), Optional::empty)
                     .linkSettings(new ServerId(2), Optional.empty()),
                 () -> new PeerIdentity(Optional.empty(), "key-2", "boot-2"),
-                empty,
-                new PeerInbox())) {
+                empty)) {
       links.start("127.0.0.1", 0);
       links.peers(
           List.of(new PeerLinks.PeerAddress(1, "127.0.0.1", config.server(FULL).peerPort())));

@@ -105,7 +105,11 @@ final class ServerProcess implements Peers, LocalClients, Host {
     this.replica = loop.driver();
     this.links =
         new PeerLinkHandler(
-            server.id(), () -> World.identity(server), this::arrive, replica, (_, _) -> {});
+            server.id(),
+            () -> World.identity(server),
+            (task, _) -> arrive(task),
+            replica,
+            (_, _) -> {});
   }
 
   /// Begins to run.

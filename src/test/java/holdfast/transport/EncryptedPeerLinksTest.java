@@ -10,10 +10,8 @@ import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,19 +45,19 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
   @Test
   void anImpostorGetsNoProofForOfflineGuessing() throws Exception {
     Duration within = Duration.ofSeconds(20);
-    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (ServerSocketChannel port = ServerSocketChannel.open().bind(anyPort);
-        SocketChannel channel = SocketChannel.open(port.getLocalAddress());
-        SocketChannel accepted = port.accept()) {
+    try (ServerSocket port = Sockets.server();
+        Socket channel = Sockets.connect(port.getLocalPort());
+        Socket accepted = port.accept()) {
       CompletableFuture<List<LineReader.Result>> heard = new CompletableFuture<>();
       Thread.ofVirtual()
           .start(() -> {
             try {
               PeerSocket dialler =
                   PeerSocket.accepted(accepted, encryption("a secret of his own"), within);
-              LineReader lines = new LineReader(dialler.in(), Handshake.FRAME_BYTES_MAX);
+              LineReader lines = new LineReader(dialler.secured().in(), Handshake.FRAME_BYTES_MAX);
               LineReader.Result hello = lines.read();
               dialler
+                  .secured()
                   .out()
                   .write(
                       HandshakeCodec.encode(
@@ -89,12 +87,11 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
     PeerEncryption his = encryption("secret");
     PeerIdentity identity = new PeerIdentity(Optional.empty(), "key", "boot");
     Duration within = Duration.ofSeconds(20);
-    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (ServerSocketChannel real = ServerSocketChannel.open().bind(anyPort);
-        ServerSocketChannel middle = ServerSocketChannel.open().bind(anyPort)) {
+    try (ServerSocket real = Sockets.server();
+        ServerSocket middle = Sockets.server()) {
       Thread.ofVirtual()
           .start(() -> {
-            try (SocketChannel channel = real.accept()) {
+            try (Socket channel = real.accept()) {
               new Handshake(
                       PeerSocket.accepted(channel, encryption("secret"), within),
                       settings(2, "secret", "home"),
@@ -106,24 +103,24 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
           });
       Thread.ofVirtual()
           .start(() -> {
-            try (SocketChannel near = middle.accept();
-                SocketChannel far = SocketChannel.open(real.getLocalAddress())) {
+            try (Socket near = middle.accept();
+                Socket far = Sockets.connect(real.getLocalPort())) {
               PeerSocket victim = PeerSocket.accepted(near, his, within);
               PeerSocket server = PeerSocket.dialled(far, his, within);
               Thread.ofVirtual()
                   .start(() -> {
                     try {
-                      victim.in().transferTo(server.out());
+                      victim.secured().in().transferTo(server.secured().out());
                     } catch (IOException e) {
                       // It is over.
                     }
                   });
-              server.in().transferTo(victim.out());
+              server.secured().in().transferTo(victim.secured().out());
             } catch (IOException | HandshakeException e) {
               // It is over.
             }
           });
-      try (SocketChannel channel = SocketChannel.open(middle.getLocalAddress())) {
+      try (Socket channel = Sockets.connect(middle.getLocalPort())) {
         Handshake handshake =
             new Handshake(
                 PeerSocket.dialled(channel, encryption("secret"), within),

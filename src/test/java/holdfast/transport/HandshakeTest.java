@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -145,7 +146,7 @@ class HandshakeTest {
       // The only proof that it has seen is the dialler's own, over the same nonces.
       out.write(HandshakeCodec.encode(2, proof));
       assertEquals("it did not prove the secret; wrong cluster.secret?", dialled.get());
-      Connection.closeQuietly(sockets.near());
+      SecuredSocket.close(sockets.near());
       assertEquals(new LineReader.End(), in.read());
     }
   }
@@ -158,7 +159,7 @@ class HandshakeTest {
       PeerSocket socket = PeerSocket.plain(sockets.near(), Duration.ofSeconds(20));
       Handshake dialler = new Handshake(socket, settings(1, "s", "home"), () -> ONE);
       assertEquals(Optional.empty(), dialler.dial(2, () -> false));
-      Connection.closeQuietly(sockets.near());
+      SecuredSocket.close(sockets.near());
       assertEquals("it needs no other link after all", failure(accepted));
     }
   }
@@ -338,7 +339,7 @@ class HandshakeTest {
       assertEquals(
           "server 2 answers there, not server 3",
           dialFailure(sockets, settings(1, "s", "home"), 3));
-      Connection.closeQuietly(sockets.near());
+      SecuredSocket.close(sockets.near());
       assertTrue(failure(accepted).startsWith("it closed"));
     }
   }

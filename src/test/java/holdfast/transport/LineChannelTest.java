@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.LineChannel.InputMeter;
 import holdfast.transport.budget.ConnectionBudget;
+import holdfast.transport.tls.SecuredSocket;
 import holdfast.transport.tls.SocketStream.PlainStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -97,8 +98,8 @@ final class LineChannelTest {
   @AfterEach
   void disconnect() {
     threads.close();
-    Connection.closeQuietly(near.socket());
-    Connection.closeQuietly(far);
+    SecuredSocket.close(near.socket());
+    SecuredSocket.close(far);
   }
 
   private LineChannel open() throws IOException {
@@ -206,7 +207,7 @@ final class LineChannelTest {
     goOn.complete(null);
     while (!heard.next().equals("member")) {}
     assertTrue(order.indexOf("member") <= IoThreads.STRANGERS_MAX + 1, order::toString);
-    others.forEach(Connection::closeQuietly);
+    others.forEach(SecuredSocket::close);
   }
 
   /// As a server does whose jar was replaced under it.

@@ -44,7 +44,7 @@ class PeerJoinTest {
   @BeforeEach
   void listen() throws IOException {
     PeerIdentity identity = new PeerIdentity(Optional.of("cluster-id"), "key-1", "boot-1");
-    links = new PeerLinks(settings(1, "secret"), () -> identity, handler, new PeerInbox());
+    links = new PeerLinks(settings(1, "secret"), () -> identity, handler);
     links.start(Sockets.HOST, 0);
   }
 

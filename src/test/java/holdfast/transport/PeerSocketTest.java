@@ -7,12 +7,9 @@ import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.ServerCertificates;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,12 +19,10 @@ import org.junit.jupiter.api.Test;
 final class PeerSocketTest {
   @Test
   void aStrangerGainsNoTimeWithAByteNowAndThen() throws Exception {
-    try (ServerSocketChannel listener =
-            ServerSocketChannel.open()
-                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    try (ServerSocket listener = Sockets.server();
         Socket stranger = new Socket()) {
-      stranger.connect(listener.getLocalAddress());
-      try (SocketChannel accepted = listener.accept()) {
+      stranger.connect(listener.getLocalSocketAddress());
+      try (Socket accepted = listener.accept()) {
         PeerEncryption encryption =
             new PeerEncryption(
                 Optional.of(

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,7 +30,7 @@ record Sockets(Socket near, Socket far) implements AutoCloseable {
 
   @Override
   public void close() {
-    Connection.closeQuietly(near);
-    Connection.closeQuietly(far);
+    SecuredSocket.close(near);
+    SecuredSocket.close(far);
   }
 }

@@ -22,6 +22,13 @@ public final class Origin {
         : "";
   }
 
+  /// The other side's address and port, for logs.
+  public static String address(Socket socket) {
+    return socket.getRemoteSocketAddress() instanceof InetSocketAddress address
+        ? address.getAddress().getHostAddress() + ":" + address.getPort()
+        : "an unknown address";
+  }
+
   public static String of(InetAddress address) {
     String text = address.getHostAddress();
     if (!(address instanceof Inet6Address)) {

@@ -3,17 +3,19 @@ package holdfast.transport.tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
-import java.nio.channels.SocketChannel;
-import java.security.GeneralSecurityException;
+import java.net.Socket;
+import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 
 /// TLS between servers. The dates of certificates play no part, so that no clock and no renewal can
-/// part them: each side proves the secret over what only the two ends of the connection know
-/// (`TlsStream.binding`), the dialler only to a server of the cluster's authority.
+/// part them: each side proves the secret over keying material that only the two ends of the
+/// connection know, the dialler only to a server of the cluster's authority.
 ///
 /// @param certificates what this server shows; empty: it cannot be dialled from another machine
 /// @param isHere which addresses need none
@@ -26,28 +28,32 @@ public record PeerEncryption(
     this(certificates, ServerTrust::isHere);
   }
 
-  /// The side that dialled, on a connected blocking socket with this input.
-  public TlsStream dial(SocketChannel channel, InputStream in) {
-    return TlsStream.blocking(channel, in, TlsSettings.client(trustingAnybody()));
+  /// Performs the handshake as the side that dialled. Accepts any certificate; see `isVouchedFor`.
+  public SecuredSocket dial(Socket socket) throws IOException {
+    return SecuredSocket.handshake(socket, TlsSettings.client(socket, new ChainCheck(_ -> {})));
   }
 
-  /// The side that was dialled, the same way.
-  public Optional<TlsStream> accept(SocketChannel channel, InputStream in) {
-    return certificates.map(shown -> TlsStream.blocking(channel, in, shown.engine()));
+  /// Performs the handshake as the side that was dialled. Requires `certificates`.
+  ///
+  /// @param in all input of `socket`, including bytes that were read from it already
+  public SecuredSocket accept(Socket socket, InputStream in) throws IOException {
+    return SecuredSocket.handshake(socket, certificates.orElseThrow().socket(socket, in));
   }
 
-  /// Whether a handshake failed since the other side sent something else than TLS.
+  /// Whether one of these authorities vouches for the server at the other end of `tls`.
+  ///
+  /// @param fingerprints of the authorities with a salt
+  public static boolean isVouchedFor(SSLSocket tls, Function<KeySalt, List<String>> fingerprints)
+      throws IOException {
+    List<X509Certificate> chain =
+        Stream.of(tls.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
+    List<String> shown = ClusterAuthority.of(chain);
+    return !shown.isEmpty()
+        && !Collections.disjoint(shown, fingerprints.apply(KeySalt.of(chain.get(1))));
+  }
+
+  /// Whether a handshake failed because the other side does not speak TLS.
   public static boolean isNotTls(IOException failure) {
     return TlsSettings.isNotTls(failure);
-  }
-
-  private static SSLContext trustingAnybody() {
-    try {
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(new KeyManager[0], new TrustManager[] {new ChainCheck(_ -> {})}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS 1.3", e);
-    }
   }
 }

@@ -1,7 +1,10 @@
 package holdfast.transport.tls;
 
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -15,7 +18,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,6 +200,28 @@ public final class ServerCertificates {
     return authority.fingerprint();
   }
 
+  /// Layers the server's side of TLS on a new connection.
+  ///
+  /// @param in the input of `socket`, including bytes that were read from it already
+  SSLSocket socket(Socket socket, InputStream in) throws IOException {
+    SSLSocket tls =
+        (SSLSocket) context.getSocketFactory().createSocket(socket, new EndlessInput(in), true);
+    SSLParameters parameters = tls.getSSLParameters();
+    TlsSettings.apply(parameters);
+    tls.setSSLParameters(parameters);
+    tls.setHandshakeApplicationProtocolSelector(
+        (_, offered) -> chooseProtocol(offered, TlsSettings.APPLICATION_PROTOCOL));
+    return tls;
+  }
+
+  /// Chooses the application protocol (ALPN). An empty result means none, which is allowed.
+  private String chooseProtocol(List<String> offered, String own) {
+    if (offered.contains(TlsSettings.PROOF_PROTOCOL) && proof.get().isPresent()) {
+      return TlsSettings.PROOF_PROTOCOL;
+    }
+    return offered.contains(own) ? own : "";
+  }
+
   /// The server's side of a new connection.
   SSLEngine engine() {
     return engine(context, TlsSettings.APPLICATION_PROTOCOL);
@@ -213,23 +238,30 @@ public final class ServerCertificates {
     SSLParameters parameters = engine.getSSLParameters();
     TlsSettings.apply(parameters);
     engine.setSSLParameters(parameters);
-    // An empty answer: no application protocol, and that is fine.
-    engine.setHandshakeApplicationProtocolSelector((_, offered) ->
-        offered.contains(TlsSettings.PROOF_PROTOCOL) && proof.get().isPresent()
-            ? TlsSettings.PROOF_PROTOCOL
-            : offered.contains(protocol) ? protocol : "");
+    engine.setHandshakeApplicationProtocolSelector(
+        (_, offered) -> chooseProtocol(offered, protocol));
     return engine;
   }
 
   private SSLContext context(
       ClusterAuthority.Identity own, Optional<ClusterAuthority.Identity> shown) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(
-          new KeyManager[] {new Keys(own, shown, () -> proof.get())}, new TrustManager[0], null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS 1.3", e);
+    return TlsSettings.context(new KeyManager[] {new Keys(own, shown, () -> proof.get())});
+  }
+
+  /// Reports the end of its stream by an exception, which `SSLSocket` takes for the end, too. At a
+  /// regular end it would close the socket, and a client that has half-closed would get no replies.
+  private static final class EndlessInput extends FilterInputStream {
+    EndlessInput(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int count = in.read(bytes, offset, length);
+      if (count < 0) {
+        throw new EOFException("the other side closed the connection");
+      }
+      return count;
     }
   }
 
@@ -262,8 +294,17 @@ public final class ServerCertificates {
 
     @Override
     public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+      return alias(keyType, engine.getHandshakeApplicationProtocol());
+    }
+
+    @Override
+    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+      return alias(keyType, ((SSLSocket) socket).getHandshakeApplicationProtocol());
+    }
+
+    private String alias(String keyType, String protocol) {
       String alias =
-          switch (engine.getHandshakeApplicationProtocol()) {
+          switch (protocol) {
             case TlsSettings.APPLICATION_PROTOCOL -> OWN;
             case TlsSettings.PROOF_PROTOCOL -> PROOF;
             case null, default -> shown.isEmpty() ? OWN : PUBLIC;
@@ -280,11 +321,6 @@ public final class ServerCertificates {
     @Override
     public PrivateKey getPrivateKey(String alias) {
       return identity(alias).key();
-    }
-
-    @Override
-    public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
-      return null;
     }
 
     @Override

@@ -1,11 +1,8 @@
 package holdfast.transport.tls;
 
-import holdfast.transport.tls.SocketStream.PlainStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.channels.SocketChannel;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -17,12 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,52 +192,13 @@ public final class ServerTrust {
     int timeout = connected.getSoTimeout();
     connected.setSoTimeout(Math.toIntExact(within.toMillis()));
     try {
-      SSLSocket socket =
-          (SSLSocket)
-              context(new ChainCheck(check::check))
-                  .getSocketFactory()
-                  .createSocket(
-                      connected,
-                      connected.getInetAddress().getHostAddress(),
-                      connected.getPort(),
-                      true);
-      SSLParameters parameters = socket.getSSLParameters();
-      TlsSettings.applyToClient(parameters);
-      socket.setSSLParameters(parameters);
-      socket.startHandshake();
+      SecuredSocket secured =
+          SecuredSocket.handshake(
+              connected, TlsSettings.client(connected, new ChainCheck(check::check)));
       connected.setSoTimeout(timeout);
-      return new SecuredSocket(connected, socket.getInputStream(), socket.getOutputStream());
+      return secured;
     } catch (SSLException e) {
       throw check.reason(e);
-    }
-  }
-
-  /// Secures a connected channel. It must be blocking now, and may be made non-blocking afterwards.
-  public SocketStream secure(SocketChannel connected, String address) throws IOException {
-    if (isPlain(connected.socket().getInetAddress(), address)) {
-      return new PlainStream(connected);
-    }
-    Check check = new Check(address);
-    TlsStream tls =
-        TlsStream.blocking(
-            connected,
-            connected.socket().getInputStream(),
-            TlsSettings.client(context(new ChainCheck(check::check))));
-    try {
-      tls.handshake();
-      return tls;
-    } catch (SSLException e) {
-      throw check.reason(e);
-    }
-  }
-
-  private static SSLContext context(ChainCheck trust) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(new KeyManager[0], new TrustManager[] {trust}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS 1.3", e);
     }
   }
 

@@ -1,11 +1,15 @@
 package holdfast.transport.tls;
 
 import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.util.List;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 
 /// What both sides of a connection agree on: TLS 1.3, and how Holdfast's own clients name
 /// themselves.
@@ -23,7 +27,7 @@ final class TlsSettings {
   private static final List<String> CIPHER_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-  /// In what Java's socket and its engine say when plain text comes.
+  /// Part of Java's error message when plain text comes.
   private static final String NOT_TLS = "nrecognized SSL message";
 
   private TlsSettings() {}
@@ -34,19 +38,32 @@ final class TlsSettings {
         && String.valueOf(failure.getMessage()).contains(NOT_TLS);
   }
 
-  /// The side that dials.
-  static SSLEngine client(SSLContext context) {
-    SSLEngine engine = context.createSSLEngine();
-    engine.setUseClientMode(true);
-    SSLParameters parameters = engine.getSSLParameters();
-    applyToClient(parameters);
-    engine.setSSLParameters(parameters);
-    return engine;
-  }
-
-  static void applyToClient(SSLParameters parameters) {
+  /// Layers the client's side of TLS on a connected socket.
+  static SSLSocket client(Socket connected, TrustManager trust) throws IOException {
+    SSLSocket tls =
+        (SSLSocket)
+            context(new KeyManager[0], trust)
+                .getSocketFactory()
+                .createSocket(
+                    connected,
+                    connected.getInetAddress().getHostAddress(),
+                    connected.getPort(),
+                    true);
+    SSLParameters parameters = tls.getSSLParameters();
     apply(parameters);
     parameters.setApplicationProtocols(new String[] {APPLICATION_PROTOCOL});
+    tls.setSSLParameters(parameters);
+    return tls;
+  }
+
+  static SSLContext context(KeyManager[] keys, TrustManager... trust) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLSv1.3");
+      context.init(keys, trust, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has TLS 1.3", e);
+    }
   }
 
   static void apply(SSLParameters parameters) {

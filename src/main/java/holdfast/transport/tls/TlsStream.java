@@ -101,13 +101,6 @@ public final class TlsStream implements SocketStream {
     return new TlsStream(channel, InputStream.nullInputStream(), begun, engine, Optional.of(tasks));
   }
 
-  /// Creates either side on a blocking socket, which may be switched to non-blocking mode later.
-  ///
-  /// @param in the socket's input while it is blocking
-  static TlsStream blocking(SocketChannel channel, InputStream in, SSLEngine engine) {
-    return new TlsStream(channel, in, NOTHING.duplicate(), engine, Optional.empty());
-  }
-
   @Override
   public SocketChannel channel() {
     return channel;

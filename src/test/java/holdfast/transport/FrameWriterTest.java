@@ -9,10 +9,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.tls.SecuredSocket;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
-class ConnectionTest {
+final class FrameWriterTest {
+  private static FrameWriter writer(Sockets sockets, long queueBytesMax) throws IOException {
+    return new FrameWriter(
+        SecuredSocket.plain(sockets.near()), queueBytesMax, Thread::startVirtualThread);
+  }
+
+  private static boolean send(FrameWriter writer, byte[] frame) {
+    boolean isQueued = writer.send(frame);
+    writer.flush();
+    return isQueued;
+  }
+
   private static byte[] frame(int number, int bytes) {
     return (number + "x".repeat(bytes) + "\n").getBytes(UTF_8);
   }
@@ -20,13 +32,12 @@ class ConnectionTest {
   @Test
   void framesArriveWholeAndInOrder() throws Exception {
     try (Sockets sockets = Sockets.pair();
-        Connection connection =
-            new Connection(SecuredSocket.plain(sockets.near()), "test", 64 << 20)) {
+        FrameWriter writer = writer(sockets, 64 << 20)) {
       ByteArrayOutputStream expected = new ByteArrayOutputStream();
       for (int i = 0; i < 5_000; i++) {
         byte[] frame = frame(i, i % 1_000);
         expected.write(frame);
-        assertTrue(connection.send(frame));
+        assertTrue(send(writer, frame));
       }
       InputStream in = sockets.far().getInputStream();
       assertArrayEquals(expected.toByteArray(), in.readNBytes(expected.size()));
@@ -37,17 +48,16 @@ class ConnectionTest {
   void aFrameBeyondTheBoundIsRefusedAndTheOthersStillArrive() throws Exception {
     byte[] frame = frame(0, 100_000);
     try (Sockets sockets = Sockets.pair();
-        Connection connection =
-            new Connection(SecuredSocket.plain(sockets.near()), "test", 20L * frame.length)) {
+        FrameWriter writer = writer(sockets, 20L * frame.length)) {
       // Nobody reads, so the kernel's buffers fill up and then the queue.
       int sent = 0;
-      while (connection.send(frame)) {
+      while (send(writer, frame)) {
         sent++;
       }
       assertTrue(sent >= 20, "only " + sent);
       InputStream in = sockets.far().getInputStream();
       assertEquals(sent * frame.length, in.readNBytes(sent * frame.length).length);
-      await().until(() -> connection.send(frame));
+      await().until(() -> send(writer, frame));
       assertArrayEquals(frame, in.readNBytes(frame.length));
     }
   }
@@ -55,9 +65,9 @@ class ConnectionTest {
   @Test
   void aClosedConnectionTakesNothingAndItsSocketIsClosed() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
-      Connection connection = new Connection(SecuredSocket.plain(sockets.near()), "test", 1 << 20);
-      connection.close();
-      assertFalse(connection.send(frame(0, 10)));
+      FrameWriter writer = writer(sockets, 1 << 20);
+      writer.close();
+      assertFalse(send(writer, frame(0, 10)));
       assertEquals(-1, sockets.far().getInputStream().read());
     }
   }
@@ -65,17 +75,16 @@ class ConnectionTest {
   @Test
   void aBrokenSocketClosesIt() throws Exception {
     try (Sockets sockets = Sockets.pair();
-        Connection connection =
-            new Connection(SecuredSocket.plain(sockets.near()), "test", 1 << 20)) {
+        FrameWriter writer = writer(sockets, 1 << 20)) {
       sockets.far().setSoLinger(true, 0);
       sockets.far().close();
       // A refused frame says little: the queue may be full, or the socket about to be closed.
       await()
           .until(() -> {
-            connection.send(frame(0, 10));
+            send(writer, frame(0, 10));
             return sockets.near().isClosed();
           });
-      assertFalse(connection.send(frame(0, 10)));
+      assertFalse(send(writer, frame(0, 10)));
     }
   }
 }

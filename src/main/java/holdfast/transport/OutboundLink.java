@@ -1,0 +1,89 @@
+package holdfast.transport;
+
+import holdfast.transport.tls.SecuredSocket;
+import holdfast.util.ProcessEnd;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/// A link that this server dialled, and on which it only sends. Nothing comes back but an empty
+/// line now and then, so that a link that leads nowhere is noticed long before TCP gives up. A
+/// thread of its own reads those. Thread-safe.
+final class OutboundLink {
+  private final SecuredSocket socket;
+  private final FrameWriter writer;
+  private final AtomicReference<Optional<String>> endReason =
+      new AtomicReference<>(Optional.empty());
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile long heardNanos = System.nanoTime();
+
+  /// @param socket its other end has proven to be `peer`
+  /// @param writers runs the task that writes
+  OutboundLink(int peer, SecuredSocket socket, PeerLinks.Settings settings, Executor writers) {
+    this.socket = socket;
+    this.writer = new FrameWriter(socket, settings.queueBytesMax(), writers);
+    ProcessEnd.vitalThread("peer-" + peer + "-watcher")
+        .daemon(true)
+        .start(() -> close(readSignsOfLife(settings.silenceMax())));
+  }
+
+  /// Queues a frame for the next `flush`. Closes the link and returns false if its queue is full:
+  /// leaving one frame out would break the order of the others.
+  boolean send(byte[] frame) {
+    boolean isQueued = writer.send(frame);
+    if (!isQueued) {
+      close("it does not read what is sent");
+    }
+    return isQueued;
+  }
+
+  /// Starts writing the queued frames. Never blocks.
+  void flush() {
+    writer.flush();
+  }
+
+  /// When the last sign of life came, as `System.nanoTime`.
+  long heardNanos() {
+    return heardNanos;
+  }
+
+  /// Waits for the end of the link. Returns false if it has not ended within the time.
+  boolean awaitEnd(long nanos) throws InterruptedException {
+    return ended.await(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /// Why the link has ended, if it has.
+  Optional<String> endReason() {
+    return endReason.get();
+  }
+
+  /// Ends the link. The first reason counts.
+  void close(String reason) {
+    endReason.updateAndGet(first -> first.or(() -> Optional.of(reason)));
+    writer.close();
+    ended.countDown();
+  }
+
+  /// Returns the reason when the link ends.
+  private String readSignsOfLife(Duration silenceMax) {
+    try {
+      socket.socket().setSoTimeout(Math.toIntExact(silenceMax.toMillis()));
+      for (int next = socket.in().read(); next >= 0; next = socket.in().read()) {
+        if (next != '\n') {
+          return "it sent something back on a link for sending";
+        }
+        heardNanos = System.nanoTime();
+      }
+      return "it closed the link";
+    } catch (SocketTimeoutException e) {
+      return "nothing is heard";
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}
