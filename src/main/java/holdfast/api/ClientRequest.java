@@ -2,9 +2,11 @@ package holdfast.api;
 
 import static holdfast.util.As.Form.UNLESS_ZERO;
 
+import holdfast.chat.Command;
 import holdfast.chat.model.InviteCode;
 import holdfast.util.As;
 import holdfast.util.InEnvelope;
+import holdfast.util.Since;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +25,7 @@ public sealed interface ClientRequest {
   /// The longest text of a message, in characters.
   int TEXT_CHARACTERS_MAX = 8_192;
 
-  /// Messages that one DELETE names.
+  /// Messages that one DELETE or MARK_SEEN names.
   int DELETED_MAX = 64;
 
   /// Accounts that one PROFILES names.
@@ -412,6 +414,26 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Clears the unread marks of messages in the account's list of mentions.
+  record MarkSeen(RequestHeader header, String conversation, List<Long> seqs)
+      implements MessageWrite {
+    public MarkSeen {
+      conversation = Rules.conversation("conversation", conversation);
+      seqs = List.copyOf(seqs);
+      Rules.seqs(seqs);
+    }
+  }
+
+  /// Stops notifications of replies in the thread that has the message `seq`, or resumes them.
+  record MuteThread(
+      RequestHeader header, String conversation, long seq, @As(absent = "false") boolean remove)
+      implements MessageWrite {
+    public MuteThread {
+      conversation = Rules.conversation("conversation", conversation);
+      Rules.seq("seq", seq);
+    }
+  }
+
   record CreateRoom(
       RequestHeader header,
       String room,
@@ -552,12 +574,22 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Posts a message as a webhook; the secret stands for a login.
-  record PostWebhook(RequestHeader header, @As(secret = true) String secret, String text)
+  /// Posts a message as a webhook; the secret stands for a login. With `all` it notifies the whole
+  /// room.
+  record PostWebhook(
+      RequestHeader header,
+      @As(secret = true) String secret,
+      String text,
+      @Since(Command.VERSION_1_1) @As(UNLESS_ZERO) boolean all)
       implements Open {
     public PostWebhook {
       checkSecret(secret);
       Rules.message(text);
+    }
+
+    /// A post that notifies only the members whom it names.
+    public PostWebhook(RequestHeader header, String secret, String text) {
+      this(header, secret, text, false);
     }
 
     /// Checks the form of a secret.
@@ -634,11 +666,40 @@ public sealed interface ClientRequest {
       implements MessageRead {
     public History {
       conversation = Rules.conversation("conversation", conversation);
-      Rules.count("before", before);
-      Rules.count("after", after);
-      if (before.isPresent() && after.isPresent()) {
-        throw new InvalidRequestException("give `before` or `after`, not both");
-      }
+      Rules.range(before, after);
+      Rules.page(limit);
+    }
+  }
+
+  /// The thread that has the message `seq`. Its replies are paged as by `History`.
+  record Replies(
+      RequestHeader header,
+      String conversation,
+      long seq,
+      Optional<Long> before,
+      Optional<Long> after,
+      @As(absent = "50") int limit)
+      implements MessageRead {
+    public Replies {
+      conversation = Rules.conversation("conversation", conversation);
+      Rules.seq("seq", seq);
+      Rules.range(before, after);
+      Rules.page(limit);
+    }
+  }
+
+  /// The messages that notified the account in its rooms.
+  ///
+  /// @param unread only those that it has not seen
+  /// @param before the `next` of the previous page
+  record Mentions(
+      RequestHeader header,
+      @As(UNLESS_ZERO) boolean unread,
+      Optional<String> before,
+      @As(absent = "50") int limit)
+      implements MessageRead {
+    public Mentions {
+      before.ifPresent(SearchToken::parse);
       Rules.page(limit);
     }
   }

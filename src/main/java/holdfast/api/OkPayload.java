@@ -304,10 +304,42 @@ public sealed interface OkPayload {
 
   record History(List<HistoryMessage> messages, boolean more) implements OkPayload {}
 
+  /// A page of a thread.
+  ///
+  /// @param first its root; absent if the caller has hidden that
+  /// @param messages replies, ascending
+  /// @param muted the caller has muted the thread
+  record Replies(
+      Optional<HistoryMessage> first,
+      List<HistoryMessage> messages,
+      boolean more,
+      @As(UNLESS_ZERO) boolean muted)
+      implements OkPayload {}
+
+  /// The replies to a message.
+  ///
+  /// @param replies their number, including deleted ones
+  /// @param repliers the latest first
+  /// @param lastSeq of the newest reply
+  record ThreadInfo(long replies, List<String> repliers, long lastSeq) {}
+
+  /// A page of the messages that notified the caller, newest first.
+  ///
+  /// @param next to be given as `before` for the next page
+  /// @param unread the number of unread ones on all pages
+  record Mentions(
+      List<Mention> messages, @As(NULLABLE) Optional<String> next, boolean more, long unread)
+      implements OkPayload {}
+
+  /// A message that notified the caller. It is `unread` until MARK_SEEN names it.
+  record Mention(
+      String conversation, @As(FLAT) HistoryMessage message, @As(UNLESS_ZERO) boolean unread) {}
+
   /// `senderDeleted`, which is left out when false: the sender's account is gone. `requestId` only
   /// on one's own messages. `text` is null on the wire, and empty here, when `deleted`.
   /// `reactions`: who put which emoji, the oldest first. `guest`, which is left out when false: the
-  /// sender is one. `notice` alike: no program may answer it.
+  /// sender is one. `notice` alike: no program may answer it. `all`, `root` and `notifies`: see
+  /// [ServerEvent.Message]. `thread`: on a root with replies.
   record HistoryMessage(
       long seq,
       String sender,
@@ -321,7 +353,46 @@ public sealed interface OkPayload {
       @As(UNLESS_ZERO) boolean senderDeleted,
       @As(UNLESS_ZERO) boolean guest,
       @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<FileInfo> files) {
+      @As(UNLESS_ZERO) List<FileInfo> files,
+      @As(UNLESS_ZERO) boolean all,
+      Optional<Long> root,
+      @As(UNLESS_ZERO) List<String> notifies,
+      Optional<ThreadInfo> thread) {
+    /// A message as a 1.0 server sends it.
+    public HistoryMessage(
+        long seq,
+        String sender,
+        String text,
+        long time,
+        Optional<Long> edited,
+        boolean deleted,
+        Optional<Long> replyTo,
+        Map<String, List<String>> reactions,
+        Optional<String> requestId,
+        boolean senderDeleted,
+        boolean guest,
+        boolean notice,
+        List<FileInfo> files) {
+      this(
+          seq,
+          sender,
+          text,
+          time,
+          edited,
+          deleted,
+          replyTo,
+          reactions,
+          requestId,
+          senderDeleted,
+          guest,
+          notice,
+          files,
+          false,
+          Optional.empty(),
+          List.of(),
+          Optional.empty());
+    }
+
     /// A message of somebody who is no guest.
     public HistoryMessage(
         long seq,

@@ -396,6 +396,15 @@ final class Rules {
     }
   }
 
+  /// Where a page of messages begins.
+  static void range(Optional<Long> before, Optional<Long> after) {
+    count("before", before);
+    count("after", after);
+    if (before.isPresent() && after.isPresent()) {
+      throw invalid("give `before` or `after`, not both");
+    }
+  }
+
   static void page(int limit) {
     integer("limit", limit, 1, PAGE_MAX);
   }

@@ -12,7 +12,8 @@ public sealed interface ServerEvent {
   /// `requestId` only to the sender's own connections. A client that catches up gets a message in
   /// its present state: `edited`, or `deleted`, then with `text` null on the wire and empty here.
   /// `guest`: the sender has no password, and the name may be another's tomorrow. `notice`: no
-  /// program may answer it. `all`: it mentions all members of the room.
+  /// program may answer it. `all`: it mentions all members of the room. `root`: the seq of a
+  /// reply's thread. `notifies`: the members of the room that it mentions, or notifies as a reply.
   record Message(
       String conversation,
       long seq,
@@ -27,10 +28,17 @@ public sealed interface ServerEvent {
       @As(UNLESS_ZERO) boolean notice,
       @As(UNLESS_ZERO) boolean all,
       @As(UNLESS_ZERO) List<OkPayload.FileInfo> files,
+      Optional<Long> root,
+      @As(UNLESS_ZERO) List<String> notifies,
       String cursor)
       implements ServerEvent {
     public Message {
       text = deleted ? "" : text;
+    }
+
+    /// Whether the message mentions `username` or its whole room, or is a reply that concerns it.
+    public boolean isFor(String username) {
+      return !deleted && !sender.equals(username) && (all || notifies.contains(username));
     }
 
     /// A message of somebody who is no guest.
@@ -58,6 +66,8 @@ public sealed interface ServerEvent {
           false,
           false,
           false,
+          List.of(),
+          Optional.empty(),
           List.of(),
           cursor);
     }

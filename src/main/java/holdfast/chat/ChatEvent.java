@@ -16,7 +16,8 @@ public sealed interface ChatEvent {
   /// Sent to both parties, or to the room's members at this point of the log. `replyTo` is the seq
   /// of the answered message. A client that was offline gets the message in its current state:
   /// `edited` is the time of the last edit (0: none), and a `deleted` message has no text. `kind`
-  /// as in [Message].
+  /// as in [Message]. `root` is the seq of a reply's thread, and `notified` has the members that
+  /// the message notifies by name, ascending.
   record MessageSent(
       long id,
       int part,
@@ -30,8 +31,11 @@ public sealed interface ChatEvent {
       long edited,
       boolean deleted,
       Message.Kind kind,
-      List<Attachment> files)
+      List<Attachment> files,
+      Optional<Long> root,
+      List<Long> notified)
       implements ChatEvent {
+    /// A plain message that notifies nobody, and answers no reply.
     public MessageSent(
         long id,
         int part,
@@ -55,11 +59,13 @@ public sealed interface ChatEvent {
           0,
           false,
           Message.Kind.PLAIN,
+          List.of(),
+          replyTo,
           List.of());
     }
 
     /// The event that `message` was sent, with the message's current state.
-    public static MessageSent of(Message message) {
+    public static MessageSent of(Message message, Optional<Long> root, List<Long> notified) {
       return new MessageSent(
           message.id(),
           0,
@@ -73,7 +79,9 @@ public sealed interface ChatEvent {
           message.edited(),
           message.deleted(),
           message.kind(),
-          message.files());
+          message.files(),
+          root,
+          notified);
     }
 
     /// This event for a message whose text was changed at `time`.
@@ -91,7 +99,9 @@ public sealed interface ChatEvent {
           time,
           false,
           kind,
-          files);
+          files,
+          root,
+          notified);
     }
 
     /// This event for a deleted message.
@@ -109,6 +119,8 @@ public sealed interface ChatEvent {
           0,
           true,
           kind,
+          List.of(),
+          root,
           List.of());
     }
   }

@@ -25,6 +25,7 @@ final class ChatRules {
 
   private final ChatState state;
   private final MessageRules messages;
+  private final MentionRules mentions;
   private final RoomRules rooms;
   private final InviteRules invites;
   private final AccountRules accounts;
@@ -37,8 +38,9 @@ final class ChatRules {
     this.state = state;
     this.rooms = new RoomRules(state, limits);
     this.messages = new MessageRules(state);
+    this.mentions = new MentionRules(state);
     this.invites = new InviteRules(state, rooms);
-    this.webhooks = new WebhookRules(state, rooms, messages);
+    this.webhooks = new WebhookRules(state, rooms, mentions);
     this.accounts = new AccountRules(state, limits, rooms, invites);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
@@ -87,20 +89,13 @@ final class ChatRules {
       case Command.Block block -> accounts.block(change, actor, block.blocked());
       case Command.Unblock unblock -> accounts.unblock(change, actor, unblock.blocked());
       case Command.Send send -> send(change, actor, send);
-      case Command.Edit edit ->
-          sendRefusal(change, actor, edit.conversation())
-              .orElseGet(() -> messages.edit(change, actor, edit));
-      case Command.Delete delete ->
-          accessRefusal(change, actor, delete.conversation())
-              .or(() -> reasonRefusal(change, actor, delete))
-              .orElseGet(() -> messages.delete(change, actor, delete));
-      case Command.React react ->
-          (react.remove()
-                  ? accessRefusal(change, actor, react.conversation())
-                  : sendRefusal(change, actor, react.conversation()))
-              .orElseGet(() -> messages.react(change, actor, react));
+      case Command.Edit edit -> edit(change, actor, edit);
+      case Command.Delete delete -> delete(change, actor, delete);
+      case Command.React react -> react(change, actor, react);
       case Command.Save save -> save(change, actor, save);
       case Command.MarkRead mark -> markRead(change, actor, mark);
+      case Command.MarkSeen mark -> markSeen(change, actor, mark);
+      case Command.MuteThread mute -> muteThread(change, actor, mute);
       case Command.CreateRoom create -> rooms.create(change, actor, create);
       case Command.JoinRoom join -> rooms.join(change, actor, join.room());
       case Command.LeaveRoom leave -> rooms.leave(change, actor, leave);
@@ -202,12 +197,37 @@ final class ChatRules {
             send.request().stored(),
             0,
             false,
-            send.notice() ? Message.Kind.NOTICE : messages.kindOf(change, send, sender),
+            mentions.kindOf(change, send, sender),
             send.files());
-    state.addMessage(message);
-    messages.addMentions(message);
-    change.emit(_ -> ChatEvent.MessageSent.of(message));
-    return new Outcome.Sent(change.id(), conversation, seq, change.time());
+    return mentions.add(change, message, send.audience());
+  }
+
+  private Outcome edit(ChatChange change, long actor, Command.Edit edit) {
+    return sendRefusal(change, actor, edit.conversation())
+        .orElseGet(() -> messages.edit(change, actor, edit));
+  }
+
+  private Outcome delete(ChatChange change, long actor, Command.Delete delete) {
+    return accessRefusal(change, actor, delete.conversation())
+        .or(() -> reasonRefusal(change, actor, delete))
+        .orElseGet(() -> messages.delete(change, actor, delete));
+  }
+
+  private Outcome react(ChatChange change, long actor, Command.React react) {
+    return (react.remove()
+            ? accessRefusal(change, actor, react.conversation())
+            : sendRefusal(change, actor, react.conversation()))
+        .orElseGet(() -> messages.react(change, actor, react));
+  }
+
+  private Outcome markSeen(ChatChange change, long actor, Command.MarkSeen mark) {
+    return accessRefusal(change, actor, mark.conversation())
+        .orElseGet(() -> mentions.markSeen(change, actor, mark));
+  }
+
+  private Outcome muteThread(ChatChange change, long actor, Command.MuteThread mute) {
+    return accessRefusal(change, actor, mute.conversation())
+        .orElseGet(() -> mentions.muteThread(change, actor, mute));
   }
 
   /// At the limit, saved messages that the account can no longer read make room: it cannot name

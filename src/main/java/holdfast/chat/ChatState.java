@@ -10,6 +10,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
+import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room;
@@ -119,6 +120,13 @@ public interface ChatState {
 
   void setSaved(long account, long message, boolean isSaved);
 
+  /// Sets a flag of `account`. At the flag's limit, the oldest other message loses it. Flags stay
+  /// when their message is deleted or can no longer be read.
+  void addFlag(long account, MessageFlag flag, long message);
+
+  /// Removes a flag, if it is set.
+  void removeFlag(long account, MessageFlag flag, long message);
+
   Optional<String> preference(long account, String name);
 
   int preferenceCount(long account);
@@ -210,6 +218,9 @@ public interface ChatState {
 
   void setRole(long room, long account, RoomRole role);
 
+  /// The members of a room, ascending.
+  List<Long> accountsIn(long room);
+
   int memberCount(long room);
 
   /// The number of owners of the room.
@@ -231,6 +242,10 @@ public interface ChatState {
   long lastSeq(ConversationId conversation);
 
   void addMessage(Message message);
+
+  /// The seq of the root of the thread that has the message `seq`; `seq` itself if it is no reply.
+  /// Derived by each server, so it may appear in events, but never in rows or outcomes.
+  long threadRoot(ConversationId conversation, long seq);
 
   /// Whether a message has or had the file with this id.
   boolean isFileSent(String id);

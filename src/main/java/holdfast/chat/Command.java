@@ -3,6 +3,7 @@ package holdfast.chat;
 import static holdfast.util.As.Form.UNLESS_ZERO;
 
 import holdfast.chat.model.Attachment;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
@@ -11,6 +12,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.util.As;
 import holdfast.util.InEnvelope;
+import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +20,9 @@ import java.util.Optional;
 /// the request has resolved those. The rules are checked again when the command is applied.
 @InEnvelope("time")
 public sealed interface Command {
+  /// The version of commands that release 1.1 introduced. See [Since].
+  int VERSION_1_1 = 2;
+
   /// The first entry of a term; changes nothing.
   record Noop() implements Command {}
 
@@ -234,7 +239,7 @@ public sealed interface Command {
 
   /// `replyTo` is the id of the answered message in the same conversation. `notice`: see
   /// [holdfast.chat.model.Message]. A majority of the voters had the `files` on disk before the
-  /// command was proposed.
+  /// command was proposed. Without an `audience`, the text is searched for mentions as in 1.0.0.
   record Send(
       long time,
       RequestKey request,
@@ -242,8 +247,21 @@ public sealed interface Command {
       String text,
       Optional<Long> replyTo,
       @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<Attachment> files)
+      @As(UNLESS_ZERO) List<Attachment> files,
+      @Since(VERSION_1_1) Optional<Audience> audience)
       implements Write {
+    /// A message without an audience.
+    public Send(
+        long time,
+        RequestKey request,
+        ConversationId conversation,
+        String text,
+        Optional<Long> replyTo,
+        boolean notice,
+        List<Attachment> files) {
+      this(time, request, conversation, text, replyTo, notice, files, Optional.empty());
+    }
+
     /// A message without files.
     public Send(
         long time,
@@ -307,6 +325,21 @@ public sealed interface Command {
 
   /// Marks messages as read up to the id `message`; 0 if the conversation is empty.
   record MarkRead(long time, RequestKey request, ConversationId conversation, long message)
+      implements Write {}
+
+  /// Removes the account's `UNSEEN` flags from `messages` (ids).
+  @Since(VERSION_1_1)
+  record MarkSeen(long time, RequestKey request, ConversationId conversation, List<Long> messages)
+      implements Write {
+    public MarkSeen {
+      messages = List.copyOf(messages);
+    }
+  }
+
+  /// Mutes the thread of the message `root` for the account, or ends that with `remove`.
+  @Since(VERSION_1_1)
+  record MuteThread(
+      long time, RequestKey request, ConversationId conversation, long root, boolean remove)
       implements Write {}
 
   record CreateRoom(
@@ -398,8 +431,18 @@ public sealed interface Command {
       implements WebhookWrite {}
 
   /// Sends a notice to the room of a webhook. The request is that of the webhook's account.
-  record PostWebhook(long time, RequestKey request, Digest secret, String text)
-      implements WebhookWrite {}
+  record PostWebhook(
+      long time,
+      RequestKey request,
+      Digest secret,
+      String text,
+      @Since(VERSION_1_1) Optional<Audience> audience)
+      implements WebhookWrite {
+    /// A post without an audience.
+    public PostWebhook(long time, RequestKey request, Digest secret, String text) {
+      this(time, request, secret, text, Optional.empty());
+    }
+  }
 
   /// Decides whether one needs an invitation to join.
   record SetPrivate(

@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.RequestKey;
 import java.util.ArrayList;
@@ -72,15 +73,13 @@ public final class IdTranslation {
           messageRef(c.conversation(), c.message())
               .map(at -> new Command.Edit(c.time(), key, at.conversation, at.message, c.text()));
       case Command.Delete c -> delete(c, key);
-      case Command.React c ->
-          messageRef(c.conversation(), c.message())
-              .map(at ->
-                  new Command.React(
-                      c.time(), key, at.conversation, at.message, c.emoji(), c.remove()));
+      case Command.React c -> react(c, key);
       case Command.Save c ->
           messageRef(c.conversation(), c.message())
               .map(at -> new Command.Save(c.time(), key, at.conversation, at.message, c.remove()));
       case Command.MarkRead c -> markRead(c, key);
+      case Command.MarkSeen c -> markSeen(c, key);
+      case Command.MuteThread c -> muteThread(c, key);
       case Command.CreateRoom c ->
           Optional.of(new Command.CreateRoom(c.time(), key, c.room(), c.topic(), c.isPrivate()));
       case Command.JoinRoom c ->
@@ -143,7 +142,9 @@ public final class IdTranslation {
       case Command.EndWebhook c ->
           ids.apply(c.room()).map(room -> new Command.EndWebhook(c.time(), key, room, c.webhook()));
       case Command.PostWebhook c ->
-          Optional.of(new Command.PostWebhook(c.time(), key, c.secret(), c.text()));
+          Optional.of(
+              new Command.PostWebhook(
+                  c.time(), key, c.secret(), c.text(), c.audience().map(this::audience)));
     };
   }
 
@@ -173,7 +174,36 @@ public final class IdTranslation {
             send.text(),
             replyTo,
             send.notice(),
-            send.files()));
+            send.files(),
+            send.audience().map(this::audience)));
+  }
+
+  /// A message is not lost because an account that it notifies is.
+  private Audience audience(Audience audience) {
+    return new Audience(existing(audience.accounts()), audience.all());
+  }
+
+  private Optional<Command.Write> react(Command.React react, RequestKey key) {
+    return messageRef(react.conversation(), react.message())
+        .map(at ->
+            new Command.React(
+                react.time(), key, at.conversation, at.message, react.emoji(), react.remove()));
+  }
+
+  private Optional<Command.Write> markSeen(Command.MarkSeen mark, RequestKey key) {
+    return conversation(mark.conversation())
+        .map(there -> new Command.MarkSeen(mark.time(), key, there, existing(mark.messages())));
+  }
+
+  private Optional<Command.Write> muteThread(Command.MuteThread mute, RequestKey key) {
+    return messageRef(mute.conversation(), mute.root())
+        .map(at ->
+            new Command.MuteThread(mute.time(), key, at.conversation, at.message, mute.remove()));
+  }
+
+  /// Translates those ids that have a translation.
+  private List<Long> existing(List<Long> old) {
+    return old.stream().flatMap(id -> ids.apply(id).stream()).toList();
   }
 
   private static Command.Write setPush(Command.SetPush set, RequestKey key) {

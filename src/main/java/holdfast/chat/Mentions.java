@@ -3,28 +3,57 @@ package holdfast.chat;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Finds mentions in a text: `@name`, but not behind a letter or digit that a name may have, so
 /// that an e-mail address is no mention. Many scripts have no spaces between words.
-final class Mentions {
-  /// The maximum number of names in one text; more are ignored.
+public final class Mentions {
+  /// The number of names that `namesIn` finds; more are ignored.
   static final int NAMES_MAX = 8;
+
+  /// The number of names that `namesInProse` finds; more are ignored.
+  static final int PROSE_NAMES_MAX = 32;
+
+  /// Code and links, as in Markdown.
+  private static final Pattern NOT_PROSE =
+      Pattern.compile(
+          """
+            \\\\[`\\[]                                           # an escaped delimiter
+          | (?<!`)(`{3,}+) (?s:.+?) (?<!`)\\1(?!`)               # a code block
+          | (?m:^) \\x20{0,3} `{3,}+ [^`\\n]*+ \\n (?s:.*)       # one that is never closed
+          | (?<!`)(`{1,2}+) [^\\n]+? (?<!`)\\2(?!`)              # inline code
+          | \\[ [^\\[\\]\\n]*+ \\] \\( \\w++: [^\\s)]++ \\)      # a link with a label
+          | (?: :// | \\b(?i:www)\\. ) \\S++                     # an address
+          """,
+          Pattern.COMMENTS);
 
   /// The maximum length of a name, in characters.
   private static final int LENGTH_MAX = 32;
 
   private Mentions() {}
 
-  static boolean mayBeIn(String text) {
+  /// Whether `text` has an `@` at all.
+  public static boolean mayBeIn(String text) {
     return text.indexOf('@') >= 0;
+  }
+
+  /// The possible usernames in `text` outside code and links. See `namesIn`.
+  public static Set<String> namesInProse(String text) {
+    return names(NOT_PROSE.matcher(text).replaceAll(" "), PROSE_NAMES_MAX);
   }
 
   /// The possible usernames in `text`, folded. A name may end with a dot or a dash, and so may a
   /// sentence: such a name is returned with and without those characters.
+  ///
+  /// Commands of version 1 are applied with this method, so its results must never change.
   static Set<String> namesIn(String text) {
+    return names(text, NAMES_MAX);
+  }
+
+  private static Set<String> names(String text, int max) {
     Set<String> names = new LinkedHashSet<>();
     int found = 0;
-    for (int at = text.indexOf('@'); at >= 0 && found < NAMES_MAX; at = text.indexOf('@', at + 1)) {
+    for (int at = text.indexOf('@'); at >= 0 && found < max; at = text.indexOf('@', at + 1)) {
       int end = at + 1;
       while (end < text.length() && isNameCharacter(text.charAt(end))) {
         end++;

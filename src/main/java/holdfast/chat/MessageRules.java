@@ -1,6 +1,5 @@
 package holdfast.chat;
 
-import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
@@ -12,7 +11,6 @@ import holdfast.chat.model.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -28,12 +26,6 @@ final class MessageRules {
   /// The maximum number of messages of one conversation that an account may hide, because a page of
   /// history must skip them.
   static final int HIDDEN_MAX = 10_000;
-
-  /// Names that mention all members of a room, unless an account has that name.
-  private static final Set<String> ALL = Set.of("all", "here");
-
-  /// All members of a room are mentioned at most once in this time, ms.
-  private static final long ALL_PAUSE_MS = 60_000;
 
   private final ChatState state;
 
@@ -217,43 +209,6 @@ final class MessageRules {
     List<String> kinds = reactions.stream().map(Reaction::emoji).distinct().toList();
     return reactions.size() >= REACTIONS_MAX
         || (kinds.size() >= EMOJI_MAX && !kinds.contains(emoji));
-  }
-
-  /// Whether a new message mentions all members of its room. Guests cannot do that.
-  Message.Kind kindOf(ChatChange change, Command.Send send, long sender) {
-    boolean isToAll =
-        send.conversation().isRoom()
-            && Mentions.namesIn(send.text()).stream()
-                .anyMatch(name -> ALL.contains(name) && state.accountNamed(name).isEmpty())
-            && state.account(sender).filter(Account::isGuest).isEmpty()
-            && state
-                .lastMentionOfAll(send.conversation())
-                .flatMap(state::message)
-                .filter(last -> change.time() - last.time() < ALL_PAUSE_MS)
-                .isEmpty();
-    return isToAll ? Message.Kind.TO_ALL : Message.Kind.PLAIN;
-  }
-
-  /// Records the members of the room that a new message mentions, except its sender.
-  void addMentions(Message message) {
-    ConversationId room = message.conversation();
-    if (!room.isRoom() || !Mentions.mayBeIn(message.text())) {
-      return;
-    }
-    TreeSet<Long> mentioned = new TreeSet<>();
-    if (message.kind() == Message.Kind.TO_ALL) {
-      mentioned.add(ChatState.ALL_MEMBERS);
-    } else {
-      for (String name : Mentions.namesIn(message.text())) {
-        state
-            .accountNamed(name)
-            .map(Account::id)
-            .filter(account -> account != message.sender())
-            .filter(account -> state.member(room.roomId(), account).isPresent())
-            .ifPresent(mentioned::add);
-      }
-    }
-    mentioned.forEach(account -> state.addMention(message.id(), account, room, message.seq()));
   }
 
   private Optional<Message> existing(long message, ConversationId conversation) {

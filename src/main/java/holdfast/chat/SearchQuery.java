@@ -3,22 +3,28 @@ package holdfast.chat;
 import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A search query; a text matches if it has every term. Any input is a valid query or has no words;
 /// there are no syntax errors.
 ///
-/// @param terms 1 to `TERMS_MAX` terms
-public record SearchQuery(List<Term> terms) {
+/// @param terms up to `TERMS_MAX` terms; none only with `from` or `in`
+/// @param from the sender's name in `from:NAME`, in lower case and without `@`
+/// @param in the conversation's name in `in:NAME`, in lower case; a room's unless it has `@`
+public record SearchQuery(List<Term> terms, Optional<String> from, Optional<String> in) {
   public static final int TERMS_MAX = 16;
 
   /// Phones write other quotation marks than keyboards.
   private static final Pattern QUOTATION_MARK = Pattern.compile("[\"“”„‟«»]");
 
+  private static final Pattern FILTER = Pattern.compile("from:@?([^@]+)|in:([@#]?)([^@#]+)");
+
   public SearchQuery {
     terms = List.copyOf(terms);
-    Check.that(!terms.isEmpty() && terms.size() <= TERMS_MAX, "%d terms", terms.size());
+    Check.that(terms.size() <= TERMS_MAX, "%d terms", terms.size());
   }
 
   /// Consecutive words.
@@ -53,25 +59,35 @@ public record SearchQuery(List<Term> terms) {
     }
   }
 
-  /// Parses a user's query: words, `prefixes*`, and "words in quotes" for a phrase. Anything that
-  /// is not a word is ignored, and an unclosed quote ends with the text. Empty if there are no
-  /// words, or more than `TERMS_MAX` terms.
+  /// Parses a user's query: words, `prefixes*`, "words in quotes" for a phrase, and the filters
+  /// `from:NAME` and `in:NAME`, of which the last one counts. Anything else is ignored, and an
+  /// unclosed quote ends with the text. Empty if there are neither words nor filters, or more than
+  /// `TERMS_MAX` terms.
   public static Optional<SearchQuery> parse(String text) {
     List<Term> terms = new ArrayList<>();
+    Optional<String> from = Optional.empty();
+    Optional<String> in = Optional.empty();
     boolean quoted = false;
     for (String piece : QUOTATION_MARK.split(text, -1)) {
       if (quoted) {
         addTerm(piece, false, terms);
       } else {
         for (String word : piece.split("\\s+", -1)) {
-          addTerm(word, word.endsWith("*"), terms);
+          Matcher filter = FILTER.matcher(word.toLowerCase(Locale.ROOT));
+          if (!filter.matches()) {
+            addTerm(word, word.endsWith("*"), terms);
+          } else if (filter.group(1) != null) {
+            from = Optional.of(filter.group(1));
+          } else {
+            in = Optional.of((filter.group(2).equals("@") ? "@" : "#") + filter.group(3));
+          }
         }
       }
       quoted = !quoted;
     }
-    return terms.isEmpty() || terms.size() > TERMS_MAX
+    return (terms.isEmpty() && from.isEmpty() && in.isEmpty()) || terms.size() > TERMS_MAX
         ? Optional.empty()
-        : Optional.of(new SearchQuery(terms));
+        : Optional.of(new SearchQuery(terms, from, in));
   }
 
   private static void addTerm(String text, boolean prefix, List<Term> terms) {

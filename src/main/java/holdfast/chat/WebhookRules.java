@@ -18,12 +18,12 @@ final class WebhookRules {
 
   private final ChatState state;
   private final RoomRules rooms;
-  private final MessageRules messages;
+  private final MentionRules mentions;
 
-  WebhookRules(ChatState state, RoomRules rooms, MessageRules messages) {
+  WebhookRules(ChatState state, RoomRules rooms, MentionRules mentions) {
     this.state = state;
     this.rooms = rooms;
-    this.messages = messages;
+    this.mentions = mentions;
   }
 
   Outcome write(ChatChange change, long actor, Command.WebhookWrite write) {
@@ -110,11 +110,8 @@ final class WebhookRules {
             post.request().stored(),
             0,
             false,
-            Message.Kind.NOTICE,
+            mentions.kindOf(change, post, room),
             List.of());
-    state.addMessage(message);
-    messages.addMentions(message);
-    change.emit(_ -> ChatEvent.MessageSent.of(message));
-    return new Outcome.Sent(change.id(), room, message.seq(), change.time());
+    return mentions.add(change, message, post.audience());
   }
 }

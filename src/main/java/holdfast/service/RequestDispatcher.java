@@ -22,6 +22,7 @@ import holdfast.service.login.LoginHandler;
 import holdfast.service.login.LoginWrites;
 import holdfast.service.push.WebPush;
 import holdfast.service.read.ReadHandler;
+import holdfast.service.request.Audiences;
 import holdfast.service.request.NameResolver;
 import holdfast.service.webhook.WebhookPosts;
 import holdfast.service.write.WriteCommands;
@@ -82,12 +83,13 @@ final class RequestDispatcher implements ChatService {
     this.admin = admin;
     this.files = files;
     this.names = new NameResolver(clients.names(), node.reads());
-    this.commands = new WriteCommands(names, clients.names(), node.reads(), files);
+    Audiences audiences = new Audiences(clients.names(), node.reads(), node.views());
+    this.commands = new WriteCommands(names, clients.names(), node.reads(), files, audiences);
     this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
     this.writeHandler = new WriteHandler(node, clients, loginHandler::token);
     this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);
     this.accountWrites = new AccountWrites(node, clients, loginHandler, writeHandler, webPush);
-    this.webhookPosts = new WebhookPosts(node, clients, writeHandler);
+    this.webhookPosts = new WebhookPosts(node, clients, writeHandler, audiences);
   }
 
   @Override
@@ -140,7 +142,7 @@ final class RequestDispatcher implements ChatService {
       case ClientRequest.Invitation invitation ->
           connection.run(() -> invitation(responder, invitation), false);
       case ClientRequest.PostWebhook post ->
-          connection.run(() -> post(responder, post.header(), post.secret(), post::text), false);
+          connection.run(() -> post(responder, post.header(), post.secret(), () -> post), false);
       case ClientRequest.Quit _ -> {
         // Wait for all requests except QUIT itself, which is answered last.
         connection.endAfterReplies(

@@ -9,7 +9,7 @@ import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.ChatEvent.RoomChanged;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Message;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -70,9 +70,11 @@ public final class EventEncoder {
                   m.edited() == 0 ? Optional.empty() : Optional.of(m.edited()),
                   m.deleted(),
                   isGuest.test(m.sender()),
-                  m.kind() == Message.Kind.NOTICE,
-                  m.kind() == Message.Kind.TO_ALL,
+                  m.kind().isNotice(),
+                  m.kind().isToAll(),
                   OkPayload.FileInfo.of(m.files()),
+                  m.root(),
+                  names(m.notified()),
                   cursor));
       case ChatEvent.MessageEdited e ->
           shared(
@@ -111,6 +113,10 @@ public final class EventEncoder {
           shared(new ServerEvent.Announcement(a.text(), a.time(), cursor));
       case ChatEvent.TokensVoided t -> Optional.empty();
     };
+  }
+
+  private List<String> names(List<Long> accounts) {
+    return accounts.isEmpty() ? List.of() : accounts.stream().map(accountName::apply).toList();
   }
 
   private ServerEvent room(ChatEvent.RoomChanged c, String cursor) {

@@ -10,8 +10,9 @@ import java.util.Optional;
 
 /// A ring buffer of the newest events, numbered from 0. Messages are stored as columns: arrays of
 /// numbers, and one array of characters. As objects they would survive long enough to be copied by
-/// the garbage collector, which caused most of its pauses under load. Notices, messages with files,
-/// large, edited and deleted messages and all other events are stored as objects. Not thread-safe.
+/// the garbage collector, which caused most of its pauses under load. Notices, mentions, messages
+/// with files, large, edited and deleted messages and all other events are stored as objects. Not
+/// thread-safe.
 final class EventRing {
   private static final long NO_REPLY = -1;
 
@@ -133,6 +134,8 @@ final class EventRing {
     return message.edited() == 0
         && !message.deleted()
         && message.files().isEmpty()
+        && message.notified().isEmpty()
+        && message.root().equals(message.replyTo())
         && message.kind() == Message.Kind.PLAIN
         && message.text().length() + message.requestId().length() <= characters.length / LARGE_PART;
   }

@@ -15,7 +15,7 @@ import holdfast.chat.model.Webhook;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ConversationReads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ConversationReads.Unread;
 import holdfast.storage.chat.ExportReads;
 import holdfast.storage.chat.ExportReads.ExportPage;
@@ -26,12 +26,14 @@ import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MentionReads;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.MissedEventsScan;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.storage.chat.ThreadReads;
 import holdfast.storage.chat.VerifiedMessages;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
@@ -331,7 +333,7 @@ public final class Reads {
   /// Returns messages of a conversation in ascending order: the nearest ones before `before`, or
   /// after `after`, or else the newest. `more` refers to newer messages with `after`, otherwise to
   /// older ones. Messages that `account` has hidden are left out.
-  public Page<MessageWithReactions> history(
+  public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
       OptionalLong before,
@@ -341,6 +343,44 @@ public final class Reads {
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
+  }
+
+  /// Returns a page of the thread that has the message `seq`, with the replies chosen as by
+  /// `history`. Empty if there is no such message.
+  public Optional<ThreadReads.ThreadPage> thread(
+      long account,
+      ConversationId conversation,
+      long seq,
+      OptionalLong before,
+      OptionalLong after,
+      int limit) {
+    checkLimit(limit);
+    return indexed((main, rows) ->
+        new ThreadReads(main, rows).page(account, conversation, seq, before, after, limit));
+  }
+
+  /// See `ThreadReads.root`.
+  public Optional<Message> threadRoot(Message message) {
+    return indexed((main, rows) -> new ThreadReads(main, rows).root(message));
+  }
+
+  /// See `ThreadReads.followers`.
+  public List<Long> threadFollowers(Message parent) {
+    return indexed((main, rows) -> new ThreadReads(main, rows).followers(parent));
+  }
+
+  /// See `ThreadReads.isSilenced`.
+  public boolean isSilenced(long account, Message message) {
+    return indexed((main, rows) -> new ThreadReads(main, rows).isSilenced(account, message));
+  }
+
+  /// Returns the messages with ids below `before` that notified `account` in its rooms. A page may
+  /// be short or empty and still have a `next`.
+  public MentionReads.MentionPage mentions(
+      long account, boolean unseenOnly, long before, int limit) {
+    checkLimit(limit);
+    return indexed(
+        (main, rows) -> new MentionReads(main, rows, account).page(unseenOnly, before, limit));
   }
 
   /// Returns messages with ids below `before` that match `query`, newest first: of `conversation`,

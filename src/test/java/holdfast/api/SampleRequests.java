@@ -114,7 +114,18 @@ public final class SampleRequests {
     requests.addAll(profiles(header));
     requests.addAll(webhooks(header));
     requests.addAll(operatorsRequests(header));
+    requests.addAll(threads(header));
     return requests;
+  }
+
+  private static List<ClientRequest> threads(RequestHeader header) {
+    return List.of(
+        new ClientRequest.Replies(header, "#r", 3, Optional.of(9L), none(0), 50),
+        new ClientRequest.Replies(header, "#r", 3, none(0), Optional.of(0L), 10),
+        new ClientRequest.MuteThread(header, "#r", 3, true),
+        new ClientRequest.Mentions(header, true, Optional.of(SearchToken.text(7)), 10),
+        new ClientRequest.MarkSeen(header, "#r", List.of(3L, 9L)),
+        new ClientRequest.PostWebhook(header, CLUSTER, "the shop is down", true));
   }
 
   private static List<ClientRequest> reads(RequestHeader header, String cursor) {

@@ -2,6 +2,7 @@ package holdfast.chat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Registration;
@@ -43,6 +44,7 @@ final class IdTranslationTest {
         new Command.Delete(9, by, room, List.of(message, 5L + more), true),
         new Command.React(9, by, room, message, "+1", true),
         new Command.MarkRead(9, by, talk, message),
+        new Command.MuteThread(9, by, room, message, false),
         new Command.CreateRoom(9, by, "#room", "topic", true),
         new Command.JoinRoom(9, by, 3L + more),
         new Command.LeaveRoom(9, by, 3L + more),
@@ -73,6 +75,24 @@ final class IdTranslationTest {
           Optional.of(new Command.LogoutAll(9, again)),
           IdTranslation.of(write, Optional::of, Optional.of(5L)));
     }
+  }
+
+  @Test
+  void aMessageKeepsThePartOfItsAudienceThatExists() {
+    Command.Send send =
+        new Command.Send(
+            9,
+            by(1),
+            ROOM,
+            "text",
+            Optional.empty(),
+            false,
+            List.of(),
+            Optional.of(new Audience(List.of(2L, 7L), true)));
+    Command.Send again =
+        (Command.Send)
+            translated(send, id -> Optional.of(id + 100).filter(_ -> id != 7)).orElseThrow();
+    assertEquals(Optional.of(new Audience(List.of(102L), true)), again.audience());
   }
 
   @Test
@@ -130,6 +150,7 @@ final class IdTranslationTest {
             List.of(1L, 3L, 4L, 5L),
             List.of(1L, 3L, 4L),
             List.of(1L, 2L, 4L),
+            List.of(1L, 3L, 4L),
             self,
             inRoom,
             inRoom,

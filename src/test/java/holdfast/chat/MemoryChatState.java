@@ -127,7 +127,28 @@ public final class MemoryChatState extends MemorySmallRows {
         .filter(row -> row.room().equals(room) && row.seq() > seq)
         .filter(row -> !existing(messageById, row.message()).deleted())
         .filter(row -> !isHidden(account, room, row.seq()))
+        .map(Mention::message)
+        .distinct()
         .count();
+  }
+
+  /// The members that a message notified by name, ascending; none once it is deleted.
+  public List<Long> notified(Message message) {
+    return mentions.stream()
+        .filter(row ->
+            row.message() == message.id() && row.account() != ALL_MEMBERS && !message.deleted())
+        .map(Mention::account)
+        .toList();
+  }
+
+  @Override
+  public long threadRoot(ConversationId conversation, long seq) {
+    return messages.reversed().stream()
+        .filter(message -> message.seq() == seq && message.conversation().equals(conversation))
+        .findFirst()
+        .flatMap(Message::replyToSeq)
+        .map(parent -> threadRoot(conversation, parent))
+        .orElse(seq);
   }
 
   /// The changes of messages in log order.
@@ -149,7 +170,7 @@ public final class MemoryChatState extends MemorySmallRows {
     return clusterId;
   }
 
-  /// The accounts in a room, ascending.
+  @Override
   public List<Long> accountsIn(long room) {
     return List.copyOf(rowsOf(members, room).keySet());
   }

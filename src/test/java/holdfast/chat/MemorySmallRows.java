@@ -4,6 +4,7 @@ import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Timelines;
@@ -30,6 +31,8 @@ public abstract class MemorySmallRows implements ChatState {
 
   private record Saved(long account, long message) {}
 
+  private record Flag(long account, MessageFlag flag, long message) {}
+
   private record SessionKey(long account, long id) {}
 
   final Journal journal;
@@ -38,6 +41,7 @@ public abstract class MemorySmallRows implements ChatState {
   private final Map<Block, Boolean> blocks = new HashMap<>();
   private final Map<PreferenceName, String> preferences = new HashMap<>();
   private final Map<Saved, Boolean> saved = new HashMap<>();
+  private final Map<Flag, Boolean> flags = new HashMap<>();
   private final Map<SessionKey, LoginSession> sessions = new HashMap<>();
   private final Map<Digest, InviteCode> codes = new HashMap<>();
 
@@ -57,6 +61,7 @@ public abstract class MemorySmallRows implements ChatState {
     copy.blocks.putAll(blocks);
     copy.preferences.putAll(preferences);
     copy.saved.putAll(saved);
+    copy.flags.putAll(flags);
     copy.sessions.putAll(sessions);
     copy.codes.putAll(codes);
     copy.profiles.putAll(profiles);
@@ -72,6 +77,7 @@ public abstract class MemorySmallRows implements ChatState {
         bans,
         blocks,
         preferences,
+        flags,
         sessions,
         codes,
         profiles,
@@ -126,6 +132,7 @@ public abstract class MemorySmallRows implements ChatState {
     removeAll(blocks, block -> block.account() == account);
     removeAll(profiles, owner -> owner == account);
     removeAll(preferences, preference -> preference.account() == account);
+    removeAll(flags, row -> row.account() == account);
     removeAll(saved, row -> row.account() == account);
     removeAll(invitations, invitation -> invitation.account() == account);
     removeAll(bans, ban -> ban.account() == account);
@@ -196,6 +203,29 @@ public abstract class MemorySmallRows implements ChatState {
     } else {
       remove(saved, new Saved(account, message));
     }
+  }
+
+  /// The messages on which `account` has the flag, ascending.
+  public List<Long> flagged(long account, MessageFlag flag) {
+    return flags.keySet().stream()
+        .filter(row -> row.account() == account && row.flag() == flag)
+        .map(Flag::message)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public void addFlag(long account, MessageFlag flag, long message) {
+    List<Long> before = flagged(account, flag);
+    if (before.size() == flag.messagesMax() && !before.contains(message)) {
+      removeFlag(account, flag, before.getFirst());
+    }
+    put(flags, new Flag(account, flag, message), true);
+  }
+
+  @Override
+  public void removeFlag(long account, MessageFlag flag, long message) {
+    removeAll(flags, new Flag(account, flag, message)::equals);
   }
 
   @Override

@@ -338,6 +338,24 @@ public final class ErrorTable {
       SAVE | alice | {'conversation':'#open','seq':3} | NO_SUCH_MESSAGE
       SAVE | carol | {'conversation':'#open','seq':1} | NOT_A_MEMBER
 
+      MARK_SEEN | alice | {'conversation':'#open','seqs':[0]} | BAD_REQUEST
+      MARK_SEEN | alice | {'conversation':'@no-such','seqs':[1]} | NO_SUCH_USER
+      MARK_SEEN | carol | {'conversation':'#secret','seqs':[9]} | NO_SUCH_ROOM
+      MARK_SEEN | alice | {'conversation':'#open','seqs':[9]} | NO_SUCH_MESSAGE
+      MARK_SEEN | carol | {'conversation':'#open','seqs':[1]} | NOT_A_MEMBER
+      MARK_SEEN | alice | {'conversation':'#open','seqs':[1]} | BAD_REQUEST | 'request_id':'used'
+      MUTE_THREAD | alice | {'conversation':'#open','seq':0} | BAD_REQUEST
+      MUTE_THREAD | alice | {'conversation':'@no-such','seq':1} | NO_SUCH_USER
+      MUTE_THREAD | carol | {'conversation':'#secret','seq':9} | NO_SUCH_ROOM
+      MUTE_THREAD | alice | {'conversation':'#open','seq':9} | NO_SUCH_MESSAGE
+      MUTE_THREAD | carol | {'conversation':'#open','seq':1} | NOT_A_MEMBER
+      MUTE_THREAD | alice | {'conversation':'#open','seq':1} | BAD_REQUEST | 'request_id':'used'
+      REPLIES | alice | {'conversation':'#open','seq':0} | BAD_REQUEST
+      REPLIES | alice | {'conversation':'@no-such','seq':1} | NO_SUCH_USER
+      REPLIES | carol | {'conversation':'#secret','seq':9} | NO_SUCH_ROOM
+      REPLIES | alice | {'conversation':'#open','seq':9} | NO_SUCH_MESSAGE
+      REPLIES | carol | {'conversation':'#open','seq':1} | NOT_A_MEMBER
+      MENTIONS | alice | {'before':'yesterday'} | BAD_REQUEST
       SAVED | alice | {'before':'yesterday'} | BAD_REQUEST
 
       PINS | alice | {'room':'open'} | BAD_REQUEST

@@ -286,4 +286,21 @@ class IrcExtensionsTest {
       client.until(" 731 " + alice + " :" + carol);
     }
   }
+
+  @Test
+  void aReplyNamesItsReceiverSoThatTheirClientAlerts() throws Exception {
+    String asker = servers.person("asker").name();
+    TestServers.Person helper = servers.person("helper");
+    String room = "#" + TestServers.freshName("help");
+    try (IrcSocket client = IrcSocket.signIn(irc, asker, ALL);
+        RawClient json = servers.as(helper, 1)) {
+      client.send("JOIN " + room, "PRIVMSG " + room + " :who has the key?");
+      client.until("who has the key?");
+      json.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
+      json.ok("SEND", "{'to':'%s','text':'I have it','reply_to':1}".formatted(room));
+      assertTrue(client.until("I have it").getLast().endsWith(":I have it (@" + asker + ")"));
+      json.ok("SEND", "{'to':'%s','text':'@%s come','reply_to':1}".formatted(room, asker));
+      assertTrue(client.until(" come").getLast().endsWith(" come"));
+    }
+  }
 }

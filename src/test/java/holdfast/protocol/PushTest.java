@@ -244,6 +244,51 @@ final class PushTest {
     }
   }
 
+  /// Bob is connected only to the primary, so his notification still waits when that dies.
+  @Test
+  void replyRingsAClosedPageOnceAcrossAFailoverAndNeverAFormerMember(@TempDir Path folder)
+      throws Exception {
+    try (TestServers three = TestServers.startWithPush(folder, 3, SETTINGS)) {
+      servers = three;
+      Person ann = servers.person("ann");
+      Person bob = servers.person("bob");
+      Person cat = servers.person("cat");
+      Device bobs = subscribe(bob);
+      Device cats = subscribe(cat);
+      String talk = room(ann, bob, cat);
+      String reply = "{'to':'" + talk + "','text':'%s','reply_to':1}";
+      send(bob, talk, "who has the key?");
+      ask(cat, "SEND", reply.formatted("not me"));
+      assertGets(bobs, "not me");
+      ask(cat, "LEAVE_ROOM", "{'room':'%s'}".formatted(talk));
+      ask(bob, "MARK_READ", "{'conversation':'%s','seq':2}".formatted(talk));
+      int primary = servers.primary();
+      try (RawClient _ = servers.as(bob, primary)) {
+        ask(ann, "SEND", reply.formatted("I have it"));
+        servers.server(primary).close();
+      }
+      assertEquals("I have it", bobs.nextRequest().path("text").asString());
+      send(ann, bob, "later");
+      assertEquals("later", bobs.nextRequest().path("text").asString());
+      send(ann, cat, "her first");
+      assertEquals("her first", cats.nextRequest().path("text").asString());
+    }
+  }
+
+  @Test
+  void mutedThreadIsSilentEvenInAFollowedRoom() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    Device phone = subscribe(bob);
+    String talk = room(ann, bob);
+    send(bob, talk, "question");
+    ask(bob, "SET_PREFERENCE", "{'name':'notify.%s','value':'all'}".formatted(talk));
+    ask(bob, "MUTE_THREAD", "{'conversation':'%s','seq':1}".formatted(talk));
+    ask(ann, "SEND", "{'to':'%s','text':'muted','reply_to':1}".formatted(talk));
+    send(ann, bob, "direct");
+    assertGets(phone, "direct");
+  }
+
   /// Waits until the backups have a report that the primary made after its last write.
   private void awaitHeartbeat(int primary, List<Integer> backups) throws Exception {
     long index;

@@ -136,6 +136,8 @@ record RequestFixture(
             Ask.of(owner, "PIN", "{'room':'%s','seq':2}".formatted(talk)),
             Ask.of(owner, "UNPIN", "{'room':'%s','seq':4}".formatted(talk)),
             Ask.of(member, "SAVE", said(4, "")),
+            Ask.of(member, "MUTE_THREAD", said(4, "")),
+            Ask.of(member, "MARK_SEEN", "{'conversation':'%s','seqs':[4]}".formatted(talk)),
             Ask.of(member, "MARK_READ", said(4, "")),
             Ask.of(member, "BLOCK", "{'username':'%s'}".formatted(owner.name())),
             Ask.of(owner, "UNBLOCK", "{'username':'%s'}".formatted(member.name())),

@@ -5,6 +5,7 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
@@ -362,13 +363,7 @@ final class Client {
       return request(self, "leave", key -> time -> new Command.LeaveRoom(time, key, room.get()));
     }
     if (choice <= 6 && message.isPresent()) {
-      return request(
-          self,
-          "mark",
-          key ->
-              time ->
-                  new Command.MarkRead(
-                      time, key, message.get().conversation(), message.get().id()));
+      return mark(self, message.get());
     }
     if (choice == 20 && message.isPresent()) {
       String text = "edited " + number + "-" + (made + 1);
@@ -474,8 +469,37 @@ final class Client {
 
   private Request send(long self, ConversationId conversation, Optional<Long> replyTo) {
     String text = "said " + number + "-" + (made + 1);
+    Optional<Audience> audience =
+        hasVersion2() && conversation.isRoom() && made % 2 == 0
+            ? Optional.of(new Audience(world.directory().accounts(), made % 8 == 0))
+            : Optional.empty();
     return request(
-        self, "send", key -> time -> new Command.Send(time, key, conversation, text, replyTo));
+        self,
+        "send",
+        key ->
+            time ->
+                new Command.Send(
+                    time, key, conversation, text, replyTo, false, List.of(), audience));
+  }
+
+  /// Marks a message as read or seen, or mutes its thread.
+  private Request mark(long self, Directory.Known message) {
+    ConversationId in = message.conversation();
+    long id = message.id();
+    return switch (hasVersion2() ? made % 3 : 0) {
+      case 1 ->
+          request(self, "seen", key -> time -> new Command.MarkSeen(time, key, in, List.of(id)));
+      case 2 ->
+          request(self, "mute", key -> time -> new Command.MuteThread(time, key, in, id, false));
+      default -> request(self, "mark", key -> time -> new Command.MarkRead(time, key, in, id));
+    };
+  }
+
+  /// Whether its server's log allows the commands of release 1.1.
+  private boolean hasVersion2() {
+    return connection
+        .filter(over -> over.process.disk().chat().commandVersion() >= Command.VERSION_1_1)
+        .isPresent();
   }
 
   private Request request(

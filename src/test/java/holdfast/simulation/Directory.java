@@ -43,4 +43,8 @@ final class Directory {
   private static <T> Optional<T> any(List<T> list, RandomGenerator random) {
     return list.isEmpty() ? Optional.empty() : Optional.of(list.get(random.nextInt(list.size())));
   }
+
+  List<Long> accounts() {
+    return List.copyOf(accounts);
+  }
 }

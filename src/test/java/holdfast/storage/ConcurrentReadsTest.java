@@ -8,7 +8,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ConversationReads.Unread;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,10 +116,10 @@ final class ConcurrentReadsTest {
     long lastSeq = reads.lastSeq(conversation);
     assertTrue(lastSeq >= atLeast, () -> lastSeq + " of " + atLeast);
     OptionalLong none = OptionalLong.empty();
-    List<MessageWithReactions> newest = reads.history(1, conversation, none, none, 30).items();
+    List<ShownMessage> newest = reads.history(1, conversation, none, none, 30).items();
     checkRun(newest, Math.max(lastSeq, 0), Long.MAX_VALUE);
     if (lastSeq > 40) {
-      List<MessageWithReactions> middle =
+      List<ShownMessage> middle =
           reads.history(1, conversation, none, OptionalLong.of(lastSeq / 2), 20).items();
       assertEquals(20, middle.size());
       checkRun(middle, lastSeq / 2 + 20, lastSeq / 2 + 20);
@@ -128,11 +128,11 @@ final class ConcurrentReadsTest {
   }
 
   /// The messages are consecutive and end between these seqs.
-  private static void checkRun(List<MessageWithReactions> messages, long lastMin, long lastMax) {
+  private static void checkRun(List<ShownMessage> messages, long lastMin, long lastMax) {
     for (int i = 1; i < messages.size(); i++) {
       assertEquals(messages.get(i - 1).message().seq() + 1, messages.get(i).message().seq());
     }
-    for (MessageWithReactions shown : messages) {
+    for (ShownMessage shown : messages) {
       assertEquals(seqOf(shown.message().id()), shown.message().seq());
     }
     long last = messages.isEmpty() ? 0 : messages.getLast().message().seq();

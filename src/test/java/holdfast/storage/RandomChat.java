@@ -1,6 +1,7 @@
 package holdfast.storage;
 
 import holdfast.chat.Command;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
@@ -61,11 +62,8 @@ public final class RandomChat {
         yield new Command.MarkRead(time, request, conversation, messageIn(conversation));
       }
       case 10 -> members();
-      case 11 -> {
-        ConversationId conversation = conversation(actor);
-        Optional<Long> replyTo = Optional.of(messageIn(conversation));
-        yield new Command.Send(time, request, conversation, "re", replyTo, random.nextBoolean());
-      }
+      case 11, 36, 37, 38 -> reply(request, conversation(actor));
+      case 39 -> flag(request, conversation(actor));
       case 12, 13 -> new Command.Invite(time, request, roomOf(actor), pick(model.accountIds()));
       case 14 -> kick(request, roomOf(actor));
       case 15 ->
@@ -102,6 +100,29 @@ public final class RandomChat {
       case 30, 31, 32 -> random.nextInt(3) == 0 ? byOperator() : inviteCode(request, roomOf(actor));
       default -> new Command.Send(time, request, conversation(actor), text(), Optional.empty());
     };
+  }
+
+  /// A reply as either version logs it.
+  private Command reply(RequestKey request, ConversationId conversation) {
+    Audience audience =
+        new Audience(
+            List.of(pick(model.accountIds()), pick(model.accountIds())), random.nextInt(6) == 0);
+    return new Command.Send(
+        time,
+        request,
+        conversation,
+        "re",
+        Optional.of(messageIn(conversation)),
+        random.nextInt(4) == 0,
+        List.of(),
+        Optional.of(audience).filter(_ -> random.nextInt(4) > 0));
+  }
+
+  private Command flag(RequestKey request, ConversationId conversation) {
+    long message = messageIn(conversation);
+    return random.nextBoolean()
+        ? new Command.MarkSeen(time, request, conversation, List.of(message))
+        : new Command.MuteThread(time, request, conversation, message, random.nextInt(3) == 0);
   }
 
   /// Now and then all members have a made-up next version.

@@ -14,10 +14,11 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MentionReads.MentionPage;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
@@ -178,6 +179,19 @@ final class ReadsModelTest {
     }
     checkNames(reads);
     checkSearch(reads);
+    model.readers().forEach(account -> checkMentions(account, random.nextBoolean()));
+  }
+
+  private void checkMentions(long account, boolean unseenOnly) {
+    List<ShownMessage> found = new ArrayList<>();
+    OptionalLong before = OptionalLong.of(Long.MAX_VALUE);
+    while (before.isPresent()) {
+      MentionPage page = bench.reads().mentions(account, unseenOnly, before.getAsLong(), limit());
+      assertEquals(model.mentions(account, true).size(), page.unseen().size(), where);
+      found.addAll(page.messages());
+      before = page.next();
+    }
+    assertEquals(model.mentions(account, unseenOnly), found, where);
   }
 
   /// The full-text index may have any part of the messages at this point.
@@ -202,9 +216,9 @@ final class ReadsModelTest {
     }
   }
 
-  private List<MessageWithReactions> searchPages(
+  private List<ShownMessage> searchPages(
       Reads reads, long account, SearchQuery query, Optional<ConversationId> place, int limit) {
-    List<MessageWithReactions> found = new ArrayList<>();
+    List<ShownMessage> found = new ArrayList<>();
     OptionalLong before = OptionalLong.of(Long.MAX_VALUE);
     while (before.isPresent()) {
       SearchPage page = reads.search(account, query, place, before.getAsLong(), limit);
@@ -271,6 +285,12 @@ final class ReadsModelTest {
             : Optional.empty();
     assertEquals(at, reads.messageAt(conversation, seq), where);
     OptionalLong none = OptionalLong.empty();
+    assertEquals(
+        at.map(_ -> model.thread(account, conversation, seq)),
+        reads
+            .thread(account, conversation, seq, none, none, 200)
+            .map(page -> page.replies().items()),
+        where);
     for (int limit : List.of(limit(), 200)) {
       String what = "%s: %s from %d, %d".formatted(where, conversation, seq, limit);
       assertEquals(

@@ -71,6 +71,8 @@ final class ProtocolPageTest {
           Map.entry("USERS", Set.of(OkPayload.Users.class)),
           Map.entry("CONVERSATIONS", Set.of(OkPayload.Conversations.class)),
           Map.entry("HISTORY", Set.of(OkPayload.History.class)),
+          Map.entry("REPLIES", Set.of(OkPayload.Replies.class)),
+          Map.entry("MENTIONS", Set.of(OkPayload.Mentions.class)),
           Map.entry("ROOMS", Set.of(OkPayload.Rooms.class)),
           Map.entry("MEMBERS", Set.of(OkPayload.Members.class)),
           Map.entry("SYNC", Set.of(OkPayload.Synced.class)),

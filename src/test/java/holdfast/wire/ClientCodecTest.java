@@ -265,7 +265,7 @@ class ClientCodecTest {
   }
 
   @ParameterizedTest
-  @MethodSource({"payloads", "operatorsPayloads", "guestsPayloads"})
+  @MethodSource({"payloads", "operatorsPayloads", "guestsPayloads", "threadsPayloads"})
   void everyPayloadComesBackAsItWasSent(OkPayload payload) throws FrameException {
     ServerFrame frame = ClientCodec.parseServer(body(ClientCodec.ok(Optional.of("17"), payload)));
     ServerFrame.Ok ok = (ServerFrame.Ok) frame;
@@ -276,13 +276,59 @@ class ClientCodecTest {
   @Test
   void everyKindOfPayloadIsTested() {
     TreeSet<String> tested = new TreeSet<>();
-    Stream.concat(payloads(), operatorsPayloads())
+    Stream.of(payloads(), operatorsPayloads(), threadsPayloads())
+        .flatMap(some -> some)
         .forEach(payload -> tested.add(payload.getClass().getName()));
     TreeSet<String> known = new TreeSet<>();
     for (Class<?> kind : OkPayload.class.getPermittedSubclasses()) {
       known.add(kind.getName());
     }
     assertEquals(known, tested);
+  }
+
+  static Stream<OkPayload> threadsPayloads() {
+    OkPayload.HistoryMessage root =
+        new OkPayload.HistoryMessage(
+            3,
+            "bob",
+            "@all",
+            5,
+            none(0),
+            false,
+            none(0),
+            Map.of(),
+            none(),
+            false,
+            false,
+            false,
+            List.of(),
+            true,
+            none(0),
+            List.of(),
+            Optional.of(new OkPayload.ThreadInfo(1, List.of("anna"), 4)));
+    OkPayload.HistoryMessage reply =
+        new OkPayload.HistoryMessage(
+            4,
+            "anna",
+            "yes",
+            5,
+            none(0),
+            false,
+            Optional.of(3L),
+            Map.of(),
+            none(),
+            false,
+            false,
+            false,
+            List.of(),
+            false,
+            Optional.of(3L),
+            List.of("bob"),
+            Optional.empty());
+    return Stream.of(
+        new OkPayload.Replies(Optional.of(root), List.of(reply), false, true),
+        new OkPayload.Mentions(
+            List.of(new OkPayload.Mention("#r", reply, true)), Optional.of("s1.7"), true, 1));
   }
 
   /// What is said of guests, in the answers that have more of other users.
@@ -334,10 +380,12 @@ class ClientCodecTest {
             List.of(
                 new OkPayload.FileInfo(
                     "a".repeat(32), "ä.png", "image/png", 9, Optional.of("b".repeat(32)), 4, 3)),
+            none(0),
+            List.of(),
             "c2.3fa9c012.h.0"),
         new ServerEvent.Message(
             "#r", 4, "anna", "hi", 5, none(0), none(), none(0), false, true, false, false,
-            List.of(), CURSOR),
+            List.of(), none(0), List.of(), CURSOR),
         new ServerEvent.Room(
             "#r",
             "left",
@@ -372,6 +420,8 @@ class ClientCodecTest {
             false,
             true,
             true,
+            List.of(),
+            none(0),
             List.of(),
             CURSOR),
         new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, CURSOR),

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
 import holdfast.chat.model.Attachment;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
@@ -75,7 +76,20 @@ public class CommandCodecTest {
     all.add(new Command.CreateWebhook(TIME, BY_ALICE, LARGE_ID, DIGEST, "alerts"));
     all.add(new Command.EndWebhook(TIME, BY_ALICE, LARGE_ID, "00ff00ff00ff00ff"));
     all.add(new Command.PostWebhook(TIME, BY_ALICE, DIGEST, "disk full"));
+    all.addAll(writesOfVersion2());
     return all;
+  }
+
+  private static List<Command.Write> writesOfVersion2() {
+    ConversationId room = ConversationId.room(9);
+    Optional<Audience> nobody = Optional.of(new Audience(List.of(), false));
+    Optional<Audience> some = Optional.of(new Audience(List.of(3L, LARGE_ID), true));
+    return List.of(
+        new Command.Send(TIME, PLAIN, room, "`@bob`", Optional.empty(), false, List.of(), nobody),
+        new Command.Send(TIME, PLAIN, room, "@all", Optional.of(7L), false, List.of(), some),
+        new Command.PostWebhook(TIME, PLAIN, DIGEST, "down", some),
+        new Command.MarkSeen(TIME, PLAIN, room, List.of(7L, LARGE_ID)),
+        new Command.MuteThread(TIME, PLAIN, room, LARGE_ID, true));
   }
 
   private static List<Command.Write> writesWithOptions() {
@@ -291,7 +305,7 @@ public class CommandCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{\"v\":2,\"time\":5,\"type\":\"NOOP\"}",
+        "{\"v\":9,\"time\":5,\"type\":\"NOOP\"}",
         "{\"v\":1,\"time\":5,\"type\":\"TELEPORT\"}",
         "{\"v\":1,\"time\":5,\"type\":\"JOIN_ROOM\",\"account\":1,\"request_id\":\"r\","
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\"}",
@@ -337,6 +351,7 @@ public class CommandCodecTest {
   @Test
   void aCommandHasTheVersionThatIntroducedIt() {
     assertEquals(1, CommandCodec.versionOf(CommandCodec.body(plainSend())));
+    writesOfVersion2().forEach(write -> assertEquals(2, CommandCodec.versionNeeded(write)));
     assertEquals(
         2, CommandCodec.versionNeeded(new Teleport(Optional.empty(), Teleport.Speed.LIGHT)));
     assertEquals(

@@ -34,7 +34,8 @@ class GoldenLinesTest {
     Stream.of(
             ClientCodecTest.payloads(),
             ClientCodecTest.operatorsPayloads(),
-            ClientCodecTest.guestsPayloads())
+            ClientCodecTest.guestsPayloads(),
+            ClientCodecTest.threadsPayloads())
         .flatMap(payloads -> payloads)
         .forEach(payload -> lines.add(ClientCodec.ok(Optional.of("17"), payload)));
     lines.add(

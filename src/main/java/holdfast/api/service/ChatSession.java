@@ -29,10 +29,10 @@ public interface ChatSession {
 
   /// Receives the text of a webhook's post.
   interface PostText {
-    /// Waits for the text.
+    /// Waits for the text, and returns it as a request.
     ///
     /// @throws RequestRefused BAD_REQUEST if it does not arrive, or is not valid for a message
-    String read() throws RequestRefused, InterruptedException;
+    ClientRequest.PostWebhook read() throws RequestRefused, InterruptedException;
   }
 
   /// Whether the client may send more now. If not, `ClientProtocol.resume` follows.

@@ -32,7 +32,19 @@ public record Message(
     /// No program may answer it, so that two of them never answer each other.
     NOTICE,
     /// It mentions all members of the room: `@all`.
-    TO_ALL
+    TO_ALL,
+    /// A webhook's notice that mentions all members of the room.
+    NOTICE_TO_ALL;
+
+    /// Whether programs must not answer the message.
+    public boolean isNotice() {
+      return this == NOTICE || this == NOTICE_TO_ALL;
+    }
+
+    /// Whether the message mentions all members of its room.
+    public boolean isToAll() {
+      return this == TO_ALL || this == NOTICE_TO_ALL;
+    }
   }
 
   /// A plain message that was not edited.

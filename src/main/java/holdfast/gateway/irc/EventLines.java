@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Shows events and messages as lines, for all clients that see the same bytes.
 ///
@@ -47,12 +48,12 @@ record EventLines(
   }
 
   /// The most widely shared format that shows `message` correctly. Links are signed for an account,
-  /// and direct messages and mentions of all name the receiver.
+  /// and direct messages and messages that notify the receiver name it.
   EventLines sharedFor(ServerEvent.Message message) {
     if (!message.files().isEmpty()) {
       return this;
     }
-    return message.conversation().startsWith("#") && !message.all()
+    return message.conversation().startsWith("#") && !message.all() && !message.isFor(nick)
         ? forAnybody()
         : new EventLines(shared, nick, capabilities, Optional.empty());
   }
@@ -92,7 +93,7 @@ record EventLines(
                   m.replyTo(),
                   m.guest(),
                   m.notice(),
-                  m.all()));
+                  m.isFor(nick)));
       case ServerEvent.Room room -> room(room);
       case ServerEvent.Announcement a ->
           plain("@" + server, server, "NOTICE", a.text()).stream()
@@ -186,6 +187,7 @@ record EventLines(
   /// A message as it is in an event or in history.
   ///
   /// @param conversation `#room` or `@account`, as the receiver names it
+  /// @param notifies the receiver is to be alerted
   private record Message(
       String conversation,
       long seq,
@@ -195,7 +197,7 @@ record EventLines(
       Optional<Long> replyTo,
       boolean guest,
       boolean notice,
-      boolean all) {}
+      boolean notifies) {}
 
   /// The lines of a message from history.
   List<ServerLine> message(String conversation, OkPayload.HistoryMessage m) {
@@ -237,7 +239,7 @@ record EventLines(
         message.replyTo().flatMap(seq -> shared.recent().find(conversation, nick, seq));
     answered.ifPresent(other -> tags.put("+draft/reply", other.id().toString()));
     String text = answered.map(other -> addressed(message, other.sender())).orElse(message.text());
-    if (message.all() && !message.sender().equals(nick)) {
+    if (message.notifies() && !hasNick(text)) {
       text += " (@" + nick + ")"; // IRC clients alert to their user's name only.
     }
     List<ServerLine> plain =
@@ -270,6 +272,13 @@ record EventLines(
             || text.startsWith("/")
             || text.regionMatches(true, text.startsWith("@") ? 1 : 0, other, 0, other.length());
     return isClear ? text : other + ": " + text;
+  }
+
+  /// Whether `text` has the receiver's name as a word, which is what IRC clients look for.
+  private boolean hasNick(String text) {
+    return Pattern.compile("(?i)(?<![\\w-])" + Pattern.quote(nick) + "(?![\\w-])")
+        .matcher(text)
+        .find();
   }
 
   private boolean isMultiline() {

@@ -256,10 +256,10 @@ public final class WebConnection implements LineHandler {
     return true;
   }
 
-  private static String textOf(RequestHeader header, String secret, byte[] body)
+  private static ClientRequest.PostWebhook textOf(RequestHeader header, String secret, byte[] body)
       throws RequestRefused {
     try {
-      return new ClientRequest.PostWebhook(header, secret, WebhookText.of(body)).text();
+      return new ClientRequest.PostWebhook(header, secret, WebhookText.of(body));
     } catch (WebhookText.UnreadableException e) {
       throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
     } catch (InvalidRequestException e) {

@@ -167,6 +167,13 @@ public final class ClusterViews {
     return commandVersions;
   }
 
+  /// Whether the log says that every member can read commands of `version`. Once true, it stays
+  /// true. A feature that has a form for older members asks this first; any other command is
+  /// refused by `CommandVersions`.
+  public boolean mayLog(int version) {
+    return commandVersions.min() >= version;
+  }
+
   /// Who may sign up.
   public Registration registration() {
     return registration;

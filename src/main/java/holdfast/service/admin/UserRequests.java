@@ -28,7 +28,7 @@ import holdfast.session.NameCache;
 import holdfast.session.PendingWrite;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.Page;
 import holdfast.wire.CommandCodec;
@@ -209,7 +209,7 @@ final class UserRequests {
     long last = page.lastId();
     long before = position(request);
     long bytes = 0;
-    for (MessageWithReactions message : page.messages()) {
+    for (ShownMessage message : page.messages()) {
       OkPayload.FoundMessage next = messages.foundMessage(message, login);
       bytes += budget.bytesOf(next.message());
       if (!shown.isEmpty() && bytes > budget.pageBytes()) {

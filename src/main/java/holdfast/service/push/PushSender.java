@@ -219,6 +219,7 @@ public final class PushSender implements Workers.Work {
     return reads
         .messageAt(conversation, receiver.seq())
         .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))
+        .filter(message -> !conversation.isRoom() || !reads.isSilenced(account, message))
         .map(message -> payload(account, name, message, hasText));
   }
 

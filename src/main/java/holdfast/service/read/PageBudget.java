@@ -19,6 +19,9 @@ public record PageBudget(long pageBytes) {
   /// A name with quotes and comma, and the JSON around its emoji.
   private static final int REACTION_BYTES = 40;
 
+  /// The longest name, a former guest's, with quotes and comma.
+  private static final int NAME_BYTES = 50;
+
   /// The longest JSON escape sequence.
   private static final int ESCAPE_BYTES = 6;
 
@@ -28,6 +31,9 @@ public record PageBudget(long pageBytes) {
 
   public long bytesOf(OkPayload.HistoryMessage message) {
     long bytes = ITEM_BYTES + textBytes(message.text());
+    int names =
+        message.notifies().size() + message.thread().map(one -> one.repliers().size()).orElse(0);
+    bytes += (long) NAME_BYTES * names;
     for (OkPayload.FileInfo file : message.files()) {
       bytes += ITEM_BYTES + textBytes(file.name());
     }

@@ -27,15 +27,17 @@ import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MentionReads.MentionPage;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.storage.chat.ThreadReads.ThreadPage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +89,8 @@ public final class Queries {
     return switch (read) {
       case ClientRequest.Conversations conversations -> conversations(conversations, login);
       case ClientRequest.History history -> history(history, login);
+      case ClientRequest.Replies replies -> replies(replies, login);
+      case ClientRequest.Mentions mentions -> mentions(mentions, login);
       case ClientRequest.Search search -> search(search, login);
       case ClientRequest.Pins pins -> pins(pins, login);
       case ClientRequest.Saved saved -> saved(saved, login);
@@ -159,7 +163,7 @@ public final class Queries {
 
   private OkPayload history(ClientRequest.History request, Login login) throws RequestRefused {
     ConversationId conversation = names.conversation(request.conversation(), login);
-    Page<MessageWithReactions> page =
+    Page<ShownMessage> page =
         reads.history(
             login.account(),
             conversation,
@@ -167,14 +171,64 @@ public final class Queries {
             toOptionalLong(request.after()),
             request.limit());
     names.requireParty(conversation, request.conversation(), login);
-    boolean forward = request.after().isPresent();
-    List<OkPayload.HistoryMessage> messages = new ArrayList<>();
+    return fitted(page, request.after().isPresent(), 0, login);
+  }
+
+  private OkPayload replies(ClientRequest.Replies request, Login login) throws RequestRefused {
+    ConversationId conversation = names.conversation(request.conversation(), login);
+    Optional<ThreadPage> found =
+        reads.thread(
+            login.account(),
+            conversation,
+            request.seq(),
+            toOptionalLong(request.before()),
+            toOptionalLong(request.after()),
+            request.limit());
+    names.requireParty(conversation, request.conversation(), login);
+    ThreadPage thread = found.orElseThrow(() -> NameResolver.noSuchMessage(request.seq()));
+    Optional<OkPayload.HistoryMessage> root = thread.root().map(one -> historyMessage(one, login));
+    OkPayload.History page =
+        fitted(
+            thread.replies(),
+            request.after().isPresent(),
+            root.map(budget::bytesOf).orElse(0L),
+            login);
+    return new OkPayload.Replies(root, page.messages(), page.more(), thread.muted());
+  }
+
+  private OkPayload mentions(ClientRequest.Mentions request, Login login) {
+    long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
+    MentionPage page = reads.mentions(login.account(), request.unread(), before, request.limit());
+    List<OkPayload.Mention> found = new ArrayList<>();
+    OptionalLong next = page.next();
     long bytes = 0;
+    for (ShownMessage message : page.messages()) {
+      OkPayload.FoundMessage shown = foundMessage(message, login);
+      bytes += budget.bytesOf(shown.message());
+      if (!found.isEmpty() && bytes > budget.pageBytes()) {
+        next = OptionalLong.of(page.messages().get(found.size() - 1).message().id());
+        break;
+      }
+      boolean unread = page.unseen().contains(message.message().id());
+      found.add(new OkPayload.Mention(shown.conversation(), shown.message(), unread));
+    }
+    return new OkPayload.Mentions(
+        found,
+        next.stream().mapToObj(SearchToken::text).findFirst(),
+        next.isPresent(),
+        page.unseen().size());
+  }
+
+  /// Cuts a page of ascending messages so that it fits into a frame that has `usedBytes` already.
+  private OkPayload.History fitted(
+      Page<ShownMessage> page, boolean forward, long usedBytes, Login login) {
+    List<OkPayload.HistoryMessage> messages = new ArrayList<>();
+    long bytes = usedBytes;
     boolean cut = false;
     // An oversized page loses the messages farthest from the starting point: the last ones going
     // forward, the first ones going back.
-    List<MessageWithReactions> nearestFirst = forward ? page.items() : page.items().reversed();
-    for (MessageWithReactions message : nearestFirst) {
+    List<ShownMessage> nearestFirst = forward ? page.items() : page.items().reversed();
+    for (ShownMessage message : nearestFirst) {
       OkPayload.HistoryMessage shown = historyMessage(message, login);
       bytes += budget.bytesOf(shown);
       if (!messages.isEmpty() && bytes > budget.pageBytes()) {
@@ -187,11 +241,13 @@ public final class Queries {
   }
 
   private OkPayload search(ClientRequest.Search request, Login login) throws RequestRefused {
-    Optional<ConversationId> conversation = Optional.empty();
-    if (request.conversation().isPresent()) {
-      conversation = Optional.of(names.place(request.conversation().get(), login));
-    }
     SearchQuery query = SearchQuery.parse(request.query()).orElseThrow();
+    if (query.from().isPresent()) {
+      long _ = names.account(query.from().get());
+    }
+    Optional<String> place = query.in().or(request::conversation);
+    Optional<ConversationId> conversation =
+        place.isEmpty() ? Optional.empty() : Optional.of(names.place(place.get(), login));
     OptionalLong next =
         OptionalLong.of(
             request.before().isPresent()
@@ -199,7 +255,7 @@ public final class Queries {
                 : Long.MAX_VALUE);
     // One match more than the page has room for shows that there is more.
     int wanted = request.limit() + 1;
-    List<MessageWithReactions> matches = new ArrayList<>();
+    List<ShownMessage> matches = new ArrayList<>();
     long begun = System.nanoTime();
     long characters = 0;
     do {
@@ -207,7 +263,7 @@ public final class Queries {
           reads.search(
               login.account(), query, conversation, next.getAsLong(), wanted - matches.size());
       matches.addAll(step.messages());
-      for (MessageWithReactions match : step.messages()) {
+      for (ShownMessage match : step.messages()) {
         characters += match.message().text().length();
       }
       next = step.next();
@@ -216,11 +272,11 @@ public final class Queries {
         && next.isPresent()
         && System.nanoTime() - begun < SEARCH_NANOS_MAX);
     if (conversation.isPresent()) {
-      names.requireParty(conversation.get(), request.conversation().get(), login);
+      names.requireParty(conversation.get(), place.get(), login);
     }
     List<OkPayload.FoundMessage> found = new ArrayList<>();
     long bytes = 0;
-    for (MessageWithReactions message : matches) {
+    for (ShownMessage message : matches) {
       OkPayload.FoundMessage shown = foundMessage(message, login);
       bytes += budget.bytesOf(shown.message());
       boolean fits = found.isEmpty() || bytes <= budget.pageBytes();
@@ -306,7 +362,7 @@ public final class Queries {
   }
 
   /// A message with its conversation, both as `login` sees them.
-  public OkPayload.FoundMessage foundMessage(MessageWithReactions message, Login login) {
+  public OkPayload.FoundMessage foundMessage(ShownMessage message, Login login) {
     return new OkPayload.FoundMessage(
         conversationName(message.message().conversation(), login), historyMessage(message, login));
   }
@@ -315,7 +371,7 @@ public final class Queries {
     return value.isPresent() ? OptionalLong.of(value.get()) : OptionalLong.empty();
   }
 
-  private OkPayload.HistoryMessage historyMessage(MessageWithReactions shown, Login login) {
+  private OkPayload.HistoryMessage historyMessage(ShownMessage shown, Login login) {
     Message message = shown.message();
     Map<String, List<String>> reactions = new LinkedHashMap<>();
     for (Reaction reaction : shown.reactions()) {
@@ -337,8 +393,20 @@ public final class Queries {
             : Optional.empty(),
         nameCache.isDeleted(message.sender()),
         nameCache.isGuest(message.sender()),
-        message.kind() == Message.Kind.NOTICE,
-        OkPayload.FileInfo.of(message.files()));
+        message.kind().isNotice(),
+        OkPayload.FileInfo.of(message.files()),
+        message.kind().isToAll(),
+        shown.root(),
+        accountNames(shown.notified()),
+        shown
+            .thread()
+            .map(thread ->
+                new OkPayload.ThreadInfo(
+                    thread.replies(), accountNames(thread.repliers()), thread.lastSeq())));
+  }
+
+  private List<String> accountNames(List<Long> accounts) {
+    return accounts.stream().map(nameCache::accountName).toList();
   }
 
   // ---- rooms

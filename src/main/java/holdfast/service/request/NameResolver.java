@@ -98,12 +98,13 @@ public final class NameResolver {
   }
 
   public Message messageAt(ConversationId conversation, long seq) throws RequestRefused {
-    Optional<Message> message = reads.messageAt(conversation, seq);
-    if (message.isEmpty()) {
-      throw new RequestRefused(
-          ErrorCode.NO_SUCH_MESSAGE, "the conversation has no message with seq " + seq);
-    }
-    return message.get();
+    return reads.messageAt(conversation, seq).orElseThrow(() -> noSuchMessage(seq));
+  }
+
+  /// The refusal of a `seq` that its conversation does not have.
+  public static RequestRefused noSuchMessage(long seq) {
+    return new RequestRefused(
+        ErrorCode.NO_SUCH_MESSAGE, "the conversation has no message with seq " + seq);
   }
 
   /// As `requireParty`. Returns the login's membership of `room`.

@@ -1,5 +1,6 @@
 package holdfast.service.webhook;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -14,6 +15,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Webhook;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
+import holdfast.service.request.Audiences;
 import holdfast.service.write.WriteFuture;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
@@ -65,6 +67,7 @@ public final class WebhookPosts {
   private final Reads reads;
   private final ReadConsistency consistency;
   private final WriteHandler writeHandler;
+  private final Audiences audiences;
   private final RateLimits limits;
   private final DiskBudget diskBudget;
   private final Presence presence;
@@ -87,11 +90,12 @@ public final class WebhookPosts {
     }
   }
 
-  public WebhookPosts(Node node, Clients clients, WriteHandler writeHandler) {
+  public WebhookPosts(Node node, Clients clients, WriteHandler writeHandler, Audiences audiences) {
     this.server = node.self().value();
     this.reads = node.reads();
     this.consistency = node.consistency();
     this.writeHandler = writeHandler;
+    this.audiences = audiences;
     this.limits = clients.limits();
     this.diskBudget = clients.diskBudget();
     this.presence = clients.presence();
@@ -112,17 +116,17 @@ public final class WebhookPosts {
             .orElseThrow(() -> new RequestRefused(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
     limits.onPost(webhook.id());
     diskBudget.checkWrite(webhook.by());
-    String text = body.read();
-    Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(text));
+    ClientRequest.PostWebhook post = body.read();
+    Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
     if (header.requestId().isPresent()) {
       // Webhooks share accounts, so the id must be one of this webhook alone.
       Digest id = Digest.of(content.toBytes(), Digest.bytesOf(header.requestId().get()));
-      return submit(connection, webhook, text, HexFormat.of().formatHex(id.toBytes()), content);
+      return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
     }
     String requestId = begin(connection, content, orphans(webhook, content));
     boolean isAnswered = false;
     try {
-      OkPayload written = submit(connection, webhook, text, requestId, content);
+      OkPayload written = submit(connection, webhook, post, requestId, content);
       isAnswered = !connection.isClosed();
       return written;
     } finally {
@@ -194,11 +198,20 @@ public final class WebhookPosts {
   }
 
   private OkPayload submit(
-      ClientConnection connection, Webhook webhook, String text, String requestId, Digest content)
+      ClientConnection connection,
+      Webhook webhook,
+      ClientRequest.PostWebhook post,
+      String requestId,
+      Digest content)
       throws RequestRefused, InterruptedException {
     RequestKey key = new RequestKey(webhook.account(), Optional.empty(), requestId, content);
     Command.Write command =
-        new Command.PostWebhook(WriteHandler.UNSTAMPED, key, webhook.secret(), text);
+        new Command.PostWebhook(
+            WriteHandler.UNSTAMPED,
+            key,
+            webhook.secret(),
+            post.text(),
+            audiences.ofPost(post.text(), post.all()));
     long deadline = System.nanoTime() + SUBMIT_MAX.toNanos();
     while (true) {
       WriteFuture pending = new WriteFuture();

@@ -7,12 +7,16 @@ import holdfast.api.NameSyntax;
 import holdfast.api.RoomRoles;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
+import holdfast.chat.Mentions;
 import holdfast.chat.model.Attachment;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Webhook;
 import holdfast.service.files.FileService;
+import holdfast.service.request.Audiences;
 import holdfast.service.request.NameResolver;
 import holdfast.session.Login;
 import holdfast.session.NameCache;
@@ -43,12 +47,19 @@ public final class WriteCommands {
   private final NameCache nameCache;
   private final Reads reads;
   private final FileService files;
+  private final Audiences audiences;
 
-  public WriteCommands(NameResolver names, NameCache nameCache, Reads reads, FileService files) {
+  public WriteCommands(
+      NameResolver names,
+      NameCache nameCache,
+      Reads reads,
+      FileService files,
+      Audiences audiences) {
     this.names = names;
     this.nameCache = nameCache;
     this.reads = reads;
     this.files = files;
+    this.audiences = audiences;
   }
 
   /// Whether the command is built without blocking. Only the frequent writes are worth asking.
@@ -58,7 +69,7 @@ public final class WriteCommands {
           send.replyTo().isEmpty()
               && send.files().isEmpty()
               && (send.to().startsWith("#")
-                  ? nameCache.cachedRoomId(send.to()).isPresent()
+                  ? nameCache.cachedRoomId(send.to()).isPresent() && !Mentions.mayBeIn(send.text())
                   : nameCache.cachedAccountId(send.to().substring(1)).isPresent());
       case ClientRequest.JoinRoom join -> nameCache.cachedRoomId(join.room()).isPresent();
       case ClientRequest.LeaveRoom leave -> nameCache.cachedRoomId(leave.room()).isPresent();
@@ -115,34 +126,65 @@ public final class WriteCommands {
         yield new Command.Save(UNSTAMPED, key, conversation, message, save.remove());
       }
       case ClientRequest.MarkRead mark -> markRead(mark, login, key);
+      case ClientRequest.MarkSeen mark -> {
+        ConversationId conversation = names.placeOfMessage(mark.conversation(), login);
+        yield new Command.MarkSeen(UNSTAMPED, key, conversation, ids(conversation, mark.seqs()));
+      }
+      case ClientRequest.MuteThread mute -> {
+        ConversationId conversation = names.placeOfMessage(mute.conversation(), login);
+        Message message = names.messageAt(conversation, mute.seq());
+        long root = reads.threadRoot(message).orElse(message).id();
+        yield new Command.MuteThread(UNSTAMPED, key, conversation, root, mute.remove());
+      }
     };
   }
 
   private Command.Write delete(ClientRequest.Delete delete, Login login, RequestKey key)
       throws RequestRefused {
     ConversationId conversation = names.placeOfMessage(delete.conversation(), login);
+    return new Command.Delete(
+        UNSTAMPED,
+        key,
+        conversation,
+        ids(conversation, delete.seqs()),
+        delete.forMe(),
+        delete.reason());
+  }
+
+  /// The ids of the messages with these seqs, ascending.
+  private List<Long> ids(ConversationId conversation, List<Long> seqs) throws RequestRefused {
     TreeSet<Long> messages = new TreeSet<>();
-    for (long seq : new TreeSet<>(delete.seqs())) {
+    for (long seq : new TreeSet<>(seqs)) {
       messages.add(names.messageAt(conversation, seq).id());
     }
-    return new Command.Delete(
-        UNSTAMPED, key, conversation, List.copyOf(messages), delete.forMe(), delete.reason());
+    return List.copyOf(messages);
   }
 
   private Command.Write send(ClientRequest.Send send, Login login, RequestKey key)
       throws RequestRefused, InterruptedException {
     ConversationId conversation;
-    Optional<Long> replyTo = Optional.empty();
+    Optional<Message> parent = Optional.empty();
     if (send.replyTo().isEmpty()) {
       conversation = names.conversation(send.to(), login);
     } else {
       conversation = names.placeOfMessage(send.to(), login);
-      replyTo = Optional.of(names.messageAt(conversation, send.replyTo().get()).id());
+      parent = Optional.of(names.messageAt(conversation, send.replyTo().get()));
     }
     List<Attachment> attachments =
         send.files().isEmpty() ? List.of() : files.attach(login.account(), send.files());
+    Optional<Audience> audience =
+        conversation.isRoom()
+            ? audiences.ofMessage(send.text(), send.notice() ? Optional.empty() : parent)
+            : Optional.empty();
     return new Command.Send(
-        UNSTAMPED, key, conversation, send.text(), replyTo, send.notice(), attachments);
+        UNSTAMPED,
+        key,
+        conversation,
+        send.text(),
+        parent.map(Message::id),
+        send.notice(),
+        attachments,
+        audience);
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)

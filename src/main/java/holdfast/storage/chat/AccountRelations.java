@@ -4,6 +4,7 @@ import holdfast.chat.ChatState;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Webhook;
@@ -69,6 +70,28 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
           .with(account, message)
           .update();
     }
+  }
+
+  @Override
+  public void addFlag(long account, MessageFlag flag, long message) {
+    main.query("INSERT OR IGNORE INTO message_flag(account, flag, message) VALUES (?, ?, ?)")
+        .with(account, MessageRows.codeOf(flag), message)
+        .update();
+    main.query(
+            """
+            DELETE FROM message_flag WHERE account = ?1 AND flag = ?2 AND message = (
+              SELECT message FROM message_flag WHERE account = ?1 AND flag = ?2 AND message <> ?3
+                ORDER BY message DESC LIMIT 1 OFFSET ?4)
+            """)
+        .with(account, MessageRows.codeOf(flag), message, flag.messagesMax() - 1)
+        .update();
+  }
+
+  @Override
+  public void removeFlag(long account, MessageFlag flag, long message) {
+    main.query("DELETE FROM message_flag WHERE account = ? AND flag = ? AND message = ?")
+        .with(account, MessageRows.codeOf(flag), message)
+        .update();
   }
 
   @Override
@@ -293,6 +316,7 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
     main.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
     main.query("DELETE FROM block WHERE account = ?").with(account).update();
     main.query("DELETE FROM profile WHERE account = ?").with(account).update();
+    main.query("DELETE FROM message_flag WHERE account = ?").with(account).update();
     main.query("DELETE FROM saved WHERE account = ?").with(account).update();
     main.query("DELETE FROM preference WHERE account = ?").with(account).update();
     main.query("DELETE FROM invitation WHERE account = ?").with(account).update();

@@ -22,6 +22,7 @@ public final class ConversationReads {
   private final Sqlite main;
   private final ChatRows rows;
   private final MessageRows messageRows;
+  private final ThreadReads threads;
   private final VerifiedMessages messages;
   private final IndexRows index;
 
@@ -30,6 +31,7 @@ public final class ConversationReads {
     this.index = index;
     rows = new ChatRows(main);
     messageRows = new MessageRows(main);
+    threads = new ThreadReads(main, index);
     messages = new VerifiedMessages(main, index);
   }
 
@@ -96,14 +98,12 @@ public final class ConversationReads {
   }
 
   public Optional<Message> messageAt(ConversationId conversation, long seq) {
-    return seq < 1 || seq > index.lastSeq(conversation)
-        ? Optional.empty()
-        : messages.indexed(conversation, seq, idOf(conversation, seq));
+    return messages.at(conversation, seq);
   }
 
   /// See `Reads.history`. Seqs have no gaps, so the page's seqs are known at once, except for
   /// messages that the account has hidden.
-  public Page<MessageWithReactions> history(
+  public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
       OptionalLong before,
@@ -128,7 +128,7 @@ public final class ConversationReads {
     List<Message> found = page.items();
     // Nobody can continue after an empty page.
     return new Page<>(
-        messageRows.withReactions(forward ? found : found.reversed()),
+        threads.shown(forward ? found : found.reversed()),
         !found.isEmpty() && (seqs.more() || page.more()));
   }
 
@@ -352,10 +352,21 @@ public final class ConversationReads {
   /// The number of unread messages of an account, and of conversations with unread messages.
   public record Unread(long messages, long conversations) {}
 
-  /// A message with its reactions, oldest first.
-  public record MessageWithReactions(Message message, List<Reaction> reactions) {
-    public MessageWithReactions {
+  /// A message with everything that is shown beside it.
+  ///
+  /// @param reactions oldest first
+  /// @param notified the members that it notified by name, ascending
+  /// @param root the seq of its thread's root, if it is a reply
+  /// @param thread present if it is a root with replies
+  public record ShownMessage(
+      Message message,
+      List<Reaction> reactions,
+      List<Long> notified,
+      Optional<Long> root,
+      Optional<ThreadReads.Summary> thread) {
+    public ShownMessage {
       reactions = List.copyOf(reactions);
+      notified = List.copyOf(notified);
     }
   }
 }

@@ -2,10 +2,11 @@ package holdfast.storage.chat;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Finds everything that an account wrote or received, by reading all messages in log order: no
@@ -15,12 +16,12 @@ public final class ExportReads {
   private static final int STEP_ROWS = 8_192;
 
   private final Sqlite main;
-  private final MessageRows messageRows;
+  private final ThreadReads threads;
   private final VerifiedMessages messages;
 
   public ExportReads(Sqlite main, IndexRows index) {
     this.main = main;
-    messageRows = new MessageRows(main);
+    threads = new ThreadReads(main, index);
     messages = new VerifiedMessages(main, index);
   }
 
@@ -48,30 +49,34 @@ public final class ExportReads {
             .list(ChatRows::readMessage);
     long last = found.size() == limit ? found.getLast().id() : end;
     Set<Long> rooms = new ChatRows(main).joined(account).keySet();
-    List<MessageWithReactions> shown =
-        messageRows.withReactions(found.stream().filter(messages::isConfirmed).toList()).stream()
+    List<ShownMessage> shown =
+        threads.shown(found.stream().filter(messages::isConfirmed).toList()).stream()
             .map(message -> isIn(message, rooms) ? message : withOwnReactions(message, account))
             .toList();
     return new ExportPage(shown, last, true);
   }
 
-  private static boolean isIn(MessageWithReactions shown, Set<Long> rooms) {
+  private static boolean isIn(ShownMessage shown, Set<Long> rooms) {
     ConversationId conversation = shown.message().conversation();
     return !conversation.isRoom() || rooms.contains(conversation.roomId());
   }
 
-  /// The account's own message in a room that it has left: it may not see who reacted since.
-  private static MessageWithReactions withOwnReactions(MessageWithReactions shown, long account) {
-    return new MessageWithReactions(
+  /// The account's own message in a room that it has left: it may not see who reacted or replied
+  /// since.
+  private static ShownMessage withOwnReactions(ShownMessage shown, long account) {
+    return new ShownMessage(
         shown.message(),
-        shown.reactions().stream().filter(reaction -> reaction.account() == account).toList());
+        shown.reactions().stream().filter(reaction -> reaction.account() == account).toList(),
+        shown.notified(),
+        shown.root(),
+        Optional.empty());
   }
 
   /// Some messages of an account, in log order.
   ///
   /// @param lastId the position up to which messages were looked at
   /// @param more whether there are messages after it; they need not be the account's
-  public record ExportPage(List<MessageWithReactions> messages, long lastId, boolean more) {
+  public record ExportPage(List<ShownMessage> messages, long lastId, boolean more) {
     public ExportPage {
       messages = List.copyOf(messages);
     }

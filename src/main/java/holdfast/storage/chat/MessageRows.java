@@ -1,11 +1,12 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatState;
+import holdfast.chat.Mentions;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.chat.model.MessageFlag;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
 import java.sql.ResultSet;
@@ -15,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the changes, reactions and mentions of messages through one connection.
+/// Reads the changes, reactions, mentions and flags of messages through one connection.
 final class MessageRows {
   static final String CHANGE_COLUMNS = "id, part, kind, message, low, high, seq, account, emoji";
 
@@ -30,6 +31,8 @@ final class MessageRows {
           MessageChange.Kind.HIDDEN,
           MessageChange.Kind.REACTED,
           MessageChange.Kind.UNREACTED);
+
+  private static final List<MessageFlag> FLAGS = List.of(MessageFlag.values());
 
   private static final String HIDDEN = " FROM message_change WHERE kind = 2 AND account = ?1";
   private static final String HIDDEN_THERE = HIDDEN + " AND low = ?2 AND high = ?3";
@@ -130,8 +133,8 @@ final class MessageRows {
     return main.query(REACTIONS + "= ? ORDER BY id").with(message).list(MessageRows::readReaction);
   }
 
-  /// Adds the reactions to messages.
-  List<MessageWithReactions> withReactions(List<Message> messages) {
+  /// The reactions to messages, by message id.
+  Map<Long, List<Reaction>> reactions(List<Message> messages) {
     Map<Long, List<Reaction>> found = new HashMap<>();
     main.query(REACTIONS + "IN (SELECT value FROM json_each(?)) ORDER BY message, id")
         .set(1, messages.stream().map(Message::id).toList().toString())
@@ -139,10 +142,40 @@ final class MessageRows {
           Reaction reaction = readReaction(row);
           return found.computeIfAbsent(reaction.message(), _ -> new ArrayList<>()).add(reaction);
         });
-    return messages.stream()
-        .map(message ->
-            new MessageWithReactions(message, found.getOrDefault(message.id(), List.of())))
-        .toList();
+    return found;
+  }
+
+  /// The members that a message notified by name, ascending; none once it is deleted.
+  List<Long> notified(Message message) {
+    boolean mayNotify =
+        message.replyTo().isPresent() || message.edited() > 0 || Mentions.mayBeIn(message.text());
+    if (!mayNotify || message.deleted() || !message.conversation().isRoom()) {
+      return List.of();
+    }
+    return main.query(
+            "SELECT account FROM mention WHERE id = ? AND account > ? AND +room = ? ORDER BY account")
+        .with(message.id(), ChatState.ALL_MEMBERS, message.conversation().roomId())
+        .list(row -> row.getLong(1));
+  }
+
+  /// The number of a flag on disk.
+  static int codeOf(MessageFlag flag) {
+    return FLAGS.indexOf(flag);
+  }
+
+  boolean hasFlag(long account, MessageFlag flag, long message) {
+    return main.query(
+                "SELECT count(*) FROM message_flag WHERE account = ? AND flag = ? AND message = ?")
+            .with(account, codeOf(flag), message)
+            .number()
+        > 0;
+  }
+
+  /// The ids of the messages on which the account has the flag.
+  List<Long> flagged(long account, MessageFlag flag) {
+    return main.query("SELECT message FROM message_flag WHERE account = ? AND flag = ?")
+        .with(account, codeOf(flag))
+        .list(row -> row.getLong(1));
   }
 
   private static Reaction readReaction(ResultSet row) throws SQLException {
@@ -154,7 +187,7 @@ final class MessageRows {
   long mentionsAfter(long account, ConversationId room, long seq) {
     Check.that(room.isRoom(), "mentions are of rooms");
     return main.query(
-            "SELECT count(*) FROM (SELECT id, seq FROM mention WHERE account IN (?1, "
+            "SELECT count(*) FROM (SELECT DISTINCT id, seq FROM mention WHERE account IN (?1, "
                 + ChatState.ALL_MEMBERS
                 + ") AND room = ?2"
                 + " AND seq > ?3 LIMIT "

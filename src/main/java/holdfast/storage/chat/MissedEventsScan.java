@@ -49,6 +49,7 @@ public final class MissedEventsScan {
   private final ChatRows rows;
   private final VerifiedMessages messages;
   private final MessageRows messageRows;
+  private final ThreadReads threads;
 
   public MissedEventsScan(Sqlite main, IndexRows index, int rowsPerConversation) {
     this.main = main;
@@ -57,6 +58,7 @@ public final class MissedEventsScan {
     messages = new VerifiedMessages(main, index);
     this.rowsPerConversation = rowsPerConversation;
     messageRows = new MessageRows(main);
+    threads = new ThreadReads(main, index);
   }
 
   /// See `Reads.missed`.
@@ -109,7 +111,9 @@ public final class MissedEventsScan {
           hides && messageRows.isHidden(filter.account(), message.conversation(), message.seq());
       if (!hidden && filter.accepts(message.conversation(), message.id())) {
         characters += message.text().length();
-        stretch.events.add(ChatEvent.MessageSent.of(message));
+        stretch.events.add(
+            ChatEvent.MessageSent.of(
+                message, threads.rootSeq(message), messageRows.notified(message)));
       }
     }
   }

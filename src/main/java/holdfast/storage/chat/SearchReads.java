@@ -2,9 +2,10 @@ package holdfast.storage.chat;
 
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
+import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.SearchTerms;
 import holdfast.storage.sqlite.PreparedQuery;
@@ -57,6 +58,7 @@ public final class SearchReads {
   private final ChatRows rows;
   private final VerifiedMessages messages;
   private final MessageRows messageRows;
+  private final ThreadReads threads;
 
   public SearchReads(Sqlite main, IndexRows conversations, Sqlite index) {
     this.main = main;
@@ -64,6 +66,7 @@ public final class SearchReads {
     rows = new ChatRows(main);
     messages = new VerifiedMessages(main, conversations);
     messageRows = new MessageRows(main);
+    threads = new ThreadReads(main, conversations);
   }
 
   /// The id up to which the full-text index has all messages.
@@ -110,6 +113,10 @@ public final class SearchReads {
     private final List<Long> rooms;
     private final int limit;
     private final boolean hides;
+
+    /// The account that `query.from` names, or 0 if there is none; empty without that filter.
+    private final Optional<Long> sender;
+
     private final long deadline = System.nanoTime() + NANOS_MAX;
     private final List<Message> found = new ArrayList<>();
     private int lookedAt;
@@ -135,6 +142,7 @@ public final class SearchReads {
       this.rooms = rooms;
       this.limit = limit;
       hides = messageRows.hidesAny(account);
+      sender = query.from().map(name -> rows.accountNamed(name).map(Account::id).orElse(0L));
     }
 
     /// Searches messages with ids above `low` up to `top` without the index. Returns whether to
@@ -213,6 +221,7 @@ public final class SearchReads {
       wentOn = true;
       if (!message.deleted()
           && maySee(message.conversation())
+          && sender.map(only -> only == message.sender()).orElse(true)
           && query.matches(SearchWords.of(message.text()))
           && messages.isConfirmed(message)
           && !(hides && messageRows.isHidden(account, message.conversation(), message.seq()))) {
@@ -237,19 +246,17 @@ public final class SearchReads {
     SearchPage page() {
       if (found.size() > limit) {
         List<Message> shown = found.subList(0, limit);
-        return new SearchPage(
-            messageRows.withReactions(shown), OptionalLong.of(shown.getLast().id()));
+        return new SearchPage(threads.shown(shown), OptionalLong.of(shown.getLast().id()));
       }
       return new SearchPage(
-          messageRows.withReactions(found),
-          reached == 0 ? OptionalLong.empty() : OptionalLong.of(reached));
+          threads.shown(found), reached == 0 ? OptionalLong.empty() : OptionalLong.of(reached));
     }
   }
 
   /// The result of a search, newest messages first.
   ///
   /// @param next where to continue: everything from this id on was searched; empty at the end
-  public record SearchPage(List<MessageWithReactions> messages, OptionalLong next) {
+  public record SearchPage(List<ShownMessage> messages, OptionalLong next) {
     public SearchPage {
       messages = List.copyOf(messages);
     }

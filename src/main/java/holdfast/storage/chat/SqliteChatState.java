@@ -16,6 +16,7 @@ import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
+import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
@@ -44,6 +45,7 @@ public final class SqliteChatState extends AccountRelations {
   private final ConversationIndex index;
   private final MessageRows messages;
   private final FileRows files;
+  private final ReplyIndex replies;
 
   private final RowCache<Long, Account> accounts;
   private final RowCache<String, Long> names;
@@ -59,6 +61,7 @@ public final class SqliteChatState extends AccountRelations {
     this.index = index;
     messages = new MessageRows(main);
     files = new FileRows(main);
+    replies = new ReplyIndex(main);
     accounts = new RowCache<>(ACCOUNTS_MAX, super::account);
     names = new RowCache<>(NAMES_MAX, name -> super.accountNamed(name).map(Account::id));
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
@@ -315,6 +318,13 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
+  public List<Long> accountsIn(long room) {
+    return main.query("SELECT account FROM room_member WHERE room = ? ORDER BY account")
+        .with(room)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
   public int memberCount(long room) {
     return count("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)", room);
   }
@@ -372,6 +382,12 @@ public final class SqliteChatState extends AccountRelations {
       files.add(message);
     }
     index.addMessage(message.id(), message.sender(), conversation, message.seq());
+    replies.add(conversation, message.seq(), message.replyToSeq().orElse(0L), message.sender());
+  }
+
+  @Override
+  public long threadRoot(ConversationId conversation, long seq) {
+    return replies.rootOf(conversation, seq);
   }
 
   @Override
@@ -401,7 +417,11 @@ public final class SqliteChatState extends AccountRelations {
   /// Deletes the row. The caller appends a change of the kind DELETED.
   @Override
   public void purgeMessage(long message) {
-    message(message).ifPresent(purged -> index.dropBefore(purged.conversation(), purged.seq()));
+    message(message)
+        .ifPresent(purged -> {
+          index.dropBefore(purged.conversation(), purged.seq());
+          replies.remove(purged.conversation(), purged.seq());
+        });
     mustChange(main.query("DELETE FROM message WHERE id = ?").with(message));
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }

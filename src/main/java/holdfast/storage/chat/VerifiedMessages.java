@@ -30,6 +30,15 @@ public final class VerifiedMessages {
     return message;
   }
 
+  /// The message `seq` of a conversation; empty also if there is no such seq.
+  Optional<Message> at(ConversationId conversation, long seq) {
+    if (seq < 1 || seq > index.lastSeq(conversation)) {
+      return Optional.empty();
+    }
+    List<Long> ids = index.ids(conversation, seq, seq);
+    return indexed(conversation, seq, ids.isEmpty() ? 0 : ids.getFirst());
+  }
+
   /// The message with an id that was found in another way. Empty also if it is purged.
   public Optional<Message> withId(long id) {
     return rows.message(id).filter(this::isConfirmed);

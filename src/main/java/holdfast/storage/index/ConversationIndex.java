@@ -29,7 +29,7 @@ public final class ConversationIndex {
 
   /// The tables of the index. They are local to a server.
   public static final List<String> TABLES =
-      List.of("message_index", "read_position", "account_conversation", "merge_point");
+      List.of("message_index", "read_position", "account_conversation", "reply", "merge_point");
 
   /// The full memtable is merged by the time the next one has this fraction of its weight: 1/2.
   private static final int MERGE_PACE = 2;
@@ -61,7 +61,12 @@ public final class ConversationIndex {
 
   /// A message or a read mark.
   private record Stored(
-      long id, ConversationId conversation, long seq, long account, boolean isMessage) {}
+      long id,
+      ConversationId conversation,
+      long seq,
+      long account,
+      boolean isMessage,
+      long replyToSeq) {}
 
   private ConversationIndex(Sqlite main, int weightMax) {
     this.main = main;
@@ -138,8 +143,8 @@ public final class ConversationIndex {
   private List<Stored> storedAfter(long id) {
     return main.query(
             """
-            SELECT id, low, high, seq, sender, 1 FROM message WHERE id > ?1
-            UNION ALL SELECT id, low, high, seq, account, 0 FROM mark WHERE id > ?1
+            SELECT id, low, high, seq, sender, 1, reply_to_seq FROM message WHERE id > ?1
+            UNION ALL SELECT id, low, high, seq, account, 0, 0 FROM mark WHERE id > ?1
             ORDER BY id LIMIT ?2
             """)
         .with(id, Math.min(LOAD_ROWS, tableWeightMax))
@@ -149,13 +154,15 @@ public final class ConversationIndex {
                 new ConversationId(row.getLong(2), row.getLong(3)),
                 row.getLong(4),
                 row.getLong(5),
-                row.getBoolean(6)));
+                row.getBoolean(6),
+                row.getLong(7)));
   }
 
   /// Adds a row that may be merged already, or follow messages that were purged since. Any other
   /// seq than the next one is damage, and the index must not take it over.
   private void addAgain(Stored row) {
     ConversationId conversation = row.conversation;
+    new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account);
     long lastSeq = rows().lastSeq(conversation);
     if (!row.isMessage
         || (row.seq <= lastSeq && rows().ids(conversation, row.seq, row.seq).contains(row.id))) {

@@ -94,7 +94,8 @@ public final class IndexCheck {
   }
 
   private void readRows() {
-    main.query("SELECT low, high, id, seq, sender FROM message")
+    boolean hasReplies = main.number("PRAGMA user_version") >= ReplyIndex.SCHEMA_VERSION;
+    main.query("SELECT low, high, id, seq, sender, reply_to_seq FROM message")
         .visit(row -> {
           Key key = Key.of(row);
           long id = row.getLong(3);
@@ -108,6 +109,9 @@ public final class IndexCheck {
           rows.lastSeq = seq;
           rows.hash += hash(seq, id);
           addRead(rows, id, row.getLong(5), seq);
+          if (hasReplies && ReplyIndex.isReply(seq, row.getLong(6))) {
+            reply(key, id, seq, row.getLong(5), row.getLong(6));
+          }
           return true;
         });
     main.query("SELECT low, high, id, seq, account FROM mark")
@@ -118,6 +122,24 @@ public final class IndexCheck {
           }
           return true;
         });
+  }
+
+  /// A backup has no index until its first start, and a purge removes the parents of replies.
+  private void reply(Key key, long id, long seq, long sender, long replyToSeq) {
+    ReplyIndex replies = new ReplyIndex(main);
+    long root =
+        replies
+            .entry(key.low, key.high, replyToSeq)
+            .map(ReplyIndex.Entry::rootSeq)
+            .orElse(replyToSeq);
+    boolean agrees =
+        replies
+            .entry(key.low, key.high, seq)
+            .map(new ReplyIndex.Entry(root, sender)::equals)
+            .orElse(id > mergePoint);
+    if (!agrees && !ConversationIndex.hasEnded(main, key.low, key.high)) {
+      add("rows and index disagree about a thread in " + key);
+    }
   }
 
   private void addRead(Conversation rows, long id, long account, long seq) {

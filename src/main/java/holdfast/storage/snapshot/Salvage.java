@@ -143,7 +143,9 @@ public final class Salvage {
   }
 
   private void copyAll() {
-    SnapshotTables.ALL.forEach(this::copyTable);
+    // The schema may be an earlier one.
+    List<String> known = Schema.definitions(target).stream().map(Schema.Definition::name).toList();
+    SnapshotTables.ALL.stream().filter(known::contains).forEach(this::copyTable);
     repairState();
     losses.addAll(new MessageSalvage(source, target).run());
     for (Repair repair : REPAIRS) {

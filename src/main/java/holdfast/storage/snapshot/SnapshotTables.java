@@ -27,6 +27,7 @@ public final class SnapshotTables {
           "preference",
           "profile",
           "saved",
+          "message_flag",
           "webhook",
           "timeline",
           "state");

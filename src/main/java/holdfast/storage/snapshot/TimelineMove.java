@@ -162,7 +162,7 @@ final class TimelineMove {
         new ConversationId(row.getLong(7), row.getLong(8)),
         row.getString(9),
         Optional.of(row.getLong(10)).filter(id -> id > 0),
-        List.of(Message.Kind.values()).get(row.getInt(11)) == Message.Kind.NOTICE,
+        List.of(Message.Kind.values()).get(row.getInt(11)).isNotice(),
         FileRows.decode(row.getString(12)));
   }
 

@@ -128,6 +128,32 @@ final class SchemaSteps {
         high INTEGER NOT NULL, PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID;
       """;
 
+  /// Release 1.1. Servers run it at different log indexes, so it changes no replicated row:
+  /// `message_flag` stays empty until all members have the table, and `reply` is derived.
+  private static final String MAIN_2 =
+      """
+      -- flag: see MessageFlag.
+      CREATE TABLE message_flag(account INTEGER NOT NULL, flag INTEGER NOT NULL,
+        message INTEGER NOT NULL, PRIMARY KEY (account, flag, message)) STRICT, WITHOUT ROWID;
+      -- See ReplyIndex.
+      CREATE TABLE reply(low INTEGER NOT NULL, high INTEGER NOT NULL, seq INTEGER NOT NULL,
+        root_seq INTEGER NOT NULL, sender INTEGER NOT NULL,
+        PRIMARY KEY (low, high, seq)) STRICT, WITHOUT ROWID;
+      CREATE INDEX reply_of_thread ON reply(low, high, root_seq, seq, sender);
+      -- First each reply names its parent. Then the replies to replies get their roots.
+      INSERT OR IGNORE INTO reply SELECT low, high, seq, reply_to_seq, sender FROM message
+        WHERE reply_to_seq > 0 AND reply_to_seq < seq;
+      WITH RECURSIVE tree(low, high, seq, root_seq) AS (
+        SELECT low, high, seq, root_seq FROM reply r WHERE NOT EXISTS (
+          SELECT 1 FROM reply p WHERE p.low = r.low AND p.high = r.high AND p.seq = r.root_seq)
+        UNION ALL SELECT c.low, c.high, c.seq, tree.root_seq FROM tree
+          CROSS JOIN reply c INDEXED BY reply_of_thread
+          ON c.low = tree.low AND c.high = tree.high AND c.root_seq = tree.seq)
+      UPDATE reply SET root_seq = tree.root_seq FROM tree
+        WHERE reply.low = tree.low AND reply.high = tree.high AND reply.seq = tree.seq
+          AND reply.root_seq <> tree.root_seq;
+      """;
+
   private static final String SEARCH_1 =
       """
       -- id: everything up to it is in message_words. member_key: the directory of this file.
@@ -152,7 +178,7 @@ final class SchemaSteps {
       CREATE TABLE move(id INTEGER PRIMARY KEY) STRICT;
       """;
 
-  static final List<String> MAIN = List.of(MAIN_1);
+  static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
   static final List<String> SEARCH = List.of(SEARCH_1);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

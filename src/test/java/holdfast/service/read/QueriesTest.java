@@ -27,7 +27,7 @@ import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
 import holdfast.storage.StoreBench;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import java.nio.file.Path;
@@ -116,9 +116,8 @@ final class QueriesTest {
         bench.write(new Command.Send(2, key, talk, text, Optional.empty()));
       }
       OptionalLong none = OptionalLong.empty();
-      Page<MessageWithReactions> newest = bench.reads().history(2, talk, none, none, 200);
-      Page<MessageWithReactions> first =
-          bench.reads().history(2, talk, none, OptionalLong.of(0), 200);
+      Page<ShownMessage> newest = bench.reads().history(2, talk, none, none, 200);
+      Page<ShownMessage> first = bench.reads().history(2, talk, none, OptionalLong.of(0), 200);
       SearchPage found =
           bench.reads().search(2, SearchQuery.parse("é*").orElseThrow(), Optional.empty(), 99, 200);
       assertEquals(LongStream.rangeClosed(24, 40).boxed().toList(), seqs(newest.items()));
@@ -128,7 +127,7 @@ final class QueriesTest {
     }
   }
 
-  private static List<Long> seqs(List<MessageWithReactions> messages) {
+  private static List<Long> seqs(List<ShownMessage> messages) {
     return messages.stream().map(shown -> shown.message().seq()).toList();
   }
 

@@ -10,10 +10,11 @@ import holdfast.chat.SearchWords;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.StoreBench;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ConversationReads.Unread;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.RoomRow;
@@ -161,24 +162,72 @@ public final class ChatModel {
         .toList();
   }
 
-  private MessageWithReactions shown(Message message) {
-    return new MessageWithReactions(message, state.reactions(message.id()));
+  private ShownMessage shown(Message message) {
+    List<Message> replies = replies(message).reversed();
+    Optional<ThreadReads.Summary> thread =
+        replies.stream()
+            .findFirst()
+            .map(last ->
+                new ThreadReads.Summary(
+                    replies.size(),
+                    replies.stream()
+                        .map(Message::sender)
+                        .distinct()
+                        .limit(ThreadReads.REPLIERS_MAX)
+                        .toList(),
+                    last.seq()));
+    return new ShownMessage(
+        message, state.reactions(message.id()), state.notified(message), root(message), thread);
   }
 
-  public Page<MessageWithReactions> history(
+  private Optional<Long> root(Message message) {
+    return message.replyToSeq().map(parent -> state.threadRoot(message.conversation(), parent));
+  }
+
+  private List<Message> replies(Message root) {
+    return messagesOf(root.conversation()).stream()
+        .filter(message -> root(message).equals(Optional.of(root.seq())))
+        .toList();
+  }
+
+  /// The replies that `account` sees in the thread that has the message `seq`.
+  public List<ShownMessage> thread(long account, ConversationId conversation, long seq) {
+    Optional<Long> root = Optional.of(state.threadRoot(conversation, seq));
+    return shownTo(account, conversation).stream()
+        .filter(message -> root(message).equals(root))
+        .map(this::shown)
+        .toList();
+  }
+
+  /// The list of mentions of `account`, newest first.
+  public List<ShownMessage> mentions(long account, boolean unseenOnly) {
+    return state.messages().reversed().stream()
+        .filter(m -> m.kind().isToAll() || state.notified(m).contains(account))
+        .filter(m -> !unseenOnly || state.flagged(account, MessageFlag.UNSEEN).contains(m.id()))
+        .filter(m ->
+            state
+                .member(m.conversation().roomId(), account)
+                .filter(member -> member.joined() < m.id())
+                .isPresent())
+        .filter(m -> !m.deleted() && m.sender() != account && !state.isBlocked(account, m.sender()))
+        .filter(m -> !state.isHidden(account, m.conversation(), m.seq()))
+        .map(this::shown)
+        .toList();
+  }
+
+  public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    List<MessageWithReactions> all =
-        shownTo(account, conversation).stream().map(this::shown).toList();
+    List<ShownMessage> all = shownTo(account, conversation).stream().map(this::shown).toList();
     if (after.isPresent()) {
-      List<MessageWithReactions> newer =
+      List<ShownMessage> newer =
           all.stream().filter(m -> m.message().seq() > after.getAsLong()).toList();
       return Page.cut(newer, limit);
     }
-    List<MessageWithReactions> older =
+    List<ShownMessage> older =
         all.stream()
             .filter(m -> before.isEmpty() || m.message().seq() < before.getAsLong())
             .toList();
@@ -187,7 +236,7 @@ public final class ChatModel {
   }
 
   /// All messages that `account` finds, newest first.
-  public List<MessageWithReactions> search(
+  public List<ShownMessage> search(
       long account, SearchQuery query, Optional<ConversationId> conversation) {
     return state.messages().reversed().stream()
         .filter(m -> conversation.map(m.conversation()::equals).orElse(true))
@@ -307,7 +356,9 @@ public final class ChatModel {
   private Optional<ChatEvent> asThingsAre(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent sent ->
-          Optional.of(ChatEvent.MessageSent.of(state.message(sent.id()).orElseThrow()));
+          state
+              .message(sent.id())
+              .map(now -> ChatEvent.MessageSent.of(now, root(now), state.notified(now)));
       case ChatEvent.MessageEdited edited -> {
         Message message = state.message(edited.message()).orElseThrow();
         yield message.deleted()

@@ -18,7 +18,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.chat.ConversationReads.MessageWithReactions;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.util.Cases;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -124,14 +124,17 @@ final class CrashTest {
     assertEquals(n, store.reads().lastSeq(Writer.TALK));
     long seen = 0;
     while (seen < n) {
-      List<MessageWithReactions> page =
+      List<ShownMessage> page =
           store
               .reads()
               .history(1, Writer.TALK, OptionalLong.empty(), OptionalLong.of(seen), 200)
               .items();
-      for (MessageWithReactions shown : page) {
+      for (ShownMessage shown : page) {
         seen++;
-        assertEquals(new MessageWithReactions(Writer.message(seen), List.of()), shown);
+        assertEquals(
+            new ShownMessage(
+                Writer.message(seen), List.of(), List.of(), Optional.empty(), Optional.empty()),
+            shown);
       }
     }
     for (LogEntry entry : store.read(1, (int) n, Long.MAX_VALUE)) {

@@ -1,0 +1,140 @@
+package holdfast.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.Audience;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageFlag;
+import holdfast.chat.model.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Stores new messages and records whom they notify.
+///
+/// A command with an [Audience] names the candidates itself. For a command without one, the text is
+/// parsed as in version 1.0.0. That rule must never change: logs contain such commands, and servers
+/// of both versions apply them during an upgrade.
+final class MentionRules {
+  /// In a larger room, a mention of all members sets no `UNSEEN` flags: each costs a row.
+  static final int FLAGGED_MEMBERS_MAX = 256;
+
+  /// All members of a room are mentioned at most once in this time.
+  private static final long ALL_PAUSE_MS = 60_000;
+
+  /// The words for all members in a command without an audience, unless an account has that name.
+  private static final Set<String> ALL_IN_VERSION_1 = Set.of("all", "here");
+
+  private final ChatState state;
+
+  MentionRules(ChatState state) {
+    this.state = state;
+  }
+
+  /// Returns the kind of a new message. Guests and notices cannot mention all members.
+  Message.Kind kindOf(ChatChange change, Command.Send send, long sender) {
+    if (send.notice()) {
+      return Message.Kind.NOTICE;
+    }
+    boolean isToAll =
+        send.conversation().isRoom()
+            && (send.audience().isPresent() ? send.audience().get().all() : namesAll(send.text()))
+            && state.account(sender).filter(Account::isGuest).isEmpty()
+            && mayMentionAll(change, send.conversation());
+    return isToAll ? Message.Kind.TO_ALL : Message.Kind.PLAIN;
+  }
+
+  /// Returns the kind of a webhook's new message in `room`.
+  Message.Kind kindOf(ChatChange change, Command.PostWebhook post, ConversationId room) {
+    return post.audience().filter(Audience::all).isPresent() && mayMentionAll(change, room)
+        ? Message.Kind.NOTICE_TO_ALL
+        : Message.Kind.NOTICE;
+  }
+
+  private boolean namesAll(String text) {
+    return Mentions.namesIn(text).stream()
+        .anyMatch(name -> ALL_IN_VERSION_1.contains(name) && state.accountNamed(name).isEmpty());
+  }
+
+  private boolean mayMentionAll(ChatChange change, ConversationId room) {
+    return state
+        .lastMentionOfAll(room)
+        .flatMap(state::message)
+        .filter(last -> change.time() - last.time() < ALL_PAUSE_MS)
+        .isEmpty();
+  }
+
+  /// Stores a message with its mentions, and emits its event.
+  Outcome add(ChatChange change, Message message, Optional<Audience> audience) {
+    ConversationId conversation = message.conversation();
+    state.addMessage(message);
+    List<Long> notified = conversation.isRoom() ? addMentions(message, audience) : List.of();
+    Optional<Long> root =
+        message.replyToSeq().isEmpty()
+            ? Optional.empty()
+            : Optional.of(state.threadRoot(conversation, message.replyToSeq().get()));
+    change.emit(_ -> ChatEvent.MessageSent.of(message, root, notified));
+    return new Outcome.Sent(change.id(), conversation, message.seq(), change.time());
+  }
+
+  /// Returns the members that are notified by name, ascending.
+  private List<Long> addMentions(Message message, Optional<Audience> audience) {
+    if (audience.isEmpty() && !Mentions.mayBeIn(message.text())) {
+      return List.of();
+    }
+    long room = message.conversation().roomId();
+    List<Long> notified =
+        audience.map(Audience::accounts).orElseGet(() -> namedInText(message)).stream()
+            .filter(account -> account != message.sender())
+            .filter(account -> state.member(room, account).isPresent())
+            .sorted()
+            .toList();
+    if (message.kind().isToAll()) {
+      addMention(message, ChatState.ALL_MEMBERS);
+    }
+    notified.forEach(account -> addMention(message, account));
+    if (audience.isPresent()) {
+      boolean flagsAll = message.kind().isToAll() && state.memberCount(room) <= FLAGGED_MEMBERS_MAX;
+      for (long account : flagsAll ? state.accountsIn(room) : notified) {
+        if (account != message.sender()) {
+          state.addFlag(account, MessageFlag.UNSEEN, message.id());
+        }
+      }
+    }
+    return notified;
+  }
+
+  private List<Long> namedInText(Message message) {
+    return message.kind().isToAll()
+        ? List.of()
+        : Mentions.namesIn(message.text()).stream()
+            .flatMap(name -> state.accountNamed(name).stream())
+            .map(Account::id)
+            .toList();
+  }
+
+  private void addMention(Message message, long account) {
+    state.addMention(message.id(), account, message.conversation(), message.seq());
+  }
+
+  Outcome markSeen(ChatChange change, long account, Command.MarkSeen mark) {
+    mark.messages().forEach(message -> state.removeFlag(account, MessageFlag.UNSEEN, message));
+    return change.done();
+  }
+
+  /// A deleted root keeps its thread, so that can be muted, too.
+  Outcome muteThread(ChatChange change, long account, Command.MuteThread mute) {
+    if (state
+        .message(mute.root())
+        .filter(root -> root.conversation().equals(mute.conversation()))
+        .isEmpty()) {
+      return MessageRules.noSuchMessage(change);
+    }
+    if (mute.remove()) {
+      state.removeFlag(account, MessageFlag.MUTED, mute.root());
+    } else {
+      state.addFlag(account, MessageFlag.MUTED, mute.root());
+    }
+    return change.done();
+  }
+}

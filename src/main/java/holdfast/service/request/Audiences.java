@@ -1,0 +1,64 @@
+package holdfast.service.request;
+
+import holdfast.chat.Command;
+import holdfast.chat.Mentions;
+import holdfast.chat.model.Audience;
+import holdfast.chat.model.Message;
+import holdfast.node.status.ClusterViews;
+import holdfast.session.NameCache;
+import holdfast.storage.Reads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decides whom a new message for a room notifies. The result is part of the command, so the rules
+/// here can change with any version. It is absent until all members can read it. Thread-safe; may
+/// block on the read pool.
+public final class Audiences {
+  /// The words that mention all members of a room, unless an account has that name.
+  private static final Set<String> ALL = Set.of("all", "here", "channel", "everyone");
+
+  private final NameCache names;
+  private final Reads reads;
+  private final ClusterViews views;
+
+  public Audiences(NameCache names, Reads reads, ClusterViews views) {
+    this.names = names;
+    this.reads = reads;
+    this.views = views;
+  }
+
+  /// Returns the audience of a member's message. Empty, without blocking, if it has no `@` and no
+  /// parent.
+  ///
+  /// @param parent the message whose thread is to be notified
+  public Optional<Audience> ofMessage(String text, Optional<Message> parent) {
+    if ((parent.isEmpty() && !Mentions.mayBeIn(text)) || !views.mayLog(Command.VERSION_1_1)) {
+      return Optional.empty();
+    }
+    Audience mentioned = mentionedIn(text);
+    List<Long> accounts = new ArrayList<>(mentioned.accounts());
+    parent.map(reads::threadFollowers).ifPresent(accounts::addAll);
+    return Optional.of(new Audience(accounts, mentioned.all()));
+  }
+
+  /// Returns the audience of a webhook's post. Its text never mentions all members, because it may
+  /// quote strangers.
+  public Optional<Audience> ofPost(String text, boolean all) {
+    return (all || Mentions.mayBeIn(text)) && views.mayLog(Command.VERSION_1_1)
+        ? Optional.of(new Audience(mentionedIn(text).accounts(), all))
+        : Optional.empty();
+  }
+
+  private Audience mentionedIn(String text) {
+    List<Long> accounts = new ArrayList<>();
+    boolean all = false;
+    for (String name : Mentions.namesInProse(text)) {
+      Optional<Long> account = names.accountId(name);
+      account.ifPresent(accounts::add);
+      all |= account.isEmpty() && ALL.contains(name);
+    }
+    return new Audience(accounts, all);
+  }
+}

@@ -1,0 +1,114 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.ChatState;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageFlag;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Lists the messages that notified one account in its rooms, since it joined them. The rows of
+/// `mention` and `message_flag` only name candidates: each message is verified, and so is the
+/// account's right to read it now.
+public final class MentionReads {
+  private final Sqlite main;
+  private final long account;
+  private final Map<Long, Long> joined;
+  private final MessageRows messageRows;
+  private final VerifiedMessages messages;
+  private final ThreadReads threads;
+
+  /// A page of the list, newest messages first.
+  ///
+  /// @param unseen the ids of all messages of the list that have that flag, on any page
+  /// @param next the id below which the list continues; empty at its end
+  public record MentionPage(List<ShownMessage> messages, Set<Long> unseen, OptionalLong next) {}
+
+  /// `main` and `index` must be in the same snapshot.
+  public MentionReads(Sqlite main, IndexRows index, long account) {
+    this.main = main;
+    this.account = account;
+    joined = new ChatRows(main).joined(account);
+    messageRows = new MessageRows(main);
+    messages = new VerifiedMessages(main, index);
+    threads = new ThreadReads(main, index);
+  }
+
+  /// See `Reads.mentions`.
+  public MentionPage page(boolean unseenOnly, long before, int limit) {
+    NavigableSet<Long> unseen = new TreeSet<>(messageRows.flagged(account, MessageFlag.UNSEEN));
+    unseen.removeIf(id -> listed(id).isEmpty());
+    NavigableSet<Long> ids = unseenOnly ? unseen.headSet(before, false) : newest(before, limit + 1);
+    List<Message> found = new ArrayList<>();
+    int lookedAt = 0;
+    int characters = 0;
+    long last = before;
+    for (long id : ids.descendingSet()) {
+      if (lookedAt++ == limit || characters > Page.TEXTS_MAX) {
+        return new MentionPage(threads.shown(found), unseen, OptionalLong.of(last));
+      }
+      Optional<Message> message = listed(id);
+      characters += message.map(one -> one.text().length()).orElse(0);
+      message.ifPresent(found::add);
+      last = id;
+    }
+    return new MentionPage(threads.shown(found), unseen, OptionalLong.empty());
+  }
+
+  /// Returns the highest `count` ids below `before` that mention the account or a whole room of it.
+  private NavigableSet<Long> newest(long before, int count) {
+    NavigableSet<Long> ids = new TreeSet<>();
+    joined.forEach((room, since) -> {
+      for (long whom : List.of(account, ChatState.ALL_MEMBERS)) {
+        main.query(
+                "SELECT id FROM mention INDEXED BY mention_of_account"
+                    + " WHERE account = ? AND room = ? AND id < ? ORDER BY seq DESC LIMIT ?")
+            .with(whom, room, before, count)
+            .visit(row -> {
+              long id = row.getLong(1);
+              if (id < since || (ids.size() == count && id < ids.first())) {
+                return false;
+              }
+              ids.add(id);
+              if (ids.size() > count) {
+                ids.pollFirst();
+              }
+              return true;
+            });
+      }
+    });
+    return ids;
+  }
+
+  /// Returns the message unless it is deleted, hidden, the account's own, from a blocked account,
+  /// or of a room that the account has left since.
+  private Optional<Message> listed(long id) {
+    return messages
+        .withId(id)
+        .filter(message -> {
+          ConversationId room = message.conversation();
+          return room.isRoom()
+              && id >= joined.getOrDefault(room.roomId(), Long.MAX_VALUE)
+              && !message.deleted()
+              && message.sender() != account
+              && !messageRows.isHidden(account, room, message.seq())
+              && !isBlocked(message.sender());
+        });
+  }
+
+  private boolean isBlocked(long sender) {
+    return main.query("SELECT count(*) FROM block WHERE account = ? AND blocked = ?")
+            .with(account, sender)
+            .number()
+        > 0;
+  }
+}

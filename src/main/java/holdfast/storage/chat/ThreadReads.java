@@ -1,0 +1,179 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.MessageFlag;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.index.ReplyIndex;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/// Reads threads through the [ReplyIndex], in one snapshot. The time of a read does not depend on
+/// the messages outside its thread. A reply that the index names is shown only if its own row leads
+/// to the same root.
+public final class ThreadReads {
+  /// The number of replies up to which a thread's are counted.
+  static final int REPLIES_COUNTED_MAX = 1_000;
+
+  /// The number of a thread's latest repliers that are shown and notified.
+  static final int REPLIERS_MAX = 8;
+
+  /// The number of a thread's newest replies among which the repliers are found.
+  static final int REPLIERS_AMONG = 200;
+
+  private final ReplyIndex replies;
+  private final MessageRows messageRows;
+  private final VerifiedMessages messages;
+
+  /// The replies to a root.
+  ///
+  /// @param replies their number, including deleted ones
+  /// @param repliers the latest first
+  /// @param lastSeq of the newest reply
+  public record Summary(long replies, List<Long> repliers, long lastSeq) {}
+
+  /// A page of a thread.
+  ///
+  /// @param root empty if the reader has hidden it
+  /// @param replies ascending
+  public record ThreadPage(
+      Optional<ShownMessage> root, Page<ShownMessage> replies, boolean muted) {}
+
+  /// Both must be in the same snapshot.
+  public ThreadReads(Sqlite main, IndexRows index) {
+    replies = new ReplyIndex(main);
+    messageRows = new MessageRows(main);
+    messages = new VerifiedMessages(main, index);
+  }
+
+  /// Adds to messages their reactions, the accounts that they notified, and their threads.
+  List<ShownMessage> shown(List<Message> found) {
+    Map<Long, List<Reaction>> reactions = messageRows.reactions(found);
+    return found.stream()
+        .map(message ->
+            new ShownMessage(
+                message,
+                reactions.getOrDefault(message.id(), List.of()),
+                messageRows.notified(message),
+                rootSeq(message),
+                message.replyToSeq().isEmpty() ? summary(message) : Optional.empty()))
+        .toList();
+  }
+
+  /// Returns the seq of the root of a reply; empty for any other message.
+  Optional<Long> rootSeq(Message message) {
+    return message.replyToSeq().map(parent -> replies.rootOf(message.conversation(), parent));
+  }
+
+  /// Returns the root of the message's thread, which may be the message itself.
+  public Optional<Message> root(Message message) {
+    Optional<Long> seq = rootSeq(message);
+    return seq.isEmpty() ? Optional.of(message) : messages.at(message.conversation(), seq.get());
+  }
+
+  private Optional<Summary> summary(Message root) {
+    long count = replies.count(root.conversation(), root.seq(), REPLIES_COUNTED_MAX);
+    List<Message> latest = count == 0 ? List.of() : latestReplies(root);
+    return latest.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Summary(
+                count, latest.stream().map(Message::sender).toList(), latest.getFirst().seq()));
+  }
+
+  /// Returns the last reply of each of the latest repliers, newest first.
+  private List<Message> latestReplies(Message root) {
+    return replies
+        .lastOfEachSender(root.conversation(), root.seq(), REPLIERS_AMONG, REPLIERS_MAX)
+        .stream()
+        .flatMap(seq -> reply(root, seq).stream())
+        .toList();
+  }
+
+  private Optional<Message> reply(Message root, long seq) {
+    Optional<Message> reply =
+        messages
+            .at(root.conversation(), seq)
+            .filter(found -> rootSeq(found).equals(Optional.of(root.seq())));
+    if (reply.isEmpty()) {
+      messages.report(root.conversation(), seq);
+    }
+    return reply;
+  }
+
+  /// Returns the accounts that a reply to `parent` concerns: the authors of that message and of the
+  /// root, and the latest repliers. Leaves out those who have muted the thread.
+  public List<Long> followers(Message parent) {
+    Message root = root(parent).orElse(parent);
+    return Stream.concat(Stream.of(parent, root), latestReplies(root).stream())
+        .map(Message::sender)
+        .distinct()
+        .filter(account -> !isMuted(account, root))
+        .toList();
+  }
+
+  /// Whether `message` is a reply in a thread that `account` has muted, and does not mention it.
+  public boolean isSilenced(long account, Message message) {
+    return message.replyToSeq().isPresent()
+        && !message.kind().isToAll()
+        && !messageRows.notified(message).contains(account)
+        && root(message).filter(root -> isMuted(account, root)).isPresent();
+  }
+
+  private boolean isMuted(long account, Message root) {
+    return messageRows.hasFlag(account, MessageFlag.MUTED, root.id());
+  }
+
+  /// See `Reads.thread`.
+  public Optional<ThreadPage> page(
+      long account,
+      ConversationId conversation,
+      long seq,
+      OptionalLong before,
+      OptionalLong after,
+      int limit) {
+    return messages
+        .at(conversation, seq)
+        .flatMap(this::root)
+        .map(root ->
+            new ThreadPage(
+                messageRows.isHidden(account, conversation, root.seq())
+                    ? Optional.empty()
+                    : Optional.of(shown(List.of(root)).getFirst()),
+                replies(account, root, before, after, limit),
+                isMuted(account, root)));
+  }
+
+  private Page<ShownMessage> replies(
+      long account, Message root, OptionalLong before, OptionalLong after, int limit) {
+    ConversationId conversation = root.conversation();
+    Page<Long> seqs =
+        Page.cut(
+            after.isPresent()
+                ? replies.after(conversation, root.seq(), account, after.getAsLong(), limit + 1)
+                : replies.before(
+                    conversation, root.seq(), account, before.orElse(Long.MAX_VALUE), limit + 1),
+            limit);
+    List<Message> found = new ArrayList<>();
+    boolean more = seqs.more();
+    int characters = 0;
+    for (long seq : seqs.items()) {
+      if (characters > Page.TEXTS_MAX) {
+        more = true;
+        break;
+      }
+      Optional<Message> reply = reply(root, seq);
+      characters += reply.map(one -> one.text().length()).orElse(0);
+      reply.ifPresent(found::add);
+    }
+    return new Page<>(
+        shown(after.isPresent() ? found : found.reversed()), more && !found.isEmpty());
+  }
+}

@@ -1,0 +1,98 @@
+package holdfast.storage.index;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.List;
+import java.util.Optional;
+
+/// The table `reply`, which finds the replies of a thread. Each server derives it from the
+/// `reply_to_seq` of its messages, so it is neither copied nor compared, and no rule may depend on
+/// it. Other messages have no row.
+public final class ReplyIndex {
+  /// The first version of the schema that has the table.
+  static final int SCHEMA_VERSION = 2;
+
+  private static final String OF_THREAD =
+      " FROM reply WHERE low = ?1 AND high = ?2 AND root_seq = ?3";
+
+  /// Leaves out what the account `?4` has hidden; kind 2 is HIDDEN.
+  private static final String SHOWN =
+      " AND NOT EXISTS (SELECT 1 FROM message_change c WHERE kind = 2 AND account = ?4"
+          + " AND c.low = ?1 AND c.high = ?2 AND c.seq = reply.seq)";
+
+  private final Sqlite main;
+
+  /// A row of the table.
+  record Entry(long rootSeq, long sender) {}
+
+  public ReplyIndex(Sqlite main) {
+    this.main = main;
+  }
+
+  /// Whether a message with this `reply_to_seq` has a row. Only damage makes it point forward.
+  static boolean isReply(long seq, long replyToSeq) {
+    return replyToSeq > 0 && replyToSeq < seq;
+  }
+
+  /// Adds the message `seq` if it is a reply. Earlier messages must have been added.
+  public void add(ConversationId conversation, long seq, long replyToSeq, long sender) {
+    if (isReply(seq, replyToSeq)) {
+      long root = rootOf(conversation, replyToSeq);
+      main.query("INSERT OR REPLACE INTO reply VALUES (?, ?, ?, ?, ?)")
+          .with(conversation.low(), conversation.high(), seq, root, sender)
+          .update();
+    }
+  }
+
+  /// Removes a purged message.
+  public void remove(ConversationId conversation, long seq) {
+    main.query("DELETE FROM reply WHERE low = ? AND high = ? AND seq = ?")
+        .with(conversation.low(), conversation.high(), seq)
+        .update();
+  }
+
+  Optional<Entry> entry(long low, long high, long seq) {
+    return main.query("SELECT root_seq, sender FROM reply WHERE low = ? AND high = ? AND seq = ?")
+        .with(low, high, seq)
+        .first(row -> new Entry(row.getLong(1), row.getLong(2)));
+  }
+
+  /// Returns the seq of the root of the message's thread; `seq` itself if it is no reply.
+  public long rootOf(ConversationId conversation, long seq) {
+    return entry(conversation.low(), conversation.high(), seq).map(Entry::rootSeq).orElse(seq);
+  }
+
+  /// Counts the replies of a thread, up to `max`.
+  public long count(ConversationId conversation, long root, int max) {
+    return main.query("SELECT count(*) FROM (SELECT 1" + OF_THREAD + " LIMIT ?4)")
+        .with(conversation.low(), conversation.high(), root, max)
+        .number();
+  }
+
+  /// Returns the seq of each sender's last reply among the thread's newest `among`, descending.
+  public List<Long> lastOfEachSender(
+      ConversationId conversation, long root, int among, int sendersMax) {
+    return main.query(
+            "SELECT max(seq) FROM (SELECT seq, sender"
+                + OF_THREAD
+                + " ORDER BY seq DESC LIMIT ?4) GROUP BY sender ORDER BY 1 DESC LIMIT ?5")
+        .with(conversation.low(), conversation.high(), root, among, sendersMax)
+        .list(row -> row.getLong(1));
+  }
+
+  /// Returns the seqs of the replies after `seq` that `account` has not hidden, ascending.
+  public List<Long> after(
+      ConversationId conversation, long root, long account, long seq, int limit) {
+    return main.query("SELECT seq" + OF_THREAD + SHOWN + " AND seq > ?5 ORDER BY seq LIMIT ?6")
+        .with(conversation.low(), conversation.high(), root, account, seq, limit)
+        .list(row -> row.getLong(1));
+  }
+
+  /// Returns the seqs of the replies before `seq` that `account` has not hidden, descending.
+  public List<Long> before(
+      ConversationId conversation, long root, long account, long seq, int limit) {
+    return main.query("SELECT seq" + OF_THREAD + SHOWN + " AND seq < ?5 ORDER BY seq DESC LIMIT ?6")
+        .with(conversation.low(), conversation.high(), root, account, seq, limit)
+        .list(row -> row.getLong(1));
+  }
+}

@@ -1,0 +1,183 @@
+package holdfast.storage.sqlite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.chat.Command;
+import holdfast.chat.model.Audience;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.MessageFlag;
+import holdfast.chat.model.RequestKey;
+import holdfast.storage.StoreBench;
+import holdfast.storage.chat.ThreadReads;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.IndexCheck;
+import holdfast.storage.snapshot.Salvage;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The table that finds a thread's replies: what it reads, how an upgrade fills it, and damage.
+final class ThreadIndexTest {
+  private static final long ALICE = 1;
+  private static final long BOB = 2;
+  private static final ConversationId ROOM = ConversationId.room(3);
+  private static final Digest DIGEST = Digest.of(new byte[0]);
+
+  /// The id of the room's message with seq 0.
+  private static final long BEFORE_FIRST = 4;
+
+  @TempDir Path temp;
+  private StoreBench bench;
+  private int requests;
+
+  @BeforeEach
+  void open() {
+    bench = new StoreBench(temp.resolve("data"));
+    for (String name : List.of("alice", "bob")) {
+      bench.write(new Command.Register(1, new RequestKey(0, Optional.of(name), "r", DIGEST), "h"));
+    }
+    bench.write(new Command.CreateRoom(1, request(ALICE), "#room", "", false));
+    bench.write(new Command.JoinRoom(1, request(BOB), ROOM.roomId()));
+  }
+
+  @AfterEach
+  void close() {
+    bench.close();
+  }
+
+  private RequestKey request(long account) {
+    return new RequestKey(account, Optional.empty(), "q" + requests++, DIGEST);
+  }
+
+  /// @param parentSeq 0 for a message that is no reply
+  private Command send(long sender, long parentSeq) {
+    Optional<Long> parent = Optional.of(BEFORE_FIRST + parentSeq).filter(_ -> parentSeq > 0);
+    return new Command.Send(1, request(sender), ROOM, "text", parent);
+  }
+
+  private void writeRandomThreads(int count) {
+    Random random = new Random(1);
+    List<Command> commands = new ArrayList<>();
+    for (int before = 0; before < count; before++) {
+      commands.add(
+          send(1 + random.nextInt(2), random.nextInt(4) == 0 ? 0 : random.nextInt(before + 1)));
+    }
+    bench.write(commands);
+  }
+
+  private static List<String> rows(Sqlite database) {
+    return database
+        .prepare("SELECT concat_ws(' ', low, high, seq, root_seq, sender) FROM reply ORDER BY seq")
+        .list(row -> row.getString(1));
+  }
+
+  private List<Long> thread(long seq) {
+    return bench
+        .reads()
+        .thread(ALICE, ROOM, seq, OptionalLong.empty(), OptionalLong.empty(), 50)
+        .orElseThrow()
+        .replies()
+        .items()
+        .stream()
+        .map(shown -> shown.message().seq())
+        .toList();
+  }
+
+  /// SQLite asks whether to go on after every few thousand steps of a statement, so a statement
+  /// that read the other messages, or the other replies, would ask.
+  @Test
+  void openingAThreadReadsOnlyThatThread() {
+    List<Command> commands = new ArrayList<>(List.of(send(ALICE, 0), send(BOB, 1), send(BOB, 0)));
+    while (commands.size() < 20_000) {
+      commands.add(send(ALICE, commands.size() % 2 * 3L));
+    }
+    commands.add(send(ALICE, 2));
+    bench.write(commands);
+    bench.reopen();
+    Sqlite main = bench.store.main;
+    ThreadReads threads = new ThreadReads(main, ConversationIndex.open(main, 1_000).rows());
+    AtomicInteger asked = new AtomicInteger();
+    main.interruptIf(() -> asked.incrementAndGet() < 0);
+
+    ThreadReads.ThreadPage page =
+        threads.page(ALICE, ROOM, 1, OptionalLong.empty(), OptionalLong.empty(), 50).orElseThrow();
+    assertEquals(2, page.replies().items().size());
+    assertEquals(0, asked.get());
+
+    assertEquals(1, main.number("SELECT count(*) FROM reply NOT INDEXED WHERE sender = 2"));
+    assertTrue(asked.get() > 0, "a scan is noticed");
+    main.neverInterrupt();
+  }
+
+  @Test
+  void theSchemaStepFindsTheThreadsThatWritingHasFound() throws Exception {
+    writeRandomThreads(300);
+    List<String> written = rows(bench.store.main);
+    Path copy = copyAsVersion1();
+    try (Sqlite old = Sqlite.open(copy, 1_024)) {
+      Schema.MAIN.upgrade(old, copy);
+      assertEquals(written, rows(old));
+      assertEquals(0, old.number("SELECT count(*) FROM message_flag"));
+    }
+  }
+
+  @Test
+  void aDatabaseOfVersion1IsCheckedAndSalvaged() throws Exception {
+    writeRandomThreads(50);
+    Path copy = copyAsVersion1();
+    assertFalse(Salvage.isNeeded(copy));
+    assertEquals(List.of(), Salvage.run(copy, temp.resolve("saved.db")));
+  }
+
+  private Path copyAsVersion1() {
+    Path copy = temp.resolve("old.db");
+    bench.store.main.prepare("VACUUM INTO ?").set(1, copy.toString()).update();
+    try (Sqlite old = Sqlite.open(copy, 1_024)) {
+      old.run("DROP TABLE reply");
+      old.run("DROP TABLE message_flag");
+      old.run("PRAGMA user_version=1");
+    }
+    return copy;
+  }
+
+  @Test
+  void aWrongRowPutsNoMessageIntoAThreadAndIsRebuilt() {
+    bench.write(List.of(send(ALICE, 0), send(ALICE, 0), send(BOB, 1), send(BOB, 2)));
+    Sqlite main = bench.store.main;
+    main.run("UPDATE reply SET root_seq = 1 WHERE seq = 4");
+    assertEquals(List.of(3L), thread(1));
+    assertTrue(bench.store.indexDamage().fault().isPresent());
+    assertFalse(IndexCheck.faults(main).isEmpty());
+
+    ConversationIndex.build(main, () -> {});
+    assertEquals(List.of(), IndexCheck.faults(main));
+    assertEquals(List.of(4L), thread(2));
+  }
+
+  @Test
+  void anAccountKeepsItsNewestUnreadMarks() {
+    int max = MessageFlag.UNSEEN.messagesMax();
+    Optional<Audience> toBob = Optional.of(new Audience(List.of(BOB), false));
+    List<Command> commands = new ArrayList<>();
+    while (commands.size() < max + 2) {
+      commands.add(
+          new Command.Send(
+              1, request(ALICE), ROOM, "@bob", Optional.empty(), false, List.of(), toBob));
+    }
+    bench.write(commands);
+    assertEquals(max, bench.store.main.number("SELECT count(*) FROM message_flag"));
+    assertEquals(
+        BEFORE_FIRST + 3, bench.store.main.number("SELECT min(message) FROM message_flag"));
+  }
+}
