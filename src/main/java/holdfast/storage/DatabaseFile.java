@@ -1,5 +1,7 @@
 package holdfast.storage;
 
+import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.Membership;
 import holdfast.chat.RunningDigest;
 import holdfast.chat.model.EntryId;
 import holdfast.storage.index.ConversationIndex;
@@ -80,7 +82,9 @@ public final class DatabaseFile {
   }
 
   /// Leaves a readable database of the present version, without a write-ahead log.
-  static void prepare(DataDirectory data) throws IOException, StoreException {
+  ///
+  /// @throws StoreException also if a single server has no room to rebuild its damaged database
+  static void prepare(DataDirectory data, MembershipReader memberships) throws IOException, StoreException {
     Path condemned = DataDirectory.besides(data.main(), CONDEMNED);
     if (Files.exists(data.file(REBUILT))) {
       installRebuilt(data, "is damaged");
@@ -88,17 +92,33 @@ public final class DatabaseFile {
       replace(data, "is missing");
     } else if (Files.exists(condemned) || new IndexDamage(data.main()).isSuspected()) {
       Optional<String> fault = faultOf(data, true);
-      if (!(fault.isPresent() && rebuild(data, fault.get())) && Files.exists(condemned)) {
+      boolean isAtStake = Files.exists(condemned) && isAlone(data, memberships);
+      if (!(fault.isPresent() && rebuild(data, fault.get(), isAtStake)) && Files.exists(condemned)) {
         replace(data, "is damaged (%s)".formatted(Files.readString(condemned)));
       }
     }
     Files.deleteIfExists(condemned);
     Optional<String> fault = faultOf(data, false);
     if (fault.isPresent()) {
-      if (!rebuild(data, fault.get())) {
+      if (!rebuild(data, fault.get(), isAlone(data, memberships))) {
         replace(data, fault.get());
       }
       createOrCheck(data, false);
+    }
+  }
+
+  /// Whether the log names no other member, which could send a snapshot. The log is not repaired
+  /// yet, so an unreadable one counts as naming none.
+  private static boolean isAlone(DataDirectory data, MembershipReader memberships)
+      throws IOException {
+    try {
+      List<Membership> known =
+          LogFiles.look(data.directory(), memberships)
+              .storedLog(new Membership(0, List.of()), 0)
+              .memberships();
+      return known.isEmpty() || known.getLast().members().size() == 1;
+    } catch (DiskFailedException e) {
+      return true;
     }
   }
 
@@ -119,7 +139,11 @@ public final class DatabaseFile {
 
   /// Replaces a damaged database by a copy of its rows, if all are intact. Returns whether they
   /// are.
-  private static boolean rebuild(DataDirectory data, String reason) throws IOException {
+  ///
+  /// @param isAtStake whether a failure would cost the cluster its only database
+  /// @throws StoreException if the database is at stake, and the disk has no room for the copy
+  private static boolean rebuild(DataDirectory data, String reason, boolean isAtStake)
+      throws IOException, StoreException {
     Path draft = data.file(REBUILT + ".draft");
     try {
       List<String> losses = Salvage.run(data.main(), draft);
@@ -129,6 +153,9 @@ public final class DatabaseFile {
       }
       Files.move(draft, data.file(REBUILT), StandardCopyOption.ATOMIC_MOVE);
     } catch (StoreException e) {
+      if (isAtStake && e.kind() == StoreException.Kind.DISK) {
+        throw e;
+      }
       log.warn("{} cannot be rebuilt from its rows: {}", data.main(), e.getMessage());
       return false;
     } finally {

@@ -153,7 +153,7 @@ public final class SqliteStore implements Store, AutoCloseable {
       DatabaseFile.requireNone(data);
       LogFiles.create(directory, settings.log(), LogFiles.Cluster.UNKNOWN, 0, LogPosition.NONE);
     }
-    DatabaseFile.prepare(data);
+    DatabaseFile.prepare(data, memberships);
     logFiles = openLog(settings.log(), memberships, writes);
     opened.push(logFiles);
     DatabaseFile.matchTo(logFiles, data);
@@ -189,7 +189,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     ReaderPool pool = closedLater(new ReaderPool(readers, settings.readsWaitingMax()));
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
-    snapshots = new Snapshots(data, room, logFiles);
+    snapshots = new Snapshots(data, room, logFiles, index);
     trust = new DatabaseTrust(data);
   }
 

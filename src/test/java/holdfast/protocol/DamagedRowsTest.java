@@ -90,6 +90,11 @@ final class DamagedRowsTest {
     String seen = seenBy(bob) + seenBy(ann);
     assertTrue(seen.contains("word two"), seen);
     assertFalse(seen.contains("secret"), seen);
+    try (RawClient client = servers.operator(1)) {
+      JsonNode backup = client.ask("BACKUP_DATABASE", "{}");
+      assertEquals("ERROR", backup.path("type").asString(), "a restore would index the wrong row");
+      assertTrue(backup.toString().contains("`restore "), backup::toString);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -277,6 +278,44 @@ final class ScrubTest {
         });
   }
 
+  /// A copy would get an index that confirms the wrong conversation, or could not be indexed at all.
+  @ParameterizedTest
+  @ValueSource(strings = {"high = high + 1", "seq = seq + 64"})
+  void aPrimaryWhoseIndexContradictsARowLetsAnotherServerSendTheCopy(String flip) throws Exception {
+    start(ON_CHECK, "log.keep=1MiB");
+    Person bob = servers.person("bob");
+    int primary = servers.primary();
+    int intact = primary % 3 + 1;
+    int lost = intact % 3 + 1;
+    try (RawClient client = servers.as(bob, primary)) {
+      client.ok("SEND", "{'to':'@%s','text':'secret'}".formatted(bob.name()));
+    }
+    String place = "SELECT max(low || ' ' || high || ' ' || seq) FROM message WHERE text = 'secret'";
+    await("the message").until(() -> value(primary, place) != null && value(intact, place) != null);
+    leave(lost, Third.WITHOUT_DATABASE);
+    change(primary, "UPDATE message SET %s WHERE text = 'secret'".formatted(flip));
+    servers.restart(lost);
+    install(lost, exit(lost));
+    assertEquals(value(intact, place), value(lost, place));
+  }
+
+  @Test
+  void anInvalidRowThatAllServersHaveCondemnsNoDatabase() throws Exception {
+    start(ON_CHECK);
+    for (int number = 1; number <= 3; number++) {
+      change(number, "UPDATE message SET notice = 99 WHERE seq = " + MESSAGES);
+    }
+    await("a server to spare").until(() -> status().path("failures_tolerated").asInt() == 1);
+    int primary = servers.primary();
+    try (RawClient client = servers.as(alice, primary)) {
+      JsonNode reply = client.ask("HISTORY", "{'conversation':'@%s'}".formatted(alice.name()));
+      assertEquals("ERROR", reply.path("type").asString());
+      assertFalse(Files.exists(beside(primary, "holdfast.db-damaged")));
+      assertFalse(Files.exists(beside(primary, "holdfast.db-suspected")));
+      client.ok("HISTORY", "{'conversation':'@%s','before':2}".formatted(alice.name()));
+    }
+  }
+
   @Test
   void theLastDatabaseIsCopiedOnlyAtTheOperatorsWordIfItIsKnownToBeDamaged() throws Exception {
     start(OFTEN, "log.keep=1MiB");
@@ -460,11 +499,14 @@ final class ScrubTest {
         "jdbc:sqlite:%s?busy_timeout=%d".formatted(database(number), RawClient.PATIENCE_MS));
   }
 
-  /// Changes a text behind the server's back, as soon as it has the message.
   private void forge(int number, int seq) throws Exception {
+    change(number, "UPDATE message SET text = 'forged' WHERE seq = " + seq);
+  }
+
+  /// Changes a message behind the server's back, as soon as it has the message.
+  private void change(int number, String update) throws Exception {
     try (Connection connection = connect(number);
         Statement statement = connection.createStatement()) {
-      String update = "UPDATE message SET text = 'forged' WHERE seq = " + seq;
       await("the message").until(() -> statement.executeUpdate(update) == 1);
     }
   }

@@ -1,5 +1,6 @@
 package holdfast.node.repair;
 
+import java.util.Collection;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -32,6 +33,10 @@ final class DigestComparison {
 
   /// The servers whose running digest differs from this one's.
   private final Set<ServerId> otherDigests = new TreeSet<>();
+
+  /// The servers whose index contradicts their rows, until a round confirms the rows. Only the
+  /// primary knows of others than itself.
+  private final Set<ServerId> contradicted = new TreeSet<>();
 
   /// The log index at which the last round began; 0: no round is known.
   private long scrubIndex;
@@ -81,22 +86,34 @@ final class DigestComparison {
     }
   }
 
+  /// Records whether `server` waits for a confirmation of rows that its index contradicts.
+  void onContradictionReported(ServerId server, boolean isContradicted) {
+    if (isContradicted && membership.member(server).isPresent()) {
+      contradicted.add(server);
+    } else {
+      contradicted.remove(server);
+    }
+  }
+
   /// Discards what is known of servers that are no longer members.
   void onMembership(Membership present) {
     membership = present;
     otherDigests.removeIf(server -> present.member(server).isEmpty());
+    contradicted.removeIf(server -> present.member(server).isEmpty());
     groups.keySet().removeIf(server -> present.member(server).isEmpty());
   }
 
   /// Discards what is known of `server`, which has received a snapshot.
   void forget(ServerId server) {
     otherDigests.remove(server);
+    contradicted.remove(server);
     groups.remove(server);
   }
 
-  /// Discards the running digests: this server is no longer primary.
-  void clearDigests() {
+  /// Discards what backups have reported: this server is no longer primary.
+  void clearReports() {
     otherDigests.clear();
+    contradicted.retainAll(Set.of(self));
   }
 
   /// What is known, as a frame of the primary of `term`. See `ScrubResult` for `number`.
@@ -123,10 +140,13 @@ final class DigestComparison {
     return mostWitnesses() >= membership.quorum() ? outnumbered() : List.of();
   }
 
-  /// The servers that should not be primary or make backups if another can: the damaged ones, and
-  /// those whose rows have fewer witnesses than other rows.
+  /// The servers that should not be primary or make backups if another can: the damaged ones, those
+  /// whose rows have fewer witnesses than other rows, and those whose index contradicts their rows.
   List<ServerId> suspects() {
-    return Stream.concat(groups.keySet().stream().filter(this::isDamaged), outnumbered().stream())
+    return Stream.of(
+            groups.keySet().stream().filter(this::isDamaged).toList(), outnumbered(), contradicted)
+        .flatMap(Collection::stream)
+        .distinct()
         .toList();
   }
 
@@ -198,8 +218,9 @@ final class DigestComparison {
     return compared().stream().filter(server -> witnessesFor(server) < most).toList();
   }
 
+  /// Orders sources by their witnesses. An index that agrees with the rows breaks a tie.
   private long rank(ServerId server) {
-    return isDamaged(server) ? -1 : witnessesFor(server);
+    return isDamaged(server) ? -1 : 2 * witnessesFor(server) + (contradicted.contains(server) ? 0 : 1);
   }
 
   /// The servers, other than damaged ones, that are party to a difference and not known to have

@@ -172,11 +172,17 @@ public final class SnapshotManager {
   /// Takes what a backup reports of its database.
   public void onReport(ServerId from, PeerFrame.Report report) {
     PeerFrame.Doubt doubt = report.doubt().orElse(PeerFrame.Doubt.NONE);
-    digests.onDamageReported(from, doubt.damaged());
+    onDoubt(from, doubt);
     scrubber.ifPresent(one -> one.onRequest(from, doubt.request()));
     if (digests.compare(from, report, applier::digestAt)) {
       scrubber.ifPresent(Scrubber::hurry);
     }
+  }
+
+  /// A server requests a comparison only for rows that its index contradicts (`IndexRepair`).
+  private void onDoubt(ServerId server, PeerFrame.Doubt doubt) {
+    digests.onDamageReported(server, doubt.damaged());
+    digests.onContradictionReported(server, doubt.request() != 0);
   }
 
   /// Any thread: on the primary, the number of servers whose databases differ from its own.
@@ -194,7 +200,7 @@ public final class SnapshotManager {
     compaction.onTime(nowNanos, replica);
     // What was wrong with a server is over once it has been removed or replaced.
     digests.onMembership(replica.membership());
-    digests.onDamageReported(self, doubt().damaged());
+    onDoubt(self, doubt());
     suspects = digests.suspects();
     differing = replica.role() == Role.PRIMARY ? digests.differingCount() : 0;
     if (replica.role() != Role.PRIMARY) {
@@ -204,7 +210,7 @@ public final class SnapshotManager {
       standstill = Optional.empty();
       comparingNanos = Optional.empty();
       failure = Optional.empty();
-      digests.clearDigests();
+      digests.clearReports();
       compaction.pin(Long.MAX_VALUE);
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package holdfast.node.repair;
 
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.chat.model.EntryId;
 import holdfast.node.host.Workers;
 import holdfast.replication.SendWindow;
@@ -140,7 +141,7 @@ final class SnapshotTransfer implements Workers.Work {
         send(offer);
       }
       return Math.max(0, offerDueNanos - now);
-    } catch (DiskFullException e) {
+    } catch (DiskFullException | DiskFailedException e) {
       log.warn("snapshot for server {} dropped: {}", to, e.getMessage());
       failure = Optional.of(e.getMessage());
       return OVER;

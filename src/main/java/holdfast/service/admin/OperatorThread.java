@@ -42,6 +42,8 @@ final class OperatorThread {
           new RequestRefused(ErrorCode.DISK_FULL, "disk full: " + e.getMessage());
       case RejectedReadException e -> new RequestRefused(ErrorCode.BUSY, e.getMessage());
       case IOException e -> unreadable(e);
+      case DiskFailedException e when e.damagedFile().isPresent() ->
+          new RequestRefused(ErrorCode.INTERNAL, "cannot read the database: " + e.getMessage());
       case DiskFailedException e -> unreadable(e);
       case InterruptedException e -> RequestRefused.shuttingDown();
       default -> throw new IllegalStateException("operator request failed", cause);

@@ -59,10 +59,6 @@ public final class VerifiedMessages {
   }
 
   void report(ConversationId conversation, long seq) {
-    index
-        .damage()
-        .report(
-            "row and index disagree about message %d of conversation (%d, %d)"
-                .formatted(seq, conversation.low(), conversation.high()));
+    index.damage().reportDisagreement(conversation.low(), conversation.high(), seq);
   }
 }

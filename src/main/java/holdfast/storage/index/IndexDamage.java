@@ -36,6 +36,14 @@ public final class IndexDamage {
     }
   }
 
+  /// Reports that a row and the index of conversations disagree about a message. Returns the fault.
+  public String reportDisagreement(long low, long high, long seq) {
+    String fault =
+        "row and index disagree about message %d of conversation (%d, %d)".formatted(seq, low, high);
+    report(fault);
+    return fault;
+  }
+
   /// The first fault that was reported since the start.
   public Optional<String> fault() {
     return Optional.ofNullable(first.get());
@@ -51,6 +59,7 @@ public final class IndexDamage {
     return mark(REINDEX);
   }
 
+  /// Whether other servers have confirmed the rows, and the indexes are yet to be rebuilt.
   public boolean isReindexDue() {
     return Files.exists(DataDirectory.besides(database, REINDEX));
   }

@@ -84,8 +84,7 @@ final class RowBatch {
         case TEXT -> putValue(TEXT, row.bytes(column));
         case BLOB -> putValue(BLOB, row.bytes(column));
         case REAL, NULL ->
-            throw new SQLException(
-                "a row of table %s has a value of a wrong type".formatted(table));
+            throw RawRow.damaged("a row of table %s has a value of a wrong type".formatted(table));
       }
     }
     return columns;

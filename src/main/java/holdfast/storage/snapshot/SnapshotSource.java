@@ -1,5 +1,10 @@
 package holdfast.storage.snapshot;
 
+import holdfast.storage.sqlite.DiskFailedException;
+import java.sql.SQLException;
+import java.sql.ResultSet;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.index.ConversationIndex;
 import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -32,6 +37,8 @@ import java.util.stream.Stream;
 ///   with the row of `message_change` that names them.
 /// - When little is left, it follows together with the small tables, as of one moment.
 ///
+/// A message that the index contradicts ends the copy (`RowVerifier`).
+///
 /// A copy carries the `LogSummary` up to its last command, and the entries, too, if servers may
 /// have to move to a later timeline. For one thread at a time, except `yieldRoom`.
 final class SnapshotSource implements SnapshotStore.Source {
@@ -47,6 +54,11 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// Less than every key.
   private static final long NO_KEY = -1;
 
+  // The columns of table `message` that say where a message belongs.
+  private static final int LOW_COLUMN = 2;
+  private static final int HIGH_COLUMN = 3;
+  private static final int SEQ_COLUMN = 4;
+
   private final Path directory;
   private final Consumer<SnapshotSource> onClosed;
   private final SpareRoom room;
@@ -58,6 +70,8 @@ final class SnapshotSource implements SnapshotStore.Source {
   private final Map<String, PreparedQuery> appended = new LinkedHashMap<>();
   private final Map<String, PreparedQuery> small = new LinkedHashMap<>();
   private final LogFiles log;
+  private final ConversationIndex index;
+  private final RowVerifier verifier;
   private final Pacer pacer;
   private final CompressionChoice compression = new CompressionChoice();
 
@@ -110,6 +124,7 @@ final class SnapshotSource implements SnapshotStore.Source {
       DataDirectory data,
       SpareRoom room,
       LogFiles log,
+      ConversationIndex index,
       long term,
       boolean withLog,
       long tableBytes,
@@ -120,6 +135,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     this.onClosed = onClosed;
     this.room = room;
     this.log = log;
+    this.index = index;
+    this.verifier = new RowVerifier(data.main());
     this.term = term;
     sqlite = Sqlite.openToRead(data.main(), CACHE_KIB);
     pacer = new Pacer(sqlite, PAUSE_FACTOR);
@@ -133,7 +150,11 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   private static String rowsOf(String table) {
     return "SELECT * FROM %1$s WHERE %2$s > ? AND %2$s <= ? ORDER BY %2$s"
-        .formatted(table, table.equals("reaction") ? "message" : "id");
+        .formatted(table, keyOf(table));
+  }
+
+  private static String keyOf(String table) {
+    return table.equals("reaction") ? "message" : "id";
   }
 
   @Override
@@ -152,7 +173,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     }
     dropTail();
     long begunNanos = System.nanoTime();
-    Optional<Unpacked> read = sqlite.inSnapshot(() -> read(reached, cursor));
+    Optional<Unpacked> read = readOrReport(reached, cursor);
     boolean compresses =
         compression.compresses(begunNanos - returnedNanos, System.nanoTime() - begunNanos);
     try {
@@ -165,7 +186,19 @@ final class SnapshotSource implements SnapshotStore.Source {
     return part;
   }
 
-  private Optional<Unpacked> read(String reached, SnapshotCursor cursor) {
+  /// Reads a part in one transaction. Damage is reported, so that another server becomes the source.
+  private Optional<Unpacked> readOrReport(String reached, SnapshotCursor cursor) {
+    try {
+      return index.read(sqlite, indexed -> read(reached, cursor, indexed));
+    } catch (DiskFailedException e) {
+      if (e.damagedFile().equals(Optional.of(sqlite.file()))) {
+        index.damage().report(e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  private Optional<Unpacked> read(String reached, SnapshotCursor cursor, IndexRows indexed) {
     Now now =
         sqlite
             .query("SELECT applied_index, applied_id, running_digest FROM state")
@@ -184,9 +217,9 @@ final class SnapshotSource implements SnapshotStore.Source {
     rows.deleteAfter("copied_log", copied);
     long upTo = now.id();
     for (Map.Entry<String, PreparedQuery> table : appended.entrySet()) {
-      upTo = append(rows, table.getKey(), table.getValue().with(cursor.id(), upTo), upTo);
+      upTo = append(rows, indexed, table.getKey(), table.getValue().with(cursor.id(), upTo), upTo);
     }
-    upTo = repeatChanged(rows, cursor.id(), Math.max(begunId, cursor.id()), upTo);
+    upTo = repeatChanged(rows, indexed, cursor.id(), Math.max(begunId, cursor.id()), upTo);
     if (withLog) {
       upTo = appendLog(rows, copied, upTo);
     }
@@ -215,7 +248,7 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// Adds rows of whole commands until there are enough. Returns the last command's id, or `upTo`
   /// if all rows up to there are added.
-  private long append(RowBatch rows, String table, PreparedQuery query, long upTo) {
+  private long append(RowBatch rows, IndexRows indexed, String table, PreparedQuery query, long upTo) {
     long enough = rows.bytes() + partBytes;
     long[] last = {NO_KEY};
     boolean[] cut = {false};
@@ -224,11 +257,25 @@ final class SnapshotSource implements SnapshotStore.Source {
       cut[0] = id != last[0] && rows.bytes() > enough;
       if (!cut[0]) {
         last[0] = id;
-        rows.add(table, id, row);
+        add(rows, indexed, table, id, row);
       }
       return !cut[0];
     });
     return cut[0] ? last[0] : upTo;
+  }
+
+  /// Adds a row as part of the command `id`. Verifies it first if it is a message.
+  private void add(RowBatch rows, IndexRows indexed, String table, long id, ResultSet row)
+      throws SQLException {
+    if (table.equals("message")) {
+      verifier.verify(
+          indexed,
+          row.getLong(1),
+          row.getLong(LOW_COLUMN),
+          row.getLong(HIGH_COLUMN),
+          row.getLong(SEQ_COLUMN));
+    }
+    rows.add(table, id, row);
   }
 
   /// Adds the log entries after the index `copied`. Clears the copy's log first if the next entries
@@ -253,7 +300,7 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// Adds messages that were sent before, up to `sent`, and changed by commands after `after`.
   /// Returns as `append`.
-  private long repeatChanged(RowBatch rows, long sent, long after, long upTo) {
+  private long repeatChanged(RowBatch rows, IndexRows indexed, long sent, long after, long upTo) {
     long enough = rows.bytes() + partBytes;
     Set<Long> repeated = new HashSet<>();
     long[] last = {NO_KEY};
@@ -269,7 +316,7 @@ final class SnapshotSource implements SnapshotStore.Source {
           if (!cut[0]) {
             last[0] = id;
             if (repeated.add(row.getLong(2))) {
-              repeat(rows, id, row.getLong(2));
+              repeat(rows, indexed, id, row.getLong(2));
             }
           }
           return !cut[0];
@@ -277,22 +324,17 @@ final class SnapshotSource implements SnapshotStore.Source {
     return cut[0] ? last[0] : upTo;
   }
 
-  private void repeat(RowBatch rows, long change, long id) {
-    rows.delete("message", change, id);
-    rows.delete("reaction", change, id);
-    addAll(rows, "message", change, sqlite.query("SELECT * FROM message WHERE id = ?").with(id));
-    addAll(
-        rows,
-        "reaction",
-        change,
-        sqlite.query("SELECT * FROM reaction WHERE message = ?").with(id));
-  }
-
-  private static void addAll(RowBatch rows, String table, long id, PreparedQuery query) {
-    query.visit(row -> {
-      rows.add(table, id, row);
-      return true;
-    });
+  private void repeat(RowBatch rows, IndexRows indexed, long change, long id) {
+    SnapshotTables.OF_MESSAGES.forEach(table -> rows.delete(table, change, id));
+    for (String table : SnapshotTables.OF_MESSAGES) {
+      sqlite
+          .query("SELECT * FROM " + table + " WHERE " + keyOf(table) + " = ?")
+          .with(id)
+          .visit(row -> {
+            add(rows, indexed, table, change, row);
+            return true;
+          });
+    }
   }
 
   /// Adds `first` and the tables that are copied as a whole.

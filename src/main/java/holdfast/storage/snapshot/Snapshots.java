@@ -28,6 +28,7 @@ public final class Snapshots implements SnapshotStore {
   private final DataDirectory data;
   private final SnapshotFiles files;
   private final LogFiles log;
+  private final ConversationIndex index;
   private final long installed;
 
   /// The open sources.
@@ -36,11 +37,12 @@ public final class Snapshots implements SnapshotStore {
   /// The arriving snapshot, once it was asked for.
   private Optional<SnapshotBuilder> arriving = Optional.empty();
 
-  public Snapshots(DataDirectory data, SpareRoom room, LogFiles log) throws IOException {
+  public Snapshots(DataDirectory data, SpareRoom room, LogFiles log, ConversationIndex index) throws IOException {
     this.data = data;
     this.room = room;
     this.files = new SnapshotFiles(data);
     this.log = log;
+    this.index = index;
     this.installed = files.installed();
   }
 
@@ -55,7 +57,7 @@ public final class Snapshots implements SnapshotStore {
   @Override
   public Source source(long term, boolean withLog) {
     SnapshotSource source =
-        new SnapshotSource(data, room, log, term, withLog, tableBytes, sources::remove);
+        new SnapshotSource(data, room, log, index, term, withLog, tableBytes, sources::remove);
     sources.add(source);
     return source;
   }

@@ -1,5 +1,7 @@
 package holdfast.storage.sqlite;
 
+import org.sqlite.SQLiteException;
+import org.sqlite.SQLiteErrorCode;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.sqlite.core.CoreStatement;
@@ -38,6 +40,11 @@ public final class RawRow {
   public static <T> T read(ResultSet result, Reader<T> reader) throws SQLException {
     return ((CoreStatement) result.getStatement())
         .pointer.safeRun((db, statement) -> reader.read(new RawRow(db, statement)));
+  }
+
+  /// The failure for a row that is damaged, although SQLite can read it.
+  public static SQLException damaged(String message) {
+    return new SQLiteException(message, SQLiteErrorCode.SQLITE_CORRUPT);
   }
 
   public int columns() throws SQLException {

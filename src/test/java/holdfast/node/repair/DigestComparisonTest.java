@@ -174,6 +174,18 @@ final class DigestComparisonTest {
   }
 
   @Test
+  void anIndexThatContradictsTheRowsBreaksATieButOutweighsNoWitness() {
+    scrubbed("AB-");
+    digests.onContradictionReported(id(1), true);
+    assertEquals(Optional.of(id(2)), digests.betterSource(ids("12")));
+    digests.onContradictionReported(id(2), true);
+    assertEquals(Optional.empty(), digests.betterSource(ids("12")));
+    digests.onContradictionReported(id(2), false);
+    scrubbed("Ab-");
+    assertEquals(Optional.empty(), digests.betterSource(ids("12")), "it would hand back");
+  }
+
+  @Test
   void warningEndsWhenTheServerIsRemoved() {
     scrubbed("A-B");
     report(3, 1_000, "02");

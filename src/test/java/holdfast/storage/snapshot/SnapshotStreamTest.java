@@ -1,5 +1,7 @@
 package holdfast.storage.snapshot;
 
+import java.util.function.Supplier;
+import holdfast.storage.sqlite.DiskFailedException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -87,7 +89,7 @@ final class SnapshotStreamTest {
   void partsOfSeveralServersMakeOneConsistentCopy() throws Exception {
     for (long seed = 0; seed < SEEDS; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
-      RandomChat chat = new RandomChat(random, new ChatModel());
+      Supplier<Command> chat = chat(random);
       List<Command> log = new ArrayList<>();
       boolean withLog = random.nextBoolean();
       try (Sender one = new Sender("one" + seed, withLog);
@@ -108,9 +110,20 @@ final class SnapshotStreamTest {
     }
   }
 
+  /// Random commands. Unless its model follows them, a `RandomChat` only registers accounts.
+  private static Supplier<Command> chat(RandomGenerator random) {
+    ChatModel model = new ChatModel();
+    RandomChat chat = new RandomChat(random, model);
+    return () -> {
+      Command command = chat.next();
+      var _ = model.apply(command);
+      return command;
+    };
+  }
+
   private static int copy(
       RandomGenerator random,
-      RandomChat chat,
+      Supplier<Command> chat,
       List<Command> log,
       List<Sender> senders,
       Path directory)
@@ -121,7 +134,7 @@ final class SnapshotStreamTest {
       while (true) {
         // The copy is much faster than the writes only in the end.
         for (int i = random.nextInt(log.size() < COMMANDS ? 150 : 8); i > 0; i--) {
-          log.add(chat.next());
+          log.add(chat.get());
         }
         for (Sender each : senders) {
           each.follow(log, log.size() - random.nextInt(Math.min(log.size(), 20) + 1));
@@ -232,6 +245,19 @@ final class SnapshotStreamTest {
       assertThrows(IOException.class, () -> receiver.snapshots().add(damaged));
       assertEquals("", receiver.snapshots().reached());
       assertTrue(receiver.snapshots().add(part));
+    }
+  }
+
+  @Test
+  void aMessageThatTheIndexContradictsIsCopiedOnlyOnceOthersConfirmTheRows() {
+    try (StoreBench source = new StoreBench(temp.resolve("source"), SETTINGS)) {
+      source.write(Stream.generate(chat(new SplittableRandom(1))).limit(400).toList());
+      source.reopen();
+      source.store.main.run("UPDATE message_index SET last_seq = last_seq + 1000");
+      assertThrows(DiskFailedException.class, () -> SnapshotCourier.snapshotOf(source.store));
+      assertTrue(source.store.indexDamage().fault().isPresent());
+      assertTrue(source.store.indexDamage().reindexAtNextStart());
+      assertTrue(SnapshotCourier.snapshotOf(source.store).getLast().last());
     }
   }
 

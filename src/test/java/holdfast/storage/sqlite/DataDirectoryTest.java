@@ -1,5 +1,6 @@
 package holdfast.storage.sqlite;
 
+import holdfast.storage.DatabaseFile;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -207,6 +208,71 @@ final class DataDirectoryTest {
         assertEquals(before.last(), store.storedLog(NOBODY).last());
         assertEquals(how.equals("deleted") ? 0 : 1, putAside().size());
       }
+    }
+  }
+
+  /// Leaves a database that its server has condemned for a bad page of an index.
+  private void condemnForAnIndex(int servers) throws IOException {
+    writeThreeFiles(true);
+    try (SqliteStore store = open()) {
+      StoreBench.append(store, List.of(StoreBench.entry(4, StoreBench.TERM, "members " + servers)));
+    }
+    long page;
+    try (Sqlite sqlite = Sqlite.open(main(), 100)) {
+      page = sqlite.number("SELECT rootpage FROM sqlite_master WHERE name = 'ban_of_account'");
+    }
+    overwrite(main(), (page - 1) * Schema.PAGE_BYTES, new byte[Schema.PAGE_BYTES]);
+    assertTrue(DatabaseFile.condemnIfDamaged(new DiskFailedException(main(), "a bad page")));
+  }
+
+  /// A longer file is sparse, and SQLite ignores the part beyond its pages.
+  private void resize(long bytes) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(main().toFile(), "rw")) {
+      file.setLength(bytes);
+    }
+  }
+
+  private void outgrowTheDisk() throws IOException {
+    resize(Files.getFileStore(data()).getTotalSpace() / Schema.PAGE_BYTES * Schema.PAGE_BYTES);
+  }
+
+  @Test
+  void aSingleServerWithoutRoomForARebuildKeepsItsDatabaseAndSaysSo() throws IOException {
+    condemnForAnIndex(1);
+    long bytes = Files.size(main());
+    outgrowTheDisk();
+    StoreException refusal = refusal();
+    assertEquals(Kind.DISK, refusal.kind());
+    assertMentions(refusal.getMessage(), data().toString(), "MiB");
+    assertEquals(List.of(), putAside());
+    resize(bytes);
+    try (SqliteStore store = open()) {
+      assertEquals(3, store.appliedIndex());
+    }
+  }
+
+  @Test
+  void aMemberWithoutRoomForARebuildWaitsForASnapshot() throws IOException {
+    condemnForAnIndex(3);
+    outgrowTheDisk();
+    try (SqliteStore store = open()) {
+      assertFalse(store.hasState());
+      assertEquals(1, putAside().size());
+    }
+  }
+
+  @Test
+  void aCrashDuringARebuildDoesNotCondemnTheRebuiltDatabase() throws IOException {
+    condemnForAnIndex(1);
+    // A folder with content cannot be deleted, so the start ends just before it deletes the mark.
+    Path mark = data().resolve("holdfast.db-damaged");
+    Files.delete(mark);
+    Files.createDirectories(mark.resolve("content"));
+    assertEquals(Kind.DISK, refusal().kind());
+    DataDirectory.deleteFolder(mark);
+    Files.writeString(mark, "a bad page");
+    try (SqliteStore store = open()) {
+      assertEquals(3, store.appliedIndex());
     }
   }
 
