@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,8 +32,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Flips one bit in a file of a stopped server, and starts it. The seed chooses the kind of file,
-/// the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds. Times and keys
-/// differ from run to run, so a failure also names the byte and shows those around it.
+/// the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds. A seed hits the
+/// same field of the database in every run, but times and keys differ. So a failure also names the
+/// byte and shows those around it.
 @Execution(ExecutionMode.CONCURRENT)
 final class BitFlipTest {
   private static final int FROM = Integer.getInteger("flips.from", 0);
@@ -52,6 +54,9 @@ final class BitFlipTest {
 
   /// A bit is chosen among the words of this size that are not zero: most of a file is unused.
   private static final int WORD_BYTES = 8;
+
+  /// Offsets are drawn below this bound, which exceeds the size of every file.
+  private static final int FILE_BYTES_MAX = 1 << 24;
 
   private static final Duration HEALING_MAX = Duration.ofMinutes(3);
   private static final Duration HEALING_POLL = Duration.ofMillis(500);
@@ -78,8 +83,15 @@ final class BitFlipTest {
       }
       // The newest log file matters most.
       Path file = random.nextBoolean() ? files.getLast() : files.get(random.nextInt(files.size()));
+      int bit = random.nextInt(Byte.SIZE);
       int[] used = usedOffsets(file);
-      int offset = used[random.nextInt(used.length)];
+      // An index into `used` would move with every word that differs from an earlier run.
+      int offset =
+          random
+              .ints(0, FILE_BYTES_MAX)
+              .filter(at -> Arrays.binarySearch(used, at) >= 0)
+              .findFirst()
+              .orElseThrow();
       byte[] bytes = Files.readAllBytes(file);
       int from = Math.max(0, offset - 2 * WORD_BYTES);
       String around =
@@ -88,8 +100,7 @@ final class BitFlipTest {
               from,
               Math.min(4 * WORD_BYTES, bytes.length - from),
               StandardCharsets.ISO_8859_1);
-      return new Flip(
-          victim, kind, file, offset, random.nextInt(Byte.SIZE), around.replaceAll("[^ -~]", "."));
+      return new Flip(victim, kind, file, offset, bit, around.replaceAll("[^ -~]", "."));
     }
 
     private static int[] usedOffsets(Path file) throws IOException {

@@ -41,6 +41,10 @@ final class FlippedCluster {
   static final int FILES = 2;
 
   private static final int ROUNDS = 25;
+
+  /// Edits of 32 KB that exceed `log.keep`. Their number is fixed, so that ids repeat in every run.
+  private static final int LONG_EDITS = 48;
+
   private static final Scrubber.Settings SCRUB =
       new Scrubber.Settings(Duration.ZERO, Duration.ofSeconds(6), 0);
 
@@ -94,7 +98,7 @@ final class FlippedCluster {
 
   private void fill() throws Exception {
     for (String name : List.of("ann", "bob", "eve")) {
-      people.add(servers.person(name));
+      people.add(servers.register(name));
     }
     Person ann = people.get(0);
     talks.add(new Talk(Optional.of("#town"), ann, people.get(1), "apricot"));
@@ -137,14 +141,13 @@ final class FlippedCluster {
   private void outrunLog(RawClient client, String notes) throws IOException {
     client.ok("SEND", "{'to':'%s','text':'draft'}".formatted(notes));
     String edit = "{'conversation':'%s','seq':1,'text':'%s'}";
+    for (int i = 0; i < LONG_EDITS; i++) {
+      client.ok("EDIT", edit.formatted(notes, "\ud83d\ude00".repeat(8_000)));
+      client.forgetEvents();
+    }
     for (int number = 1; number <= size(); number++) {
       Path first = directory(number).resolve("log/0000000001");
-      await()
-          .until(() -> {
-            client.ok("EDIT", edit.formatted(notes, "\ud83d\ude00".repeat(8_000)));
-            client.forgetEvents();
-            return Files.notExists(first);
-          });
+      await("a compaction").until(() -> Files.notExists(first));
     }
     client.ok("EDIT", edit.formatted(notes, "final"));
   }

@@ -1,6 +1,5 @@
 package holdfast.protocol;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -45,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
@@ -278,7 +278,8 @@ final class ScrubTest {
         });
   }
 
-  /// A copy would get an index that confirms the wrong conversation, or could not be indexed at all.
+  /// A copy would get an index that confirms the wrong conversation, or could not be indexed at
+  /// all.
   @ParameterizedTest
   @ValueSource(strings = {"high = high + 1", "seq = seq + 64"})
   void aPrimaryWhoseIndexContradictsARowLetsAnotherServerSendTheCopy(String flip) throws Exception {
@@ -290,7 +291,8 @@ final class ScrubTest {
     try (RawClient client = servers.as(bob, primary)) {
       client.ok("SEND", "{'to':'@%s','text':'secret'}".formatted(bob.name()));
     }
-    String place = "SELECT max(low || ' ' || high || ' ' || seq) FROM message WHERE text = 'secret'";
+    String place =
+        "SELECT max(low || ' ' || high || ' ' || seq) FROM message WHERE text = 'secret'";
     await("the message").until(() -> value(primary, place) != null && value(intact, place) != null);
     leave(lost, Third.WITHOUT_DATABASE);
     change(primary, "UPDATE message SET %s WHERE text = 'secret'".formatted(flip));

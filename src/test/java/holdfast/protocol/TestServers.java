@@ -333,7 +333,11 @@ public final class TestServers implements AutoCloseable {
 
   /// Makes an account with a fresh name.
   public Person person(String stem) throws IOException {
-    String name = freshName(stem);
+    return register(freshName(stem));
+  }
+
+  /// Makes an account with exactly this name, on servers that no other test uses.
+  Person register(String name) throws IOException {
     try (RawClient client = client(1)) {
       client.ok("REGISTER", credentials(name));
       return new Person(name, client.ok("LOGIN", credentials(name)).path("token").asString());

@@ -1,7 +1,5 @@
 package holdfast.storage.snapshot;
 
-import java.util.function.Supplier;
-import holdfast.storage.sqlite.DiskFailedException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,6 +17,7 @@ import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Cases;
 import java.io.IOException;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package holdfast.storage.sqlite;
 
-import holdfast.storage.DatabaseFile;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +10,7 @@ import holdfast.chat.Command;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.StoredLog;
+import holdfast.storage.DatabaseFile;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
