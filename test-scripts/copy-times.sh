@@ -85,6 +85,9 @@ ticks() {
   } | awk '{ sum += $1 } END { print sum }'
 }
 
+# row NAME SECONDS [REST]
+row() { awk -v name="$1" -v s="$2" -v r="$reference" -v rest="${3:-}" 'BEGIN { printf "%-42s %6.1f s %5.1f times%s\n", name, s, s / r, rest }'; }
+
 # measure NAME COMMAND...: prints a row. The first row is the reference for the others.
 reference=
 measure() {
@@ -95,8 +98,7 @@ measure() {
   quietly "$@"
   elapsed=$(awk -v a="$begun" -v b="$EPOCHREALTIME" 'BEGIN { print b - a }')
   reference=${reference:-$elapsed}
-  awk -v name="$name" -v s="$elapsed" -v r="$reference" -v t=$(($(ticks) - before)) -v hz="$(getconf CLK_TCK)" \
-    'BEGIN { printf "%-42s %6.1f s %5.1f times   processor %6.1f s\n", name, s, s / r, t / hz }'
+  row "$name" "$elapsed" "$(awk -v t=$(($(ticks) - before)) -v hz="$(getconf CLK_TCK)" 'BEGIN { printf "   processor %6.1f s", t / hz }')"
 }
 
 three_commands() {
@@ -110,6 +112,9 @@ copy() {
   holdfast up 2 --wait "$wait_seconds"
   holdfast health 2 --wait "${wait_seconds}s"
 }
+
+# Prints when the new member first logged the text $1, in seconds.
+logged() { date -d "$(grep -m 1 "$1" "$folder/data/server-2/server.log" | cut -d ' ' -f 1)" +%s.%N; }
 
 # write_during NAME COMMAND...: prints the rate of one writer while the command is repeated.
 write_during() {
@@ -143,4 +148,4 @@ if [ "$writer" = yes ]; then
 fi
 quietly holdfast add 2 127.0.0.1:28192:28182
 measure "a new member's copy, with its two starts" copy
-grep -h 'snapshot' "$folder"/data/server-2/*.log | sed 's/^/    /' || true
+row "the copy alone" "$(awk -v a="$(logged 'receiving a snapshot')" -v b="$(logged 'installed the snapshot')" 'BEGIN { print b - a }')"

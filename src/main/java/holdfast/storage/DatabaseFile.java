@@ -1,9 +1,9 @@
 package holdfast.storage;
 
-import holdfast.replication.log.MembershipReader;
-import holdfast.replication.log.Membership;
 import holdfast.chat.RunningDigest;
 import holdfast.chat.model.EntryId;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.MembershipReader;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
 import holdfast.storage.index.IndexDamage;
@@ -84,7 +84,8 @@ public final class DatabaseFile {
   /// Leaves a readable database of the present version, without a write-ahead log.
   ///
   /// @throws StoreException also if a single server has no room to rebuild its damaged database
-  static void prepare(DataDirectory data, MembershipReader memberships) throws IOException, StoreException {
+  static void prepare(DataDirectory data, MembershipReader memberships)
+      throws IOException, StoreException {
     Path condemned = DataDirectory.besides(data.main(), CONDEMNED);
     if (Files.exists(data.file(REBUILT))) {
       installRebuilt(data, "is damaged");
@@ -93,7 +94,8 @@ public final class DatabaseFile {
     } else if (Files.exists(condemned) || new IndexDamage(data.main()).isSuspected()) {
       Optional<String> fault = faultOf(data, true);
       boolean isAtStake = Files.exists(condemned) && isAlone(data, memberships);
-      if (!(fault.isPresent() && rebuild(data, fault.get(), isAtStake)) && Files.exists(condemned)) {
+      if (!(fault.isPresent() && rebuild(data, fault.get(), isAtStake))
+          && Files.exists(condemned)) {
         replace(data, "is damaged (%s)".formatted(Files.readString(condemned)));
       }
     }

@@ -1,12 +1,12 @@
 package holdfast.node.repair;
 
-import java.util.Collection;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerFrame.ScrubGroup;
 import holdfast.wire.peer.PeerFrame.ScrubResult;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -220,7 +220,9 @@ final class DigestComparison {
 
   /// Orders sources by their witnesses. An index that agrees with the rows breaks a tie.
   private long rank(ServerId server) {
-    return isDamaged(server) ? -1 : 2 * witnessesFor(server) + (contradicted.contains(server) ? 0 : 1);
+    return isDamaged(server)
+        ? -1
+        : 2 * witnessesFor(server) + (contradicted.contains(server) ? 0 : 1);
   }
 
   /// The servers, other than damaged ones, that are party to a difference and not known to have

@@ -1,6 +1,5 @@
 package holdfast.node.repair;
 
-import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.chat.model.EntryId;
 import holdfast.node.host.Workers;
 import holdfast.replication.SendWindow;
@@ -9,6 +8,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.snapshot.SnapshotCursor;
 import holdfast.storage.snapshot.SnapshotStore;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;

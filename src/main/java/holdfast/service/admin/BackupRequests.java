@@ -8,15 +8,24 @@ import holdfast.replication.log.SnapshotPart;
 import holdfast.session.ClientConnection;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.SnapshotStore;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DiskFullException;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends the parts of a backup, which the operator's program puts together: this server needs no
 /// room for a copy. One backup at a time. Its state belongs to the operator thread.
 final class BackupRequests {
+  private static final Logger log = LoggerFactory.getLogger(BackupRequests.class);
+
   private final SqliteStore store;
   private final ClusterViews views;
   private final OperatorThread thread;
   private Optional<Backup> current = Optional.empty();
+
+  /// The part after the last one that was sent, read while that one was on its way.
+  private Optional<SnapshotPart> readAhead = Optional.empty();
 
   private record Backup(ClientConnection connection, SnapshotStore.Source source) {}
 
@@ -42,9 +51,29 @@ final class BackupRequests {
             ErrorCode.BAD_REQUEST,
             "no backup to continue; send BACKUP_DATABASE without `after` first");
       }
-      SnapshotPart part = current.orElseThrow().source().next(after.orElse(""), true).orElseThrow();
+      String reached = after.orElse("");
+      SnapshotPart part =
+          readAhead.filter(ahead -> ahead.from().equals(reached)).orElseGet(() -> read(reached));
+      readAhead = Optional.empty();
+      if (!part.last()) {
+        thread.later(() -> readAhead(connection, part.to()));
+      }
       return new OkPayload.BackupPart(part);
     });
+  }
+
+  private SnapshotPart read(String reached) {
+    return current.orElseThrow().source().next(reached, true).orElseThrow();
+  }
+
+  private void readAhead(ClientConnection connection, String reached) {
+    try {
+      if (isOf(connection)) {
+        readAhead = Optional.of(read(reached));
+      }
+    } catch (DiskFailedException | DiskFullException e) {
+      log.debug("cannot read ahead; the request for this part repeats the read", e);
+    }
   }
 
   private boolean isOf(ClientConnection connection) {
@@ -74,5 +103,6 @@ final class BackupRequests {
   void end() {
     current.ifPresent(backup -> backup.source().close());
     current = Optional.empty();
+    readAhead = Optional.empty();
   }
 }

@@ -39,7 +39,8 @@ public final class IndexDamage {
   /// Reports that a row and the index of conversations disagree about a message. Returns the fault.
   public String reportDisagreement(long low, long high, long seq) {
     String fault =
-        "row and index disagree about message %d of conversation (%d, %d)".formatted(seq, low, high);
+        "row and index disagree about message %d of conversation (%d, %d)"
+            .formatted(seq, low, high);
     report(fault);
     return fault;
   }

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
@@ -43,7 +42,8 @@ final class RowBatch {
   }
 
   /// @param id the command that the row belongs to
-  private record Row(long id, byte[] values) {}
+  /// @param offset where its values begin in `values`
+  private record Row(long id, int offset, int length) {}
 
   private record Group(Action action, String table, int columns, List<Row> rows) {}
 
@@ -57,17 +57,20 @@ final class RowBatch {
   /// How much is passed to zlib, or taken from it, in one call.
   private static final int ZLIB_BUFFER_BYTES = 64 << 10;
 
-  private static final int ROW_BYTES_FIRST = 1 << 10;
+  /// Room for the headers of groups and for zlib's framing, so that buffers need not grow.
+  private static final int OVERHEAD_BYTES = 1 << 10;
 
   private final List<Group> groups = new ArrayList<>();
-  private long bytes;
 
-  /// The values of the row that is being added.
-  private ByteBuffer values = ByteBuffer.allocate(ROW_BYTES_FIRST);
+  /// The values of all rows, one after the other.
+  private ByteBuffer values = ByteBuffer.allocate(ZLIB_BUFFER_BYTES);
+
+  /// Where the row that is being added begins in `values`.
+  private int rowOffset;
 
   /// The size of the rows added so far.
   long bytes() {
-    return bytes;
+    return rowOffset;
   }
 
   /// Adds the current row of a result.
@@ -135,9 +138,8 @@ final class RowBatch {
         || !groups.getLast().table().equals(table)) {
       groups.add(new Group(action, table, columns, new ArrayList<>()));
     }
-    groups.getLast().rows().add(new Row(id, Arrays.copyOf(values.array(), values.position())));
-    bytes += values.position();
-    values.clear();
+    groups.getLast().rows().add(new Row(id, rowOffset, values.position() - rowOffset));
+    rowOffset = values.position();
   }
 
   /// Removes the changes by commands after `id`.
@@ -147,7 +149,7 @@ final class RowBatch {
 
   /// @param compresses whether to spend time on making it small
   byte[] packed(boolean compresses) {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    ByteArrayOutputStream packed = new ByteArrayOutputStream(rowOffset + OVERHEAD_BYTES);
     try {
       byte[] rows = encoded();
       boolean isPlain = !compresses && rows.length <= UNCOMPRESSED_BYTES_MAX;
@@ -165,7 +167,7 @@ final class RowBatch {
   }
 
   private byte[] encoded() throws IOException {
-    ByteArrayOutputStream encoded = new ByteArrayOutputStream(ZLIB_BUFFER_BYTES);
+    ByteArrayOutputStream encoded = new ByteArrayOutputStream(rowOffset + OVERHEAD_BYTES);
     DataOutputStream out = new DataOutputStream(encoded);
     for (Group group : groups) {
       out.writeUTF(group.action().name());
@@ -173,7 +175,7 @@ final class RowBatch {
       out.writeInt(group.columns());
       out.writeInt(group.rows().size());
       for (Row row : group.rows()) {
-        out.write(row.values());
+        encoded.write(values.array(), row.offset(), row.length());
       }
     }
     return encoded.toByteArray();

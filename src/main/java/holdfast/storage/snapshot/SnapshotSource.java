@@ -1,23 +1,23 @@
 package holdfast.storage.snapshot;
 
-import holdfast.storage.sqlite.DiskFailedException;
-import java.sql.SQLException;
-import java.sql.ResultSet;
-import holdfast.storage.index.IndexRows;
-import holdfast.storage.index.ConversationIndex;
 import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.IndexRows;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogSummary;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -186,7 +186,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     return part;
   }
 
-  /// Reads a part in one transaction. Damage is reported, so that another server becomes the source.
+  /// Reads a part in one transaction. Damage is reported, so that another server becomes the
+  /// source.
   private Optional<Unpacked> readOrReport(String reached, SnapshotCursor cursor) {
     try {
       return index.read(sqlite, indexed -> read(reached, cursor, indexed));
@@ -248,7 +249,8 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// Adds rows of whole commands until there are enough. Returns the last command's id, or `upTo`
   /// if all rows up to there are added.
-  private long append(RowBatch rows, IndexRows indexed, String table, PreparedQuery query, long upTo) {
+  private long append(
+      RowBatch rows, IndexRows indexed, String table, PreparedQuery query, long upTo) {
     long enough = rows.bytes() + partBytes;
     long[] last = {NO_KEY};
     boolean[] cut = {false};

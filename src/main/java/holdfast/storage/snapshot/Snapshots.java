@@ -37,7 +37,8 @@ public final class Snapshots implements SnapshotStore {
   /// The arriving snapshot, once it was asked for.
   private Optional<SnapshotBuilder> arriving = Optional.empty();
 
-  public Snapshots(DataDirectory data, SpareRoom room, LogFiles log, ConversationIndex index) throws IOException {
+  public Snapshots(DataDirectory data, SpareRoom room, LogFiles log, ConversationIndex index)
+      throws IOException {
     this.data = data;
     this.room = room;
     this.files = new SnapshotFiles(data);

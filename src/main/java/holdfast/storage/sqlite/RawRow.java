@@ -1,9 +1,9 @@
 package holdfast.storage.sqlite;
 
-import org.sqlite.SQLiteException;
-import org.sqlite.SQLiteErrorCode;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 import org.sqlite.core.CoreStatement;
 import org.sqlite.core.DB;
 
