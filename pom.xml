@@ -32,6 +32,7 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <acme4j.version>4.0.0</acme4j.version>
     <tls-channel.version>0.10.1</tls-channel.version>
+    <jetty.version>12.1.15</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -87,6 +88,11 @@
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <version>${error.prone.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-http</artifactId>
+      <version>${jetty.version}</version>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>

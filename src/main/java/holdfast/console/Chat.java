@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.util.Emoji;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ClientRequest;

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.util.Emoji;
 import static holdfast.console.Arguments.account;
 import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.conversation;

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.util.Emoji;
 import holdfast.api.NameSyntax;
 import java.util.Collection;
 import java.util.List;

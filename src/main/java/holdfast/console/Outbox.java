@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.util.Emoji;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.util.Emoji;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -13,8 +13,13 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,6 +131,35 @@ final class WebhookTest {
   @Test
   void anUnreadableBodyIsRefused() throws Exception {
     assertTrue(post(1, "{\"text\":").startsWith("HTTP/1.1 400 "));
+    assertTrue(post(1, "GIF89a", "Content-Type: image/gif\r\n").startsWith("HTTP/1.1 415 "));
+  }
+
+  @Test
+  void slacksMarkupNotifiesTheRoomOnceAMinuteAndTextNever() throws Exception {
+    for (String text : List.of("@all of it", "<!channel> down", "<!here> still down")) {
+      assertOk(post(2, "{\"text\":\"%s\"}".formatted(text)));
+    }
+    assertEquals(
+        List.of(false, true, false),
+        messages(1).valueStream().map(message -> message.path("all").asBoolean(false)).toList());
+  }
+
+  @Test
+  void aBurstOfEventsIsAcceptedWithoutRepeats() throws Exception {
+    await().until(() -> answerToHead("w".repeat(32)).equals("HTTP/1.1 404"));
+    List<Callable<String>> burst = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      String body = "{\"ref\":\"v%d\",\"ref_type\":\"tag\",\"sender\":{}}".formatted(i);
+      burst.add(() -> postOnce(1, body, "X-GitHub-Event: create\r\n"));
+    }
+    try (ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<String> answer : senders.invokeAll(burst)) {
+        assertOk(answer.get());
+      }
+    }
+    JsonNode newest = messages(1).valueStream().toList().getLast();
+    assertEquals(200, newest.path("seq").asInt());
+    assertTrue(newest.path("text").asString().matches("tag v\\d+ created"), newest.toString());
   }
 
   @Test

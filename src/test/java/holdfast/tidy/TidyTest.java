@@ -191,7 +191,7 @@ class TidyTest {
             .that()
             .resideInAnyPackage("holdfast.session..", "holdfast.service..")
             .and()
-            .resideOutsideOfPackage("holdfast.service.webhook")
+            .resideOutsideOfPackage("holdfast.service.webhook.format")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("tools.jackson.."));

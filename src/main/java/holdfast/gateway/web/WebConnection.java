@@ -14,7 +14,8 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
 import holdfast.gateway.json.JsonConnection;
 import holdfast.gateway.json.JsonFormat;
-import holdfast.service.webhook.WebhookText;
+import holdfast.service.webhook.format.WebhookBody;
+import holdfast.service.webhook.format.WebhookHeaders;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ErrorSentences;
 import java.nio.ByteBuffer;
@@ -209,13 +210,14 @@ public final class WebConnection implements LineHandler {
     }
     input.startBody(request);
     RequestHeader header = deliveryHeader(request);
+    WebhookHeaders headers = WebhookHeaders.of(request::header);
     boolean expectsContinue = request.has("expect", "100-continue");
     ChatSession session = site.chat().open(channel, new WithoutEvents());
     posting = Optional.of(session);
     session.submitPost(
         header,
         secret,
-        () -> textOf(header, secret, awaitBody(expectsContinue)),
+        () -> WebhookBody.read(headers, awaitBody(expectsContinue)).toRequest(header, secret),
         answer -> {
           end(answer instanceof Answer.Refused refused ? notPosted(refused) : POSTED);
           return NOTHING;
@@ -256,17 +258,6 @@ public final class WebConnection implements LineHandler {
     return true;
   }
 
-  private static ClientRequest.PostWebhook textOf(RequestHeader header, String secret, byte[] body)
-      throws RequestRefused {
-    try {
-      return new ClientRequest.PostWebhook(header, secret, WebhookText.of(body));
-    } catch (WebhookText.UnreadableException e) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
-    } catch (InvalidRequestException e) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, ErrorSentences.of(e));
-    }
-  }
-
   /// Never 429, after which Alertmanager gives up until its next interval.
   private static HttpResponse notPosted(Answer.Refused refused) {
     if (refused.code() == ErrorCode.BAD_CREDENTIALS) {
@@ -274,6 +265,9 @@ public final class WebConnection implements LineHandler {
     }
     if (refused.code() == ErrorCode.BAD_REQUEST) {
       return HttpResponse.text(400, refused.message());
+    }
+    if (refused.code() == ErrorCode.UNKNOWN_TYPE) {
+      return HttpResponse.text(415, refused.message());
     }
     long seconds = TimeUnit.MILLISECONDS.toSeconds(refused.retryAfterMs().orElse(0)) + 1;
     return HttpResponse.text(503, ErrorSentences.of(refused))

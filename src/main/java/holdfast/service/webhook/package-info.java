@@ -1,2 +1,3 @@
-/// Incoming webhooks. [WebhookText] turns a sender's body into text, and [WebhookPosts] posts it.
+/// Incoming webhooks. [WebhookPosts] checks the secret and the limits, and posts the message that
+/// the package `format` has read from the body.
 package holdfast.service.webhook;

@@ -34,10 +34,10 @@ public final class RateLimits {
   private static final int GUESTS_OF_ALL_PER_SECOND = 10;
   private static final int GUESTS_OF_ALL_BURST = 1_000;
 
-  /// Messages of one webhook.
+  /// Messages of one webhook. The burst is large because GitHub never repeats an event.
   private static final int POSTS_PER_SECOND = 1;
 
-  private static final int POSTS_BURST = 20;
+  private static final int POSTS_BURST = 200;
 
   /// Addresses that are counted. A full table is cleared; the bound of all guests remains.
   private static final int ADDRESSES_MAX = 4_096;

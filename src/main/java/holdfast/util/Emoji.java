@@ -1,4 +1,4 @@
-package holdfast.console;
+package holdfast.util;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,95 @@
+package holdfast.service.webhook.format;
+
+import static holdfast.service.webhook.format.Texts.first;
+import static holdfast.service.webhook.format.Texts.join;
+import static holdfast.service.webhook.format.Texts.labelled;
+import static holdfast.service.webhook.format.Texts.lines;
+import static holdfast.service.webhook.format.Texts.prefixed;
+import static holdfast.service.webhook.format.Texts.words;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// The webhook of Prometheus Alertmanager, and Grafana's extension of it.
+final class AlertmanagerFormat {
+  /// Annotations that have a place of their own in the text.
+  private static final Set<String> PROMINENT = Set.of("summary", "description");
+
+  /// Grafana's default title and message only repeat the alerts.
+  private static final Pattern DEFAULT_TITLE =
+      Pattern.compile("\\[(FIRING:\\d++(, RESOLVED:\\d++)?|RESOLVED)] .*+");
+
+  private static final Pattern DEFAULT_MESSAGE = Pattern.compile("\\*\\*(Firing|Resolved)\\*\\*");
+  private static final Pattern DEFAULT_LINE =
+      Pattern.compile(
+          DEFAULT_MESSAGE
+              + "|Labels:|Annotations:| - [^=]++=.*+|(Value|Source|Silence|Dashboard|Panel): .*+");
+
+  private AlertmanagerFormat() {}
+
+  static boolean matches(Json body) {
+    return body.items("alerts").anyMatch(alert -> alert.at("labels").isObject());
+  }
+
+  /// Lists firing alerts first, so that shortening the message cannot leave only resolved ones.
+  static String read(Json body) {
+    List<Json> alerts =
+        body.items("alerts").sorted(Comparator.comparing(AlertmanagerFormat::isResolved)).toList();
+    long resolved = alerts.stream().filter(AlertmanagerFormat::isResolved).count();
+    String truncated = body.text("truncatedAlerts");
+    return lines(
+        alerts.size() == 1 ? "" : (alerts.size() - resolved) + " firing, " + resolved + " resolved",
+        ownTitle(body.text("title"), alerts.getFirst().text("labels.alertname")),
+        ownMessage(body.text("message")),
+        lines(alerts.stream().map(AlertmanagerFormat::alert)),
+        truncated.equals("0") ? "" : prefixed("Alerts omitted by the sender: ", truncated));
+  }
+
+  private static boolean isResolved(Json alert) {
+    return alert.text("status").equals("resolved");
+  }
+
+  private static String ownTitle(String title, String alertName) {
+    return DEFAULT_TITLE.matcher(title).matches() && title.contains(alertName) ? "" : title;
+  }
+
+  private static String ownMessage(String message) {
+    return DEFAULT_MESSAGE.matcher(message).lookingAt()
+        ? lines(message.lines().filter(DEFAULT_LINE.asMatchPredicate().negate()))
+        : message;
+  }
+
+  private static String alert(Json alert) {
+    String labels = pairs(alert.at("labels"));
+    return lines(
+        words(
+            isResolved(alert) ? StatusDot.GREEN : StatusDot.RED,
+            alert.text("status").toUpperCase(Locale.ROOT),
+            alert.text("labels.alertname"),
+            labels.isEmpty() ? "" : "(" + labels + ")"),
+        alert.text("annotations.summary"),
+        alert.text("annotations.description"),
+        lines(
+            alert
+                .at("annotations")
+                .fields()
+                .filter(field -> !PROMINENT.contains(field.getKey()))
+                .filter(field -> !field.getKey().startsWith("__"))
+                .map(field -> labelled(field.getKey(), field.getValue().value()))),
+        prefixed("Value: ", first(pairs(alert.at("values")), alert.text("valueString"))),
+        alert.text("generatorURL"),
+        alert.text("panelURL", "dashboardURL"));
+  }
+
+  private static String pairs(Json object) {
+    return join(
+        ", ",
+        object
+            .fields()
+            .filter(field -> !field.getKey().equals("alertname"))
+            .map(field -> field.getKey() + "=" + field.getValue().value()));
+  }
+}

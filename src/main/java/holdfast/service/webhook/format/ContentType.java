@@ -1,0 +1,86 @@
+package holdfast.service.webhook.format;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.eclipse.jetty.http.HttpField;
+
+/// A parsed `Content-Type` header.
+///
+/// @param charset the declared charset, or UTF-8
+/// @param boundary separates the parts of a multipart body; otherwise empty
+record ContentType(Kind kind, Charset charset, String boundary) {
+  private static final String BYTE_ORDER_MARK = "\ufeff";
+
+  enum Kind {
+    JSON,
+    TEXT,
+    MULTIPART,
+    /// A form, or no type at all. The content decides, since `curl -d` labels everything a form.
+    UNSPECIFIC
+  }
+
+  /// Parses a header, which may be empty.
+  ///
+  /// @throws RequestRefused UNKNOWN_TYPE if the media type or the charset is not supported
+  static ContentType parse(String header) throws RequestRefused {
+    Map<String, String> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    try {
+      String type = header.isEmpty() ? "" : HttpField.getValueParameters(header, parameters);
+      return new ContentType(
+          kindOf(type.strip().toLowerCase(Locale.ROOT)),
+          Charset.forName(Objects.requireNonNullElse(parameters.get("charset"), UTF_8.name())),
+          Objects.requireNonNullElse(parameters.get("boundary"), ""));
+    } catch (IllegalArgumentException | NoSuchElementException e) {
+      throw new RequestRefused(
+          ErrorCode.UNKNOWN_TYPE, "Content-Type is malformed or has an unknown charset: use UTF-8");
+    }
+  }
+
+  private static Kind kindOf(String type) throws RequestRefused {
+    return switch (type) {
+      case "", "application/x-www-form-urlencoded", "application/octet-stream" -> Kind.UNSPECIFIC;
+      case "multipart/form-data" -> Kind.MULTIPART;
+      case String json when json.endsWith("json") -> Kind.JSON;
+      case String text when text.startsWith("text/") && !text.matches("text/(html|xml)") ->
+          Kind.TEXT;
+      default ->
+          throw new RequestRefused(
+              ErrorCode.UNKNOWN_TYPE,
+              "this Content-Type cannot be shown as text: send text/plain, JSON or a form");
+    };
+  }
+
+  /// Decodes text. A byte order mark of UTF-16, which PowerShell writes, overrides UTF-8.
+  ///
+  /// @throws RequestRefused BAD_REQUEST if the bytes are not valid in the charset
+  String decode(byte[] bytes) throws RequestRefused {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    char first = bytes.length < Character.BYTES ? 0 : buffer.getChar(0);
+    boolean isUtf16 = first == '\ufeff' || first == '\ufffe';
+    Charset actual = isUtf16 && charset.equals(UTF_8) ? UTF_16 : charset;
+    try {
+      String text = actual.newDecoder().decode(buffer).toString();
+      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+    } catch (CharacterCodingException e) {
+      throw invalidText();
+    }
+  }
+
+  RequestRefused invalidText() {
+    return new RequestRefused(
+        ErrorCode.BAD_REQUEST,
+        "the body is not valid %s: send text, and name its charset in Content-Type"
+            .formatted(charset.name()));
+  }
+}

@@ -1,0 +1,139 @@
+package holdfast.service.webhook.format;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import java.io.ByteArrayOutputStream;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.MultiPart;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.util.BufferUtil;
+
+/// A URL-encoded or multipart form.
+///
+/// @param fields the values by name; those of a repeated name are joined as lines
+/// @param files the names of uploaded files, whose content is dropped
+record Form(Map<String, String> fields, List<String> files) {
+  /// The field in which Slack and GitHub wrap their JSON.
+  static final String PAYLOAD = "payload";
+
+  /// Fields that wrap JSON: those of Slack, Discord and Uptime Kuma.
+  private static final List<String> WRAPPERS = List.of(PAYLOAD, "payload_json", "data");
+
+  private static final int FIELDS_MAX = 100;
+
+  /// A field as an encoder writes it. Text that a person passed to `curl -d` rarely matches.
+  private static final Pattern ENCODED_FIELD = Pattern.compile("[\\w.%\\[\\]-]++=\\S*+");
+
+  private static final Pattern REPLACEMENT_CHARACTER = Pattern.compile("(?i)%EF%BF%BD|\ufffd");
+
+  /// Returns the content of the field that wraps the actual body, if there is one.
+  Optional<String> wrapped() {
+    return WRAPPERS.stream()
+        .filter(fields::containsKey)
+        .filter(name -> name.equals(PAYLOAD) || fields.get(name).strip().startsWith("{"))
+        .map(fields::get)
+        .findFirst();
+  }
+
+  /// Decodes a URL-encoded form. Returns empty if the text is not one.
+  ///
+  /// @throws RequestRefused BAD_REQUEST if a value is not valid in the charset
+  static Optional<Form> urlEncoded(String text, ContentType type) throws RequestRefused {
+    String[] pairs = text.split("&", FIELDS_MAX + 1);
+    boolean isForm =
+        text.startsWith(PAYLOAD + "=")
+            || Stream.of(pairs).allMatch(ENCODED_FIELD.asMatchPredicate());
+    if (!isForm || pairs.length > FIELDS_MAX) {
+      return Optional.empty();
+    }
+    Form form = new Form(new LinkedHashMap<>(), List.of());
+    for (String pair : pairs) {
+      String[] sides = pair.split("=", 2);
+      String value;
+      try {
+        value = sides.length < 2 ? "" : URLDecoder.decode(sides[1], type.charset());
+      } catch (IllegalArgumentException e) {
+        return Optional.empty();
+      }
+      // URLDecoder replaces invalid bytes instead of reporting them.
+      if (value.contains("\ufffd") && !REPLACEMENT_CHARACTER.matcher(pair).find()) {
+        throw type.invalidText();
+      }
+      form.add(sides[0], value);
+    }
+    return Optional.of(form);
+  }
+
+  /// Decodes a `multipart/form-data` body.
+  ///
+  /// @throws RequestRefused if it is malformed or incomplete, or a field is not text
+  static Form multipart(byte[] body, ContentType type) throws RequestRefused {
+    Parts parts = new Parts();
+    if (!type.boundary().isEmpty()) {
+      MultiPart.Parser parser = new MultiPart.Parser(type.boundary(), parts);
+      parser.setMaxParts(FIELDS_MAX);
+      parser.parse(Content.Chunk.from(ByteBuffer.wrap(body), true));
+    }
+    if (!parts.isComplete) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "the multipart body is incomplete, does not match its boundary, or has over %d parts"
+              .formatted(FIELDS_MAX));
+    }
+    Form form = new Form(new LinkedHashMap<>(), new ArrayList<>());
+    for (Part part : parts.all) {
+      if (part.fileName().isEmpty() || WRAPPERS.contains(part.name())) {
+        ContentType own = part.type().isEmpty() ? type : ContentType.parse(part.type());
+        form.add(part.name(), own.decode(part.content().toByteArray()));
+      } else {
+        form.files().add(part.fileName());
+      }
+    }
+    return form;
+  }
+
+  private void add(String name, String value) {
+    fields.merge(name, value, (earlier, later) -> earlier + "\n" + later);
+  }
+
+  private record Part(String name, String fileName, String type, ByteArrayOutputStream content) {}
+
+  /// Collects the parts in memory.
+  private static final class Parts extends MultiPart.AbstractPartsListener {
+    private final List<Part> all = new ArrayList<>();
+    private ByteArrayOutputStream content = new ByteArrayOutputStream();
+    private boolean isComplete;
+
+    @Override
+    public void onPartContent(Content.Chunk chunk) {
+      content.writeBytes(BufferUtil.toArray(chunk.getByteBuffer()));
+    }
+
+    @Override
+    public void onPart(String name, String fileName, HttpFields headers) {
+      all.add(
+          new Part(
+              Objects.requireNonNullElse(name, ""),
+              Objects.requireNonNullElse(fileName, ""),
+              Objects.requireNonNullElse(headers.get(HttpHeader.CONTENT_TYPE), ""),
+              content));
+      content = new ByteArrayOutputStream();
+    }
+
+    @Override
+    public void onComplete() {
+      isComplete = true;
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package holdfast.service.webhook.format;
+
+import static holdfast.service.webhook.format.ProjectEvent.spaced;
+import static holdfast.service.webhook.format.Texts.excerpt;
+import static holdfast.service.webhook.format.Texts.first;
+import static holdfast.service.webhook.format.Texts.firstLine;
+import static holdfast.service.webhook.format.Texts.lines;
+import static holdfast.service.webhook.format.Texts.linked;
+import static holdfast.service.webhook.format.Texts.prefixed;
+import static holdfast.service.webhook.format.Texts.words;
+
+/// The events of GitLab's project, group and system hooks. Every event is accepted: GitLab disables
+/// a hook after four failures.
+final class GitLabFormat {
+  private GitLabFormat() {}
+
+  static boolean matches(WebhookHeaders headers, Json body) {
+    return !body.text("object_kind").isEmpty()
+        || (!headers.gitLabEvent().isEmpty() && !body.text("event_name").isEmpty());
+  }
+
+  static String read(Json body) {
+    String kind = body.text("object_kind", "event_name");
+    Json subject = body.at("object_attributes");
+    String project =
+        body.text(
+            "project.path_with_namespace",
+            "project_name",
+            "group.full_path",
+            "project_path_with_namespace",
+            "path_with_namespace",
+            "full_path",
+            "group_path",
+            "repository.name");
+    String actor = body.text("user.name", "user_name");
+    ProjectEvent event =
+        switch (kind) {
+          case "push", "tag_push" -> ProjectEvent.push(body);
+          case "pipeline" -> pipeline(body, subject);
+          case "build" -> job(body);
+          case "deployment" -> deployment(body);
+          case "release" -> release(body);
+          case "note" -> comment(body, subject);
+          case "feature_flag" ->
+              ProjectEvent.of(
+                  "",
+                  words(
+                      "feature flag",
+                      subject.text("name"),
+                      subject.is("active") ? "turned on" : "turned off"));
+          default -> subject.isObject() ? other(kind, body, subject) : administrative(kind, body);
+        };
+    // An administrative event names the affected user, not the one who acted.
+    return event.text(project, body.text("object_kind").isEmpty() ? "" : actor);
+  }
+
+  private static ProjectEvent pipeline(Json body, Json pipeline) {
+    String status = pipeline.text("status");
+    return ProjectEvent.of(
+        status,
+        words("pipeline", pipeline.text("name"), status, prefixed("on ", pipeline.text("ref"))),
+        linked(
+            firstLine(body.text("commit.title", "commit.message")),
+            first(pipeline.text("url"), page(body, "pipelines", pipeline.text("id")))),
+        lines(
+            body.items("builds")
+                .filter(job -> job.text("status").equals("failed"))
+                .map(job ->
+                    linked(
+                        words(
+                            "Failed job:",
+                            job.text("name"),
+                            job.is("allow_failure") ? "(allowed to fail)" : ""),
+                        page(body, "jobs", job.text("id"))))));
+  }
+
+  private static ProjectEvent job(Json body) {
+    String status = body.text("build_status");
+    // GitLab sends the reason `unknown_failure` for every job that has not failed.
+    boolean failed = status.equals("failed");
+    return ProjectEvent.of(
+        status,
+        words("job", body.text("build_name"), status, prefixed("on ", body.text("ref"))),
+        linked(firstLine(body.text("commit.message")), page(body, "jobs", body.text("build_id"))),
+        failed ? prefixed("Reason: ", spaced(body.text("build_failure_reason"))) : "",
+        failed && body.is("build_allow_failure") ? "The job is allowed to fail." : "");
+  }
+
+  private static ProjectEvent deployment(Json body) {
+    return ProjectEvent.of(
+        body.text("status"),
+        words("deployment", prefixed("to ", body.text("environment")), body.text("status")),
+        linked(body.text("commit_title"), body.text("deployable_url", "commit_url")));
+  }
+
+  private static ProjectEvent release(Json body) {
+    return ProjectEvent.of(
+        "",
+        words("release", body.text("tag"), pastTense(body.text("action"))),
+        linked(body.text("name"), body.text("url")),
+        excerpt(body.text("description")));
+  }
+
+  private static ProjectEvent comment(Json body, Json note) {
+    Json target = body.object("merge_request", "issue", "work_item", "snippet", "commit");
+    return ProjectEvent.of(
+        "",
+        words("comment", pastTense(note.text("action"))),
+        linked(firstLine(target.text("title", "message")), note.text("url")),
+        excerpt(note.text("note")));
+  }
+
+  /// Reads an event with `object_attributes`: a merge request, an issue, a wiki page, a milestone,
+  /// a reaction, a vulnerability or an expiring token.
+  private static ProjectEvent other(String kind, Json body, Json subject) {
+    String action = first(subject.text("action"), body.text("action"));
+    String severity = subject.text("severity").replace("unknown", "");
+    String state = subject.text("status", "state");
+    return ProjectEvent.of(
+        state.matches("resolved|dismissed|closed") ? "" : first(severity, state),
+        words(spaced(first(body.text("event_name"), kind)), first(pastTense(action), state)),
+        linked(subject.text("title", "name"), subject.text("url", "awarded_on_url")),
+        action.equals("open") ? excerpt(subject.text("description")) : "",
+        prefixed("Severity: ", severity),
+        prefixed("Expires: ", subject.text("expires_at")));
+  }
+
+  /// Reads an event about members, groups, projects or accounts.
+  private static ProjectEvent administrative(String kind, Json body) {
+    String status = body.text("status", "state");
+    return ProjectEvent.of(
+        status,
+        words(spaced(kind), pastTense(body.text("action")), status),
+        linked(body.text("user_name", "name", "username"), body.text("url")),
+        prefixed("Role: ", body.text("group_access", "access_level")));
+  }
+
+  /// Returns the address of a job or pipeline, which most events lack.
+  private static String page(Json body, String section, String id) {
+    String project = body.text("project.web_url", "repository.homepage");
+    return project.isEmpty() || id.isEmpty() ? "" : project + "/-/" + section + "/" + id;
+  }
+
+  private static String pastTense(String action) {
+    return switch (action) {
+      case "open", "reopen", "award" -> action + "ed";
+      case "create", "update", "delete", "close", "merge", "revoke" -> action + "d";
+      default -> spaced(action);
+    };
+  }
+}

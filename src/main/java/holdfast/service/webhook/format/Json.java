@@ -1,0 +1,113 @@
+package holdfast.service.webhook.format;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A lenient view of a sender's JSON: a value that is missing or has another type reads as empty. A
+/// path is a list of field names separated by dots, such as `user.name`.
+record Json(JsonNode node) {
+  private static final int DEPTH_MAX = 64;
+  private static final int TOKENS_MAX = 50_000;
+
+  /// Accepts raw newlines in strings, which scripts leave there when they build JSON by hand.
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+                  .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(DEPTH_MAX)
+                          .maxTokenCount(TOKENS_MAX)
+                          .build())
+                  .build())
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  /// Parses one value, an array of values or JSON lines. Returns empty if the text is not valid
+  /// JSON or exceeds the limits.
+  static Optional<List<Json>> parse(String text) {
+    try (var values =
+        MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(MAPPER.createParser(text))) {
+      return Optional.of(values.readAll().stream().map(Json::new).flatMap(Json::each).toList());
+    } catch (JacksonException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// Creates an object from the fields of a form.
+  static Json of(Map<String, String> fields) {
+    ObjectNode object = MAPPER.createObjectNode();
+    fields.forEach(object::put);
+    return new Json(object);
+  }
+
+  Json at(String path) {
+    JsonNode found = node;
+    for (String name : path.split("\\.", -1)) {
+      found = found.path(name);
+    }
+    return new Json(found);
+  }
+
+  /// Returns the first object at one of the paths.
+  Json object(String... paths) {
+    return Stream.of(paths)
+        .map(this::at)
+        .filter(Json::isObject)
+        .findFirst()
+        .orElse(new Json(MissingNode.getInstance()));
+  }
+
+  boolean isObject() {
+    return node.isObject();
+  }
+
+  /// Returns a string, number or boolean as text, without white space around it.
+  String value() {
+    return rawValue().strip();
+  }
+
+  String rawValue() {
+    return node.isValueNode() && !node.isNull() ? node.asString() : "";
+  }
+
+  /// Returns the first value at one of the paths that is not empty.
+  String text(String... paths) {
+    return Texts.first(Stream.of(paths).map(path -> at(path).value()).toArray(String[]::new));
+  }
+
+  boolean is(String path) {
+    return text(path).equals("true");
+  }
+
+  /// Returns the elements of the array at a path.
+  Stream<Json> items(String path) {
+    Json array = at(path);
+    return array.node.isArray() ? array.each() : Stream.empty();
+  }
+
+  /// Returns the elements of an array; any other value is its own only element.
+  Stream<Json> each() {
+    return node.isArray() ? node.valueStream().map(Json::new) : Stream.of(this);
+  }
+
+  /// Returns the fields of an object in their order.
+  Stream<Map.Entry<String, Json>> fields() {
+    return node.propertyStream()
+        .map(field -> Map.entry(field.getKey(), new Json(field.getValue())));
+  }
+}

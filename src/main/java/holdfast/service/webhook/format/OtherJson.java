@@ -1,0 +1,146 @@
+package holdfast.service.webhook.format;
+
+import static holdfast.service.webhook.format.Texts.join;
+import static holdfast.service.webhook.format.Texts.labelled;
+import static holdfast.service.webhook.format.Texts.lines;
+import static holdfast.service.webhook.format.Texts.words;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The fallback for JSON of any other sender, such as Sentry, Uptime Kuma, Healthchecks or a
+/// script.
+///
+/// Only fields with well-known names are shown, because a body may hold cookies or tokens.
+final class OtherJson {
+  /// The meaning of a field, by its name in lower case without `_` and `-`. The first match counts.
+  private enum Role {
+    TITLE("title|subject|summary|headline|(description|activity|alert|event)title"),
+    MESSAGE(
+        "message|msg|text|content|body|details?|desc|description(text)?|comment|info|output"
+            + "|(alert|event|error|long)(message|msg|description)|activity(text|subtitle)"),
+    NAME("name|(alert|alarm|check|rule|monitor|job|task|display)(friendly)?name"),
+    LINK("weburl|htmlurl|permalink|(rule|alert|full|incident|build|run)url|link|url"),
+    /// Never the only thing shown, and never left out.
+    STATUS(
+        ".*(status|state|statevalue|level|severity|priority|result|outcome|conclusion|reason)"
+            + "|ok|up|healthy|passed|succe(ss|ssful|eded)|resolved|phase|action|event"
+            + "|(alert|event|notification)?type(friendlyname)?|(exit|status|return|error)code"
+            + "|(error|warning|failure|problem|exception)s?(count)?|failed"),
+    CONTEXT(
+        "host(name)?|server|node|instance|service|app(lication)?|env(ironment)?|project(name)?"
+            + "|job|branch|culprit|value|threshold"),
+    /// A list of names and values.
+    FACTS("facts|fields|evalmatches"),
+    /// Holds the actual event. So may a field with any other role.
+    ENVELOPE(
+        "data|payload|issue|incident|alerts?|alarm|check|build|notification|metricalert|sections"
+            + "|events|messages");
+
+    private final Pattern names;
+
+    Role(String names) {
+      this.names = Pattern.compile(names);
+    }
+
+    static Optional<Role> of(String field) {
+      String name = field.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+      return Stream.of(values()).filter(role -> role.names.matcher(name).matches()).findFirst();
+    }
+  }
+
+  /// Levels of nested objects that are read.
+  private static final int DEPTH_MAX = 4;
+
+  private record Field(Role role, String name, String value) {}
+
+  private final List<Field> fields = new ArrayList<>();
+
+  private OtherJson() {}
+
+  /// Reads a body. Returns the empty string if nothing in it says what happened.
+  ///
+  /// @param slackText what [SlackFormat] has read of the body, including the field `text`
+  static String read(Json body, String slackText) {
+    OtherJson found = new OtherJson();
+    found.collect(body, 0);
+    String prose =
+        lines(
+            Stream.of(found.values(Role.TITLE), Stream.of(slackText), found.values(Role.MESSAGE))
+                .flatMap(part -> part)
+                .filter(text -> !text.isEmpty())
+                .distinct());
+    String name = found.values(Role.NAME).findFirst().orElse("");
+    String status = found.pairs(Role.STATUS);
+    String context = found.pairs(Role.CONTEXT);
+    boolean hasSubject = !name.isEmpty() || !context.isEmpty();
+    if (prose.isEmpty() && (!hasSubject || status.isEmpty())) {
+      return "";
+    }
+    return words(
+        found.dot(),
+        lines(
+            prose.contains(name) ? "" : name,
+            prose,
+            status,
+            context,
+            lines(found.values(Role.FACTS)),
+            found.link()));
+  }
+
+  private void collect(Json object, int depth) {
+    object
+        .fields()
+        .filter(field -> depth > 0 || !field.getKey().equals("text") || field.getValue().isObject())
+        .forEach(field ->
+            Role.of(field.getKey())
+                .ifPresent(role ->
+                    field.getValue().each().forEach(one -> add(role, field.getKey(), one, depth))));
+  }
+
+  private void add(Role role, String name, Json value, int depth) {
+    if (role == Role.FACTS) {
+      String fact = labelled(value.text("name", "title", "metric"), value.text("value"));
+      fields.add(new Field(role, name, fact));
+    } else if (value.isObject() && role == Role.CONTEXT) {
+      add(role, name, value.at("name"), depth);
+    } else if (value.isObject() && depth < DEPTH_MAX) {
+      collect(value, depth + 1);
+    } else if (!value.value().isEmpty()) {
+      fields.add(new Field(role, name, value.value()));
+    }
+  }
+
+  private Stream<Field> fields(Role role) {
+    return fields.stream().filter(field -> field.role() == role);
+  }
+
+  private Stream<String> values(Role role) {
+    return fields(role).map(Field::value);
+  }
+
+  private String pairs(Role role) {
+    return join(", ", fields(role).map(field -> labelled(field.name(), field.value())).distinct());
+  }
+
+  /// Returns a dot only if all fields agree on it, and never a green one: the meaning of an unknown
+  /// sender's fields is a guess.
+  private String dot() {
+    List<String> dots =
+        values(Role.STATUS).map(StatusDot::ofStatus).filter(d -> !d.isEmpty()).distinct().toList();
+    return dots.size() == 1 && !dots.contains(StatusDot.GREEN) ? dots.getFirst() : "";
+  }
+
+  /// Prefers any other link to `url`, which is often an address of the sender's API.
+  private String link() {
+    return fields(Role.LINK)
+        .min(Comparator.comparing(field -> field.name().equalsIgnoreCase("url")))
+        .map(Field::value)
+        .orElse("");
+  }
+}

@@ -1,0 +1,140 @@
+package holdfast.service.webhook.format;
+
+import static holdfast.service.webhook.format.Texts.first;
+import static holdfast.service.webhook.format.Texts.join;
+import static holdfast.service.webhook.format.Texts.labelled;
+import static holdfast.service.webhook.format.Texts.lines;
+import static holdfast.service.webhook.format.Texts.linked;
+import static holdfast.service.webhook.format.Texts.words;
+
+import holdfast.util.Emoji;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Slack's incoming webhooks, which Mattermost and Rocket.Chat share: `text`, Block Kit and
+/// attachments. An instance reads one body.
+final class SlackFormat {
+  /// Links and mentions: `<target>` or `<target|label>`. No attempt reads past the next `<`.
+  private static final Pattern MARKUP =
+      Pattern.compile("<((?:https?://|mailto:|[!@#])[^<>|]*+)(?:\\|([^<>]*+))?+>");
+
+  private static final Set<String> BROADCASTS = Set.of("!channel", "!here", "!everyone");
+
+  private boolean notifiesRoom;
+
+  private SlackFormat() {}
+
+  /// Reads a body. The text is empty if it has none of Slack's fields.
+  static WebhookMessage read(Json body) {
+    SlackFormat format = new SlackFormat();
+    String text =
+        lines(
+            Stream.of(
+                    format.markup(body.text("text")),
+                    format.blocks(body),
+                    lines(body.items("attachments").map(format::attachment)))
+                .distinct());
+    // `username` becomes part of the text, since a sender could choose any name.
+    return new WebhookMessage(
+        text.isEmpty() ? "" : labelled(body.text("username"), text), format.notifiesRoom);
+  }
+
+  private String attachment(Json attachment) {
+    String content =
+        lines(
+            linked(markup(attachment.text("title")), attachment.text("title_link")),
+            markup(attachment.text("text")),
+            blocks(attachment),
+            lines(
+                attachment
+                    .items("fields")
+                    .map(field -> markup(labelled(field.text("title"), field.text("value"))))));
+    return lines(
+        markup(attachment.text("pretext")),
+        words(
+            StatusDot.ofColour(attachment.text("color")),
+            content.isEmpty() ? markup(attachment.text("fallback")) : content),
+        lines(attachment.items("actions").map(this::block)),
+        attachment.text("image_url"),
+        markup(join(" · ", Stream.of(attachment.text("author_name"), attachment.text("footer")))));
+  }
+
+  private String blocks(Json parent) {
+    return lines(parent.items("blocks").map(this::block));
+  }
+
+  /// Reads a block, an element or a text object. A type that is not listed shows its children.
+  private String block(Json block) {
+    if (!block.isObject()) {
+      return markup(block.value());
+    }
+    return switch (block.text("type")) {
+      case "plain_text", "raw_text" -> unescaped(block.text("text"));
+      case "markdown" -> block.text("text");
+      case "button" -> {
+        // Without a link, a button only calls back to the sender's Slack app.
+        String url = block.text("url");
+        yield url.isEmpty() ? "" : linked(block(block.at("text")), url);
+      }
+      case "image", "video" ->
+          linked(
+              first(block(block.at("title")), block.text("alt_text")),
+              block.text("image_url", "title_url", "video_url"));
+      case "context" -> join(" · ", block.items("elements").map(this::block));
+      case "rich_text_section", "rich_text_quote", "rich_text_preformatted" ->
+          join("", block.items("elements").map(this::inline)).strip();
+      case "rich_text_list" -> lines(block.items("elements").map(item -> "- " + block(item)));
+      case "table" ->
+          lines(block.items("rows").map(row -> join(" | ", row.each().map(this::block))));
+      default ->
+          lines(
+              Stream.of("title", "subtitle", "text", "body", "fields", "elements", "accessory")
+                  .flatMap(child -> block.at(child).each())
+                  .map(this::block));
+    };
+  }
+
+  /// Reads an element of rich text, which has no markup.
+  private String inline(Json element) {
+    return switch (element.text("type")) {
+      case "link" -> linked(element.text("text"), element.text("url"));
+      case "emoji" -> Emoji.expand(":" + element.text("name") + ":");
+      case "broadcast" -> broadcast(element.text("range"));
+      case "user", "usergroup" -> "@" + element.text("user_id", "usergroup_id");
+      case "channel" -> "#" + element.text("channel_id");
+      case "date" -> element.text("fallback", "timestamp");
+      default -> element.at("text").rawValue();
+    };
+  }
+
+  /// Converts markup before it unescapes, so that an escaped `<!channel>` stays text.
+  private String markup(String text) {
+    return unescaped(
+        MARKUP.matcher(text).replaceAll(found -> Matcher.quoteReplacement(linkOrMention(found))));
+  }
+
+  private String linkOrMention(MatchResult markup) {
+    String target = markup.group(1);
+    String label = markup.group(2) == null ? "" : markup.group(2);
+    if (BROADCASTS.contains(target)) {
+      return broadcast(target.substring(1));
+    }
+    return switch (target.charAt(0)) {
+      case '!' -> first(label, "@" + target.substring(1));
+      case '@', '#' -> target.charAt(0) + first(label, target.substring(1));
+      default -> linked(label, target);
+    };
+  }
+
+  private String broadcast(String range) {
+    notifiesRoom = true;
+    return "@" + range;
+  }
+
+  private static String unescaped(String text) {
+    return Emoji.expand(text).replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
+  }
+}

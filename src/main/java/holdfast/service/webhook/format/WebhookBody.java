@@ -1,0 +1,153 @@
+package holdfast.service.webhook.format;
+
+import static holdfast.service.webhook.format.Texts.lines;
+import static holdfast.service.webhook.format.Texts.prefixed;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.service.webhook.format.ContentType.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the body of a webhook, in linear time: decodes it, unwraps a form, and selects the format
+/// of its sender.
+public final class WebhookBody {
+  /// The start of a JSON object or array, as opposed to a text such as `[prod] disk full`.
+  private static final Pattern JSON_START = Pattern.compile("\\{|\\[\\s*+[{\"]");
+
+  /// `curl -d 'payload={…}'` sends the field without encoding it.
+  private static final Pattern UNENCODED_PAYLOAD =
+      Pattern.compile(Form.PAYLOAD + "=(?=\\{\\s*+\")");
+
+  /// ANSI colour codes, which the output of programs often has.
+  private static final Pattern TERMINAL_COLOUR = Pattern.compile("\\e\\[[\\d;]*+m");
+
+  private static final Pattern LINE_END = Pattern.compile("\\r\\n?+");
+  private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\n\\t]]");
+
+  private WebhookBody() {}
+
+  /// Returns the message for a body. Its text is valid for POST_WEBHOOK.
+  ///
+  /// @throws RequestRefused UNKNOWN_TYPE (HTTP 415) if the media type, charset or encoding is not
+  ///   supported; BAD_REQUEST if the body is malformed or has no text
+  public static WebhookMessage read(WebhookHeaders headers, byte[] body) throws RequestRefused {
+    String encoding = headers.contentEncoding();
+    // Some scripts put the charset here. Only compression makes a body unreadable.
+    if (encoding.matches("(?i).*\\b(gzip|deflate|br|zstd|compress)\\b.*")) {
+      throw new RequestRefused(
+          ErrorCode.UNKNOWN_TYPE, "compressed bodies are not supported: omit Content-Encoding");
+    }
+    ContentType type = ContentType.parse(headers.contentType());
+    WebhookMessage message =
+        type.kind() == Kind.MULTIPART
+            ? multipart(headers, Form.multipart(body, type))
+            : singlePart(headers, type, type.decode(body).strip());
+    String text = LINE_END.matcher(message.text()).replaceAll("\n");
+    text = NOT_TEXT.matcher(TERMINAL_COLOUR.matcher(text).replaceAll("")).replaceAll("").strip();
+    if (text.isEmpty()) {
+      throw noText();
+    }
+    return new WebhookMessage(
+        Texts.shortened(text, ClientRequest.TEXT_CHARACTERS_MAX), message.notifiesRoom());
+  }
+
+  private static WebhookMessage multipart(WebhookHeaders headers, Form form) throws RequestRefused {
+    WebhookMessage message = form(headers, form);
+    if (message.text().isEmpty() && !form.files().isEmpty()) {
+      throw new RequestRefused(
+          ErrorCode.UNKNOWN_TYPE, "a webhook cannot post files: send a field named text");
+    }
+    return new WebhookMessage(
+        lines(message.text(), prefixed("Files not shown: ", String.join(", ", form.files()))),
+        message.notifiesRoom());
+  }
+
+  private static WebhookMessage singlePart(WebhookHeaders headers, ContentType type, String content)
+      throws RequestRefused {
+    Matcher unencoded = UNENCODED_PAYLOAD.matcher(content);
+    if (unencoded.lookingAt()) {
+      return textOrJson(headers, Kind.JSON, content.substring(unencoded.end()));
+    }
+    boolean hasPayload = content.startsWith(Form.PAYLOAD + "=");
+    if (hasPayload || type.kind() == Kind.UNSPECIFIC) {
+      Optional<Form> form = Form.urlEncoded(content, type);
+      WebhookMessage message = form.isPresent() ? form(headers, form.get()) : WebhookMessage.of("");
+      if (hasPayload && form.isEmpty()) {
+        throw new RequestRefused(ErrorCode.BAD_REQUEST, "the field payload is not URL-encoded");
+      }
+      // Otherwise it is a text that resembles a form, such as `load=9`.
+      if (hasPayload || !message.text().isEmpty()) {
+        return message;
+      }
+    }
+    return textOrJson(headers, type.kind(), content);
+  }
+
+  private static WebhookMessage form(WebhookHeaders headers, Form form) throws RequestRefused {
+    Optional<String> wrapped = form.wrapped();
+    return wrapped.isPresent()
+        ? textOrJson(headers, Kind.UNSPECIFIC, wrapped.get().strip())
+        : event(headers, Json.of(form.fields()));
+  }
+
+  /// Reads valid JSON whatever its declared type, since many senders label it `text/plain`.
+  private static WebhookMessage textOrJson(WebhookHeaders headers, Kind kind, String content)
+      throws RequestRefused {
+    boolean looksLikeJson = JSON_START.matcher(content).lookingAt();
+    Optional<List<Json>> events =
+        looksLikeJson || kind == Kind.JSON ? Json.parse(content) : Optional.empty();
+    if (events.isEmpty()) {
+      if (looksLikeJson && kind != Kind.TEXT) {
+        throw new RequestRefused(
+            ErrorCode.BAD_REQUEST,
+            "the body is not valid JSON, or is too complex; send plain text as text/plain");
+      }
+      return WebhookMessage.of(content);
+    }
+    List<WebhookMessage> messages = new ArrayList<>();
+    for (Json event : events.get()) {
+      WebhookMessage message = event(headers, event);
+      // One unreadable event refuses the batch: it may be the failure among successes.
+      if (message.text().isEmpty()) {
+        throw noText();
+      }
+      messages.add(message);
+    }
+    return new WebhookMessage(
+        lines(messages.stream().map(WebhookMessage::text)),
+        messages.stream().anyMatch(WebhookMessage::notifiesRoom));
+  }
+
+  /// Selects the format. The text is empty if none can read the event.
+  private static WebhookMessage event(WebhookHeaders headers, Json event) {
+    if (!event.isObject()) {
+      return WebhookMessage.of(event.node().isString() ? event.value() : "");
+    }
+    if (AlertmanagerFormat.matches(event)) {
+      return WebhookMessage.of(AlertmanagerFormat.read(event));
+    }
+    if (GitLabFormat.matches(headers, event)) {
+      return WebhookMessage.of(GitLabFormat.read(event));
+    }
+    if (DiscordFormat.matches(event)) {
+      return WebhookMessage.of(DiscordFormat.read(event));
+    }
+    WebhookMessage slack = SlackFormat.read(event);
+    // Gitea sends its event header with every format, so the body decides.
+    if (slack.text().isEmpty() && GitHubFormat.matches(headers, event)) {
+      return WebhookMessage.of(GitHubFormat.read(headers.gitHubEvent(), event));
+    }
+    return new WebhookMessage(OtherJson.read(event, slack.text()), slack.notifiesRoom());
+  }
+
+  private static RequestRefused noText() {
+    return new RequestRefused(
+        ErrorCode.BAD_REQUEST,
+        "the body has no text: send plain text, or JSON with a field text, title or message");
+  }
+}

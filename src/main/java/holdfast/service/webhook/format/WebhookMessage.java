@@ -1,0 +1,30 @@
+package holdfast.service.webhook.format;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.InvalidRequestException;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.RequestRefused;
+import holdfast.wire.ErrorSentences;
+
+/// The message that a webhook's body stands for.
+///
+/// @param notifiesRoom whether the sender asked to notify all members, with Slack's `<!channel>`,
+///   `<!here>` or `<!everyone>`. A literal `@all` never does: it may be a stranger's text.
+public record WebhookMessage(String text, boolean notifiesRoom) {
+  static WebhookMessage of(String text) {
+    return new WebhookMessage(text, false);
+  }
+
+  /// Returns the request that posts this message.
+  ///
+  /// @throws RequestRefused BAD_REQUEST if the secret or the text is not valid
+  public ClientRequest.PostWebhook toRequest(RequestHeader header, String secret)
+      throws RequestRefused {
+    try {
+      return new ClientRequest.PostWebhook(header, secret, text, notifiesRoom);
+    } catch (InvalidRequestException e) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, ErrorSentences.of(e));
+    }
+  }
+}
