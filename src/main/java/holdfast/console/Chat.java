@@ -1,6 +1,5 @@
 package holdfast.console;
 
-import holdfast.util.Emoji;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ClientRequest;
@@ -15,6 +14,7 @@ import holdfast.console.LineRenderer.Dates;
 import holdfast.console.Output.PrintedMessage;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.util.Emoji;
 import holdfast.wire.ErrorSentences;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -41,8 +41,8 @@ import java.util.stream.Collectors;
 /// A signed-in console. `read` reads lines and gives them to [Commands], which make requests; the
 /// answers print when they arrive. Events print as they come.
 ///
-/// On a terminal only the open conversation is printed, and a status line counts what is unread
-/// elsewhere. Otherwise everything is printed.
+/// On a terminal the open conversation is printed, with excerpts of direct messages and mentions
+/// elsewhere, and a status line counts what is unread. Otherwise everything is printed.
 ///
 /// This object's monitor guards its state. Nobody waits for a server while holding it.
 final class Chat {
@@ -64,14 +64,17 @@ final class Chat {
   /// Columns quoted of a message.
   private static final int QUOTED_COLUMNS = 60;
 
+  /// Columns shown of a direct message or mention in another conversation.
+  private static final int EXCERPT_COLUMNS = 160;
+
   /// Minimum columns of a text in a table.
   private static final int TEXT_COLUMNS_MIN = 20;
 
   /// Maximum number of names for completion, of each kind.
   private static final int NAMES_MAX = 2_000;
 
-  /// How long after the last key the user counts as reading, ms.
-  private static final long WATCHING_MS = 30_000;
+  /// How long after the last input the user counts as reading, ms.
+  private static final long WATCHING_MS = 60_000;
 
   /// Minimum time between two typing indicators, ms, and how long one is shown.
   private static final long TYPING_EVERY_MS = 3_000;
@@ -99,7 +102,7 @@ final class Chat {
 
   final ChatClient client;
   final String me;
-  final Output out;
+  final OrderedOutput out;
   final Outbox outbox = new Outbox(this);
   private final Screen screen;
   private final Optional<TerminalScreen> terminal;
@@ -110,6 +113,9 @@ final class Chat {
   private final Map<String, Conversation> conversations = new LinkedHashMap<>();
   private final Set<String> people = new ConcurrentSkipListSet<>();
   private final Set<String> rooms = new ConcurrentSkipListSet<>();
+
+  /// Accounts by their real names in lower case, if those have several words.
+  private final Map<String, String> realNames = new HashMap<>();
 
   /// Names of the preferences with lists of words, and the words.
   private final Map<String, List<String>> preferences = new HashMap<>();
@@ -152,6 +158,10 @@ final class Chat {
   /// The last search, or list of pinned messages.
   volatile Search search = new Search(this, Optional.empty(), "");
 
+  /// When the user last pressed a key or entered a line, ms. Wall-clock time, because the monotonic
+  /// clock stops while a laptop is suspended.
+  private volatile long lastInputAt;
+
   private String lastTyped = "";
   private long typingSentAt;
 
@@ -168,10 +178,11 @@ final class Chat {
     this.me = me;
     this.screen = screen;
     this.terminal = screen instanceof TerminalScreen full ? Optional.of(full) : Optional.empty();
-    this.out = out;
+    this.out = new OrderedOutput(out);
     this.saver = saver;
     this.clock = clock;
     this.zone = zone;
+    this.lastInputAt = clock.millis();
     this.server = client.server().map(ServerAddress::serverId).orElse("");
     this.lostAt = server.isEmpty() ? clock.millis() : 0;
   }
@@ -182,7 +193,8 @@ final class Chat {
   ///
   /// @param follows goes on after the end of the input
   End read(boolean follows) {
-    terminal.ifPresent(full -> full.assist(new Completion(people, rooms), this::offer));
+    terminal.ifPresent(
+        full -> full.assist(new Completion(people, rooms), this::offer, this::onInput));
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::ticks);
     while (end.isEmpty()) {
       Optional<String> line =
@@ -192,6 +204,7 @@ final class Chat {
       } else if (line.isEmpty()) {
         end(End.QUIT);
       } else {
+        onInput();
         carryOut(line.get());
       }
       if (terminal.isEmpty()) {
@@ -211,6 +224,14 @@ final class Chat {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void onInput() {
+    lastInputAt = clock.millis();
+  }
+
+  private long idleMs() {
+    return Math.abs(clock.millis() - lastInputAt);
   }
 
   private String prompt() {
@@ -418,6 +439,44 @@ final class Chat {
     names.stream().filter(_ -> known.size() < NAMES_MAX).forEach(known::add);
   }
 
+  private synchronized void learn(OkPayload.Conversations all) {
+    for (OkPayload.Conversation one : all.conversations()) {
+      Conversation known = conversation(one.conversation());
+      known.lastSeq = Math.max(known.lastSeq, one.lastSeq());
+      known.mentions = Math.max(known.mentions, one.mentions());
+      known.read(one.readSeq());
+    }
+    refresh();
+  }
+
+  synchronized void learn(OkPayload.Users listed) {
+    learn(people, listed.users().stream().map(OkPayload.User::username).toList());
+    for (OkPayload.User user : listed.users()) {
+      user.name()
+          .filter(name -> name.contains(" ") && realNames.size() < NAMES_MAX)
+          .ifPresent(name -> realNames.put(name.toLowerCase(Locale.ROOT), user.username()));
+    }
+  }
+
+  /// Refuses arguments that start with the real name of one account and would name another, as
+  /// `/msg Anna Müller hello` would write to `anna`.
+  ///
+  /// @throws Arguments.BadLineException naming the account that was probably meant
+  synchronized void refuseRealName(String arguments) {
+    String typed = arguments.toLowerCase(Locale.ROOT).replaceFirst("^@", "");
+    realNames.forEach((name, account) -> {
+      boolean startsWithName =
+          typed.startsWith(name)
+              && (typed.length() == name.length()
+                  || !Character.isLetterOrDigit(typed.charAt(name.length())));
+      if (startsWithName && !account.equals(Arguments.Words.of(typed).first())) {
+        throw new Arguments.BadLineException(
+            "Nothing was done: that is the real name of @%s. Commands take the account's name."
+                .formatted(account));
+      }
+    });
+  }
+
   /// Opens a conversation: the next texts go there.
   void open(String name) {
     var _ = markRead();
@@ -575,7 +634,9 @@ final class Chat {
     if (shown.isEmpty()) {
       out.info("No %smessages in %s.".formatted(older ? "earlier " : "", name));
     } else if (page.more()) {
-      out.info("/more shows earlier messages.");
+      long hidden = opened && readBefore > 0 ? from.messages.firstKey() - readBefore - 1 : 0;
+      out.info(
+          "/more shows earlier messages" + (hidden > 0 ? ", " + hidden + " of them unread." : "."));
     }
     for (HistoryMessage message : shown) {
       if (opened && message.seq() == readBefore + 1 && readBefore > 0 && from.unread() > 0) {
@@ -604,7 +665,14 @@ final class Chat {
       newestOwn = newest(false);
     }
     out.message(new PrintedMessage(name, message.sender(), text, message.time()), me, here, asked);
-    Events.printFiles(this, message);
+    FileCommands.printLinks(this, message);
+  }
+
+  /// Prints the start of a message in a conversation that is not open, where it stays unread.
+  void printExcerpt(String name, HistoryMessage message) {
+    String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
+    out.message(
+        new PrintedMessage(name, message.sender(), text, message.time()), me, present, false);
   }
 
   /// Returns the words of a preference, such as `ignore`.
@@ -700,7 +768,7 @@ final class Chat {
       askQuietly(
           new ClientRequest.Users(PLAIN, "*", Optional.empty(), Commands.ROWS),
           OkPayload.Users.class,
-          came -> learn(people, came.users().stream().map(OkPayload.User::username).toList()));
+          this::learn);
       askQuietly(
           new ClientRequest.Rooms(PLAIN, "*", Optional.empty(), Commands.ROWS),
           OkPayload.Rooms.class,
@@ -727,16 +795,6 @@ final class Chat {
         this::learn);
   }
 
-  private synchronized void learn(OkPayload.Conversations all) {
-    for (OkPayload.Conversation one : all.conversations()) {
-      Conversation known = conversation(one.conversation());
-      known.lastSeq = Math.max(known.lastSeq, one.lastSeq());
-      known.mentions = Math.max(known.mentions, one.mentions());
-      known.read(one.readSeq());
-    }
-    refresh();
-  }
-
   synchronized void end(End how) {
     end = end.or(() -> Optional.of(how));
     notifyAll();
@@ -754,6 +812,7 @@ final class Chat {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    out.flush();
     over = true;
     terminal.ifPresent(full -> full.status(""));
   }
@@ -805,19 +864,21 @@ final class Chat {
     }
   }
 
+  /// Whether a person is probably looking at the console.
   boolean isWatched() {
-    return terminal.map(TerminalScreen::idleMs).orElse(0L) < WATCHING_MS;
+    return !isScript() && idleMs() < WATCHING_MS;
   }
 
-  /// Marks the open conversation as read, if the user is there.
+  /// Marks the open conversation as read, if the user is there. A script reads only the pages that
+  /// it has requested: one that follows events must not silence its owner's phone.
   private CompletableFuture<?> markRead() {
     String name;
     long seq;
     synchronized (this) {
       name = present;
       Conversation here = conversation(name);
-      seq = here.lastSeq;
-      if (name.isEmpty() || here.unread() == 0 || here.loading || !isWatched()) {
+      seq = isWatched() ? here.lastSeq : isScript() ? here.loadedSeq : 0;
+      if (name.isEmpty() || seq <= here.readSeq || here.loading) {
         return CompletableFuture.completedFuture(seq);
       }
       here.read(seq);
@@ -829,7 +890,7 @@ final class Chat {
   private void sendTyping() {
     String typed = terminal.map(TerminalScreen::typed).orElse("");
     boolean writes =
-        terminal.map(TerminalScreen::idleMs).orElse(TICK_MS) < TICK_MS
+        idleMs() < TICK_MS
             && !typed.isBlank()
             && !typed.startsWith("/")
             && !typed.equals(lastTyped)

@@ -1,6 +1,5 @@
 package holdfast.console;
 
-import holdfast.util.Emoji;
 import static holdfast.console.Arguments.account;
 import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.conversation;
@@ -24,6 +23,7 @@ import holdfast.api.RequestHeader;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.MisusedException;
 import holdfast.console.Arguments.Words;
+import holdfast.util.Emoji;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -116,13 +116,13 @@ final class Commands {
                   "Alt-Enter adds a line to the same message.")
               .alsoKnownAs("m", "dm", "w"),
           entry(
-              "/query NAME [TEXT]",
-              (chat, rest) -> goTo(chat, prefixed(given(rest), '@')),
-              "opens the conversation with a person, and sends TEXT",
-              "Where no conversation is open, @bob hello does the same."),
+              "/query NAME",
+              opening((chat, rest) -> enter(chat, prefixed(given(rest), '@'))),
+              "opens the conversation with a person",
+              "Where no conversation is open, @bob hello opens it and sends hello."),
           entry(
                   "/room #ROOM",
-                  (chat, rest) -> goTo(chat, prefixed(given(rest), '#')),
+                  opening((chat, rest) -> enter(chat, prefixed(given(rest), '#'))),
                   "opens a room",
                   "The prompt shows which conversation is open.")
               .alsoKnownAs("open"),
@@ -183,6 +183,11 @@ final class Commands {
               "/unreact [NUMBER] EMOJI",
               (chat, rest) -> react(chat, rest, true),
               "removes a reaction"),
+          entry(
+              "/send FILE",
+              FileCommands::send,
+              "sends a file to the open conversation",
+              "Example: /send ~/Pictures/beach 2.jpg. You can also drag the file into the terminal."),
           entry("/retry", (chat, _) -> chat.outbox.retry(), "sends again what was not sent"),
           entry(
               "/me TEXT",
@@ -251,13 +256,13 @@ final class Commands {
               .alsoKnownAs("list"),
           entry(
               "/create #ROOM [TOPIC]",
-              RoomCommands::create,
+              opening(RoomCommands::create),
               "creates a room; you become its owner",
               "With --private before the name, only invited users can join.",
               "Example: /create #plans Where to go in May"),
           entry(
                   "/join #ROOM",
-                  (chat, rest) -> RoomCommands.join(chat, room(given(rest))),
+                  opening((chat, rest) -> RoomCommands.join(chat, room(given(rest)))),
                   "joins a room")
               .alsoKnownAs("j"),
           entry(
@@ -344,6 +349,7 @@ final class Commands {
           entry(
               "/kick NAME [#ROOM] [REASON]",
               (chat, rest) -> {
+                chat.refuseRealName(rest);
                 Words words = Words.of(rest);
                 Words behind = Words.of(words.rest());
                 String who = account(words.first());
@@ -451,12 +457,11 @@ final class Commands {
                           new ClientRequest.Users(
                               header, pattern(rest, '@'), Optional.empty(), ROWS),
                       OkPayload.Users.class,
-                      came ->
-                          listed(
-                              chat,
-                              "USERS",
-                              came,
-                              TextTable.users(came, chat.dates()::dayAndTime))),
+                      came -> {
+                        chat.learn(came);
+                        listed(
+                            chat, "USERS", came, TextTable.users(came, chat.dates()::dayAndTime));
+                      }),
               "lists accounts; PATTERN is like al*"),
           entry("/whois NAME", ProfileCommands::whois, "shows who a user is, and when last seen"),
           entry(
@@ -606,7 +611,7 @@ final class Commands {
       List.of(
           new Group(
               "messages",
-              "msg reply edit delete hide react unreact save unsave saved retry me numbers"),
+              "msg reply send edit delete hide react unreact save unsave saved retry me numbers"),
           new Group("finding", "search show more history"),
           new Group("conversations", "conversations query room next last"),
           new Group(
@@ -653,7 +658,8 @@ final class Commands {
     }
     if (addressed && text.matches("(?s)\\s*[@#].*")) {
       Words words = Words.of(text);
-      goTo(chat, words.first().replaceFirst("[,:]$", "") + " " + words.rest());
+      opening(Commands::goTo)
+          .run(chat, words.first().replaceFirst("[,:]$", "") + " " + words.rest());
     } else {
       say(chat, message);
     }
@@ -688,8 +694,9 @@ final class Commands {
   private static void message(Chat chat, String text) {
     Words words = Words.of(text);
     if (words.rest().isEmpty()) {
-      goTo(chat, text);
+      opening(Commands::enter).run(chat, text);
     } else {
+      chat.refuseRealName(text);
       String to = conversation(words.first());
       var _ = chat.outbox.sendable(words.rest());
       chat.outbox.showUnread(to);
@@ -697,7 +704,32 @@ final class Commands {
     }
   }
 
+  /// Wraps an action that opens a conversation. If its arguments are refused, none is open
+  /// afterwards: the next line was not meant for the previous one.
+  private static Action opening(Action action) {
+    return (chat, rest) -> {
+      try {
+        action.run(chat, rest);
+      } catch (BadLineException | MisusedException e) {
+        chat.open("");
+        throw e;
+      }
+    };
+  }
+
+  /// Opens a conversation. Further words are never sent: they may be the rest of a person's name.
+  private static void enter(Chat chat, String name) {
+    chat.refuseRealName(name);
+    if (!Words.of(name).rest().isEmpty()) {
+      throw new BadLineException(
+          "Nothing was sent: a name has no spaces. /users and /rooms list the names;"
+              + " /msg NAME TEXT sends a message.");
+    }
+    chat.enter(conversation(name));
+  }
+
   private static void goTo(Chat chat, String text) {
+    chat.refuseRealName(text);
     Words words = Words.of(text);
     String name = conversation(words.first());
     if (words.rest().isEmpty()) {

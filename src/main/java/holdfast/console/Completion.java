@@ -1,7 +1,7 @@
 package holdfast.console;
 
-import holdfast.util.Emoji;
 import holdfast.api.NameSyntax;
+import holdfast.util.Emoji;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

@@ -18,6 +18,9 @@ final class Conversation {
   /// Whether a page of its history has come.
   boolean loaded;
 
+  /// The newest message of any page that was loaded.
+  long loadedSeq;
+
   /// Whether the first page has been requested. What arrives meanwhile is printed after it.
   boolean loading;
 
@@ -62,6 +65,7 @@ final class Conversation {
         messages.clear();
         lastSeq = 0;
         readSeq = 0;
+        loadedSeq = 0;
       }
     }
     if (lastSeq == 0) {
@@ -82,6 +86,9 @@ final class Conversation {
       messages.headMap(page.getFirst().seq()).clear();
     }
     page.forEach(message -> messages.put(message.seq(), message));
+    if (!page.isEmpty()) {
+      loadedSeq = Math.max(loadedSeq, page.getLast().seq());
+    }
     if (!messages.isEmpty()) {
       lastSeq = Math.max(lastSeq, messages.lastKey());
     }

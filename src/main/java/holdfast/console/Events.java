@@ -1,7 +1,6 @@
 package holdfast.console;
 
 import holdfast.api.ClientRequest;
-import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
@@ -149,7 +148,7 @@ final class Events implements ChatClient.Listener {
       if (event.sender().equals(chat.me)) {
         in.read(event.seq());
       } else if (!(here && chat.isWatched()) && !chat.ignores(event.sender())) {
-        alert(chat, in, event);
+        alert(chat, event, message, isNew && !shown);
       }
     }
     if (event.requestId().filter(chat.outbox::isWithdrawn).isPresent()) {
@@ -158,35 +157,12 @@ final class Events implements ChatClient.Listener {
     }
   }
 
-  /// Prints a line with a link for each file, once the server has sent the links. Other messages
-  /// may come between, so each line names its message.
-  static void printFiles(Chat chat, OkPayload.HistoryMessage message) {
-    List<OkPayload.FileInfo> files = message.files();
-    if (files.isEmpty()) {
-      return;
-    }
-    List<String> ids = files.stream().map(OkPayload.FileInfo::file).toList();
-    // Not on this thread: with many reads outstanding `ask` blocks, and their answers need the
-    // chat's lock.
-    chat.ask(
-        CompletableFuture.completedFuture(new ClientRequest.Links(RequestHeader.PLAIN, ids))
-            .thenComposeAsync(
-                request -> chat.client.ask(request, OkPayload.Links.class),
-                Thread::startVirtualThread),
-        answer -> {
-          Optional<String> web = chat.client.server().flatMap(ServerAddress::web);
-          for (int i = 0; i < files.size(); i++) {
-            String path = answer.links().get(i).path();
-            // Scripts print rows, but no other notes.
-            Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
-            String file = files.get(i).line(web.map(address -> address + path));
-            chat.out.note(kind, message.sender() + ", message " + message.seq() + ": " + file);
-          }
-        });
-  }
-
   /// Counts a mention, and rings the bell for what is meant for the user.
-  private static void alert(Chat chat, Conversation in, ServerEvent.Message event) {
+  ///
+  /// @param isHidden the message has not been printed, so an excerpt of it is
+  private static void alert(
+      Chat chat, ServerEvent.Message event, HistoryMessage message, boolean isHidden) {
+    Conversation in = chat.conversation(event.conversation());
     boolean named =
         event.all()
             || MentionDetector.concerns(event.text(), chat.me, chat.words(Commands.HIGHLIGHT));
@@ -194,7 +170,13 @@ final class Events implements ChatClient.Listener {
       in.mentions++;
     }
     boolean isRoom = event.conversation().startsWith("#");
-    if ((named || !isRoom) && !in.muted && !chat.quiet()) {
+    if ((isRoom && !named) || in.muted) {
+      return;
+    }
+    if (isHidden) {
+      chat.printExcerpt(event.conversation(), message);
+    }
+    if (!chat.quiet()) {
       String where = isRoom ? event.sender() + " in " + event.conversation() : event.conversation();
       chat.alert(where + ": " + event.text());
     }

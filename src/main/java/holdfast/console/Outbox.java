@@ -1,12 +1,17 @@
 package holdfast.console;
 
-import holdfast.util.Emoji;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.client.ChatException;
+import holdfast.client.FileSender;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.util.Emoji;
+import holdfast.wire.ErrorSentences;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +36,9 @@ final class Outbox {
   /// Maximum number of unacknowledged messages. Further ones are refused.
   private static final int UNANSWERED_MAX = 500;
 
+  /// Maximum number of files that are sent at the same time.
+  private static final int UPLOADS_MAX = 8;
+
   /// Maximum number of withdrawn messages that are remembered.
   private static final int WITHDRAWN_MAX = 100;
 
@@ -53,6 +61,11 @@ final class Outbox {
   /// Those that were refused or not answered in time.
   private final List<Unsent> failed = new ArrayList<>();
 
+  /// Files that are being uploaded or sent.
+  private final List<Upload> uploads = new ArrayList<>();
+
+  private record Upload(String conversation, Path file) {}
+
   private long numbers;
 
   Outbox(Chat chat) {
@@ -72,6 +85,44 @@ final class Outbox {
     post(new Unsent(to, said, replyTo, chat.now(), "", ""));
     if (chat.isTerminal() && chat.isLostSince(chat.now() - LOST_MS)) {
       chat.out.info("Waits for a server: " + Chat.quoted(said));
+    }
+  }
+
+  /// Uploads and sends a file on a thread of its own. Messages typed meanwhile overtake it.
+  void sendFile(String to, Path file) {
+    Upload upload = new Upload(to, file);
+    synchronized (chat) {
+      if (uploads.size() >= UPLOADS_MAX) {
+        throw new Arguments.BadLineException(
+            "Not sent: %d files are still being sent.".formatted(UPLOADS_MAX));
+      }
+      uploads.add(upload);
+    }
+    chat.refresh();
+    Thread.ofVirtual().name("console-upload").start(() -> run(upload));
+  }
+
+  private void run(Upload upload) {
+    String what = upload.file().getFileName() + " to " + upload.conversation();
+    try {
+      chat.out.answer("SEND", FileSender.send(chat.client, upload.conversation(), upload.file()));
+      if (!chat.isTerminal()) {
+        chat.out.info("Sent " + what + ".");
+      }
+    } catch (ChatException e) {
+      chat.error("Cannot send " + what + ". " + ConsoleTexts.failure(e));
+    } catch (InvalidRequestException e) {
+      chat.error("Cannot send " + what + ". " + ErrorSentences.of(e));
+    } catch (IOException e) {
+      chat.error("Cannot send " + what + ": " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      synchronized (chat) {
+        uploads.remove(upload);
+        chat.notifyAll();
+      }
+      chat.refresh();
     }
   }
 
@@ -193,6 +244,10 @@ final class Outbox {
   boolean removeLast(String conversation, long time) {
     Optional<CompletableFuture<OkPayload.Sent>> reply;
     synchronized (chat) {
+      if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
+        throw new Arguments.BadLineException(
+            "A file is still being sent here. Repeat the command when it has arrived.");
+      }
       Optional<String> waiting =
           sending.values().stream()
               .filter(one -> one.conversation().equals(conversation))
@@ -261,12 +316,16 @@ final class Outbox {
     if (kept && !lines.isEmpty()) {
       lines.add("At the next start you can send what is missing, or remove it.");
     }
+    synchronized (chat) {
+      uploads.forEach(
+          one -> lines.add("Maybe not sent to " + one.conversation() + ": " + one.file()));
+    }
     return lines;
   }
 
   int sending() {
     synchronized (chat) {
-      return sending.size();
+      return sending.size() + uploads.size();
     }
   }
 
@@ -297,19 +356,19 @@ final class Outbox {
   void await(long patienceMs) {
     long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     synchronized (chat) {
-      if (!sending.isEmpty()) {
+      if (sending() > 0) {
         chat.out.info(
-            "Waiting for a server to take " + TextTable.count(sending.size(), "message") + " …");
+            "Waiting for a server to take " + TextTable.count(sending(), "message") + " …");
       }
       try {
-        for (long left = 1; !sending.isEmpty() && left > 0; ) {
+        for (long left = 1; sending() > 0 && left > 0; ) {
           left = TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime());
           chat.wait(Math.max(1, left));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      if (!sending.isEmpty()) {
+      if (sending() > 0) {
         chat.out.error("Not every message was sent.");
       }
     }

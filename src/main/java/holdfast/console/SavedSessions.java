@@ -7,6 +7,7 @@ import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.OwnerOnly;
 import holdfast.util.TextFile;
+import holdfast.util.UserFolders;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -132,12 +133,7 @@ final class SavedSessions {
   /// The sessions of the user who runs this: in `$XDG_STATE_HOME/holdfast`, by default below
   /// `~/.local/state`.
   static SavedSessions ofUser(Map<String, String> environment, List<HostPort> servers) {
-    String state = environment.getOrDefault("XDG_STATE_HOME", "");
-    Path folder =
-        state.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".local", "state")
-            : Path.of(state);
-    return new SavedSessions(folder.resolve("holdfast"), servers);
+    return new SavedSessions(UserFolders.state(environment), servers);
   }
 
   private Path file(String username) {

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.util.UserFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jline.keymap.KeyMap;
 import org.jline.reader.Binding;
@@ -52,6 +52,11 @@ final class TerminalScreen implements Screen {
   /// Maximum length of a notification, columns.
   private static final int ALERT_MAX = 200;
 
+  /// The highest of xterm's numbers for function keys, and for combinations of modifier keys.
+  private static final int FUNCTION_KEY_MAX = 34;
+
+  private static final int MODIFIERS_MAX = 16;
+
   private static final String CLEAR_BELOW = "\r\u001b[J";
   private static final char MASK = '*';
   private static final String ALT = "\u001b";
@@ -85,6 +90,9 @@ final class TerminalScreen implements Screen {
     terminal.setAttributes(keys);
     // What is typed before a prompt may be a password, and must arrive unchanged.
     terminal.enterRawMode();
+    // Measures an emoji of several code points as `Graphemes` and current terminals do. Forcing the
+    // mode skips asking the terminal, which would swallow what is typed meanwhile.
+    terminal.setGraphemeClusterMode(true, true);
     this.editor = new Editor(terminal);
     Runtime.getRuntime().addShutdownHook(restoring);
     printer.start();
@@ -92,7 +100,10 @@ final class TerminalScreen implements Screen {
 
   /// Sets what Tab completes, and the line that Arrow up offers in an empty line after the given
   /// last one; empty: none.
-  void assist(Completer completer, Function<String, String> offer) {
+  ///
+  /// @param onKey is called for each key, and must not block
+  void assist(Completer completer, Function<String, String> offer, Runnable onKey) {
+    editor.onKey = onKey;
     editor.setCompleter(completer);
     editor.offer = offer;
   }
@@ -129,11 +140,6 @@ final class TerminalScreen implements Screen {
   /// What has been typed in the present line.
   String typed() {
     return editor.typed;
-  }
-
-  /// Time since the last key, ms.
-  long idleMs() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - editor.lastKey);
   }
 
   /// Ends `readLine` as if the input had ended.
@@ -226,7 +232,7 @@ final class TerminalScreen implements Screen {
   private final class Editor extends LineReaderImpl {
     private Function<String, String> offer = _ -> "";
     private volatile String typed = "";
-    private volatile long lastKey = System.nanoTime();
+    private Runnable onKey = () -> {};
     private volatile boolean ended;
 
     /// The line that a key stands for; empty: Enter was pressed.
@@ -276,7 +282,7 @@ final class TerminalScreen implements Screen {
     }
 
     private void readInputrc() {
-      Path file = Path.of(System.getProperty("user.home"), ".inputrc");
+      Path file = UserFolders.home().resolve(".inputrc");
       if (Files.isReadable(file)) {
         try {
           InputRC.configure(this, file.toUri().toURL());
@@ -290,6 +296,33 @@ final class TerminalScreen implements Screen {
       keys.bind(new Reference(LineReader.INTERRUPT), KeyMap.ctrl('C'));
       Commands.KEYS.forEach((key, command) -> keys.bind(entering(command), key));
       keys.bind((Widget) this::arrowUp, "\u001b[A", "\u001bOA");
+      // Terminals send these in addition to the sequences in their terminfo entries.
+      keys.bind(new Reference(LineReader.BEGINNING_OF_LINE), "\u001b[H", "\u001bOH", "\u001b[1~");
+      keys.bind(new Reference(LineReader.END_OF_LINE), "\u001b[F", "\u001bOF", "\u001b[4~");
+      keys.bind(new Reference(LineReader.FORWARD_WORD), "\u001b[1;3C", "\u001b[1;5C");
+      keys.bind(new Reference(LineReader.BACKWARD_WORD), "\u001b[1;3D", "\u001b[1;5D");
+      ignoreUnboundKeys(keys);
+    }
+
+    /// Ignores function keys and modified keys, whose sequences JLine would insert as text.
+    private static void ignoreUnboundKeys(KeyMap<Binding> keys) {
+      Widget nothing = () -> true;
+      for (int modifiers = 1; modifiers <= MODIFIERS_MAX; modifiers++) {
+        String suffix = modifiers == 1 ? "" : ";" + modifiers;
+        for (char key : "ABCDEFHPQRS".toCharArray()) {
+          keys.bindIfNotBound(nothing, "\u001b[1;" + modifiers + key);
+        }
+        for (int number = 1; number <= FUNCTION_KEY_MAX; number++) {
+          keys.bindIfNotBound(nothing, "\u001b[" + number + suffix + "~");
+        }
+      }
+    }
+
+    /// Inserts pasted text. JLine would make two line ends of each CR LF.
+    @Override
+    public boolean beginPaste() {
+      buf.write(TerminalSanitizer.typed(doReadStringUntil(BRACKETED_PASTE_END)));
+      return true;
     }
 
     private Widget inserting(String text) {
@@ -449,7 +482,7 @@ final class TerminalScreen implements Screen {
     @Override
     public Binding readBinding(KeyMap<Binding> keys, KeyMap<Binding> local) {
       Binding binding = super.readBinding(keys, local);
-      lastKey = System.nanoTime();
+      onKey.run();
       return binding;
     }
 

@@ -2,15 +2,22 @@ package holdfast.console;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// Wraps text to a number of terminal columns, between words where possible.
+/// Wraps text to a number of terminal columns, between words where possible. A link is never split:
+/// it can be clicked and copied only if the terminal itself wraps it.
 public final class Wrapping {
   /// Minimum width; text is not wrapped below it.
   public static final int COLUMNS_MIN = 10;
 
+  /// A word with a link. It is ASCII, so that its overflow cannot imitate a line of another sender.
+  private static final Pattern LINK = Pattern.compile("[(<]?https?://[!-~]++");
+
   private Wrapping() {}
 
-  /// Splits a text into lines of at most `columns`. Below `COLUMNS_MIN`, only at its own newlines.
+  /// Splits a text into lines of at most `columns`, except for links. Below `COLUMNS_MIN`, only at
+  /// its own newlines.
   public static List<String> lines(String text, int columns) {
     List<String> lines = new ArrayList<>();
     for (String paragraph : text.split("\n", -1)) {
@@ -34,6 +41,13 @@ public final class Wrapping {
       int width = Graphemes.width(paragraph, i, end);
       if (used + width > columns && i > start) {
         int cut = isSpace ? i : lastSpace > start ? lastSpace : i;
+        Matcher link = LINK.matcher(paragraph).region(start, paragraph.length());
+        if (link.lookingAt()) {
+          cut = Math.max(cut, link.end());
+        }
+        if (cut == paragraph.length()) {
+          break;
+        }
         lines.add(paragraph.substring(start, cut));
         start = cut;
         if (start < paragraph.length() && paragraph.charAt(start) == ' ') {

@@ -34,6 +34,10 @@ public final class OperatorClient implements Closeable {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
   private static final Duration PROOF_MAX = Duration.ofSeconds(5);
 
+  /// The timeout of a second STATUS request if no server answered the first: on a busy machine a
+  /// TLS handshake takes seconds. A stopped server refuses the connection at once.
+  private static final Duration BUSY_STATUS_MAX = Duration.ofSeconds(8);
+
   /// Longer than a server waits for the result.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
@@ -178,7 +182,11 @@ public final class OperatorClient implements Closeable {
   /// Takes the servers that answer: the primary first, because it has a quorum, and `leaving` last,
   /// because it may end before it knows the result.
   private void find(Optional<ServerId> leaving) throws InterruptedException, IOException {
-    ClusterStatus.askCluster(config).answers().stream()
+    ClusterStatus status = ClusterStatus.askCluster(config);
+    if (status.answers().isEmpty()) {
+      status = ClusterStatus.askCluster(config, BUSY_STATUS_MAX);
+    }
+    status.answers().stream()
         .sorted(
             Comparator.<ClusterStatus.Answer, Boolean>comparing(
                     answer -> leaving.equals(Optional.of(answer.member().id())))

@@ -123,7 +123,14 @@ public final class FakeCluster implements AutoCloseable {
     if (outcomes.containsKey(requestId)) {
       return outcomes.get(requestId);
     }
-    ServerEvent.Message message = add(send.to(), sender, send.text(), Optional.of(requestId));
+    List<OkPayload.FileInfo> files =
+        send.files().stream()
+            .map(file ->
+                new OkPayload.FileInfo(
+                    file.file(), file.name(), "text/plain", 1, Optional.empty(), 0, 0))
+            .toList();
+    ServerEvent.Message message =
+        add(send.to(), sender, send.text(), Optional.of(requestId), files);
     OkPayload.Sent sent =
         new OkPayload.Sent(
             send.to(),
@@ -138,6 +145,15 @@ public final class FakeCluster implements AutoCloseable {
   /// Adds a message to a conversation that all fake accounts share.
   public synchronized ServerEvent.Message add(
       String conversation, String sender, String text, Optional<String> requestId) {
+    return add(conversation, sender, text, requestId, List.of());
+  }
+
+  private ServerEvent.Message add(
+      String conversation,
+      String sender,
+      String text,
+      Optional<String> requestId,
+      List<OkPayload.FileInfo> files) {
     long seq = lastSeqs.merge(conversation, 1L, Long::sum);
     ServerEvent.Message message =
         new ServerEvent.Message(
@@ -148,6 +164,14 @@ public final class FakeCluster implements AutoCloseable {
             NOON + messages.size() * 60_000L,
             Optional.empty(),
             requestId,
+            Optional.empty(),
+            false,
+            false,
+            false,
+            false,
+            files,
+            Optional.empty(),
+            List.of(),
             EventCursor.text(ID, messages.size() + 1, 0));
     messages.add(message);
     for (FakeServer server : servers) {

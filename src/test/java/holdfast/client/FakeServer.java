@@ -222,7 +222,7 @@ public final class FakeServer implements AutoCloseable {
       write(ClientCodec.error(Optional.empty(), code, "as the test says", OptionalLong.empty()));
     }
 
-    void push(ServerEvent event) {
+    public void push(ServerEvent event) {
       write(ClientCodec.event(event));
     }
 

@@ -134,6 +134,7 @@ final class ConsoleIT {
       first.type("The sea is");
       second.type("/query " + one.substring(0, 2) + "\t");
       second.await("/query " + one);
+      second.press("Enter");
       second.line("don't tell the others");
       first.await("unread: @" + two + " 1");
       first.press("M-a");
@@ -268,7 +269,8 @@ final class ConsoleIT {
         TerminalSession hearer = chat(100, 30, Map.of())) {
       signUp(talker, "ivy");
       signUp(hearer, "jon");
-      talker.line("/query jon before");
+      talker.line("/query jon");
+      talker.line("before");
       hearer.await("unread: @ivy");
       hearer.press("M-a");
       hearer.await("ivy: before");

@@ -1,9 +1,9 @@
 package holdfast.console;
 
-import holdfast.util.Emoji;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Emoji;
 import java.util.List;
 import org.jline.reader.Candidate;
 import org.jline.reader.ParsedLine;
@@ -22,7 +22,7 @@ class CompletionTest {
 
   @Test
   void commandsAreCompletedOnlyAtStartOfLine() {
-    assertEquals(List.of("/server", "/sessions"), sorted(offered("/se")).subList(1, 3));
+    assertEquals(List.of("/search", "/send", "/server", "/sessions"), sorted(offered("/se")));
     assertEquals(List.of(), offered("either/or /j"));
   }
 

@@ -410,6 +410,40 @@ class ConsoleTest {
   }
 
   @Test
+  void aSlipInANameReachesNobody() {
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Users) {
+        OkPayload.User anna =
+            new OkPayload.User("amueller", true, 0, false, false, Optional.of("Anna Müller"));
+        peer.ok(request, new OkPayload.Users(List.of(anna), false));
+      }
+      return request instanceof ClientRequest.Users;
+    });
+    List<String> lines = new ArrayList<>(List.of("correct horse"));
+    for (String slip :
+        List.of("/query Anna Müller", "/query Müller", "/room team two", "/join a b", "@Jörg hi")) {
+      lines.addAll(List.of("/room #team", slip, "just between us"));
+    }
+    lines.addAll(List.of("/users", "/msg Anna Müller hello", "/msg bob the end"));
+    run("alice", lines.toArray(String[]::new));
+    assertEquals("the end", server.next(ClientRequest.Send.class).text());
+    assertMentions(out.toString(), "real name of @amueller");
+  }
+
+  @Test
+  void aScriptMarksOnlyWhatItRequestedAsRead() {
+    world.add("#plans", "bob", "first", Optional.empty());
+    server.script((_, request) -> {
+      if (request instanceof ClientRequest.Users) {
+        world.add("#plans", "bob", "second", Optional.empty());
+      }
+      return false;
+    });
+    run("alice", "correct horse", "/room #plans", "/users", "/users", "/users");
+    assertEquals(1, server.next(ClientRequest.MarkRead.class).seq());
+  }
+
+  @Test
   void badLinesAreExplained() {
     run(
         "alice",

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerEvent;
 import holdfast.client.ClientSettings;
 import holdfast.client.ClientTimeouts;
 import holdfast.client.FakeCluster;
@@ -12,16 +14,17 @@ import holdfast.client.FakeServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.jline.terminal.Size;
 import org.jline.terminal.impl.LineDisciplineTerminal;
@@ -37,8 +40,6 @@ class TerminalScreenTest {
   private static final int COLUMNS = 80;
   private static final int ROWS = 24;
   private static final String UP = "\u001b[A";
-  private static final InstantSource NOW =
-      InstantSource.fixed(Instant.ofEpochMilli(FakeCluster.NOON));
 
   /// What a terminal makes of the output. Tests can wait for a text on it.
   private static final class Shown extends ByteArrayOutputStream {
@@ -78,6 +79,7 @@ class TerminalScreenTest {
   }
 
   private final Shown shown = new Shown();
+  private final AtomicLong now = new AtomicLong(FakeCluster.NOON);
   private FakeCluster world;
   private FakeServer server;
   private SavedSessions sessions;
@@ -104,7 +106,7 @@ class TerminalScreenTest {
             ZoneOffset.UTC,
             client,
             Duration.ofSeconds(20),
-            NOW,
+            () -> Instant.ofEpochMilli(now.get()),
             Optional.of(sessions));
     status = new CompletableFuture<>();
     Thread.ofPlatform()
@@ -168,7 +170,90 @@ class TerminalScreenTest {
     shown.await("@carol 1");
     type("/msg carol yes\r");
     shown.await("to @carol: yes");
-    shown.await("@carol: can you come?");
+    Awaitility.await().until(() -> shown.picture().split("@carol: can you come", -1).length == 3);
+  }
+
+  @Test
+  void directMessagesAndMentionsElsewhereAreShownWithTheirSender() throws Exception {
+    type("/query bob\r");
+    shown.await("-- @bob --");
+    world.add("#plans", "carol", "lunch anyone", Optional.empty());
+    world.add("#plans", "carol", "you too, @alice", Optional.empty());
+    world.add("@dave", "dave", "call me", Optional.empty());
+    shown.await("@dave: call me");
+    shown.await("#plans 2 (1 for you), @dave 1");
+    String picture = shown.picture();
+    assertTrue(picture.contains("#plans carol: you too") && !picture.contains("lunch"), picture);
+  }
+
+  @Test
+  void nothingIsMarkedAsReadUntilTheUserReturns() throws Exception {
+    type("/room #plans\r");
+    shown.await("-- #plans --");
+    now.addAndGet(Duration.ofMinutes(2).toMillis());
+    world.add("#plans", "carol", "one", Optional.empty());
+    shown.await("carol: one");
+    // Lets two ticks pass: only a tick removes an expired typing indicator.
+    for (String typist : List.of("dave", "erin")) {
+      server.peers().forEach(peer -> peer.push(new ServerEvent.Typing("#plans", typist)));
+      shown.await(typist + " is typing");
+      now.addAndGet(Duration.ofMinutes(1).toMillis());
+      shown.await("is typing", false);
+    }
+    world.add("#plans", "carol", "two", Optional.empty());
+    shown.await("carol: two");
+    type(" ");
+    assertEquals(2, server.next(ClientRequest.MarkRead.class).seq());
+  }
+
+  @Test
+  void pastedWindowsLineEndsAreOneLineEndEach() throws Exception {
+    type("/query bob\r\u001b[200~one\r\ntwo\r\n\r\nthree\u001b[201~\r");
+    assertEquals("@bob one\ntwo\n\nthree", sent());
+  }
+
+  @Test
+  void keysWithoutAMeaningInsertNothing() throws Exception {
+    type("/query bob\ra\u001b[1;2A\u001b[15;5~\u001b[6~\u001b[1;6Hb c\u001b[1;3Dx\u001b[Fy\r");
+    assertEquals("@bob ab xcy", sent());
+  }
+
+  @Test
+  void anEmojiOfSeveralCodePointsTakesTwoColumnsOfTheTypedLine() throws Exception {
+    String families = "👨‍👩‍👧‍👦".repeat(30);
+    type("\u001b[200~" + families + "\u001b[201~");
+    // JLine would break the line inside a family if it counted each person.
+    Awaitility.await().until(() -> shown.toString(StandardCharsets.UTF_8).contains(families));
+  }
+
+  @Test
+  void aFileIsUploadedAndItsLinkIsPrintedDirectlyBelowIt() throws Exception {
+    Path file = Files.writeString(temp.resolve("the plan.txt"), "0123456789");
+    CompletableFuture<Runnable> answerLinks = new CompletableFuture<>();
+    ByteArrayOutputStream received = new ByteArrayOutputStream();
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Upload upload) {
+        received.writeBytes(upload.piece());
+        peer.ok(request, new OkPayload.Uploaded(received.size(), 4, 1, 1));
+      } else if (request instanceof ClientRequest.Links links) {
+        OkPayload.Link link = new OkPayload.Link(links.files().getFirst(), "/f/1");
+        answerLinks.complete(() -> peer.ok(request, new OkPayload.Links(List.of(link))));
+      }
+      return request instanceof ClientRequest.Upload || request instanceof ClientRequest.Links;
+    });
+    type("/query bob\r");
+    shown.await("-- @bob --");
+    type("/send '" + file + "'\r");
+    assertEquals("@bob the plan.txt", sent());
+    assertEquals("0123456789", received.toString(StandardCharsets.UTF_8));
+    world.add("@bob", "bob", "thanks", Optional.empty());
+    world.add("#plans", "bob", "done", Optional.empty());
+    shown.await("#plans 1");
+    answerLinks.get().run();
+    shown.await("bob: thanks");
+    String picture = shown.picture();
+    assertTrue(
+        picture.matches("(?s).*alice: the plan.txt\\s+the plan.txt \\(1 KB.*thanks.*"), picture);
   }
 
   @Test

@@ -34,6 +34,13 @@ class WrappingTest {
   }
 
   @Test
+  void aLinkIsNeverSplit() {
+    String link = "https://example.org/a/long/path";
+    assertEquals(List.of("see", link, "now"), Wrapping.lines("see " + link + " now", 12));
+    assertEquals(List.of("(" + link + ")"), Wrapping.lines("(" + link + ")", 12));
+  }
+
+  @Test
   void newlinesAreKept() {
     assertEquals(List.of("a", "", "b"), Wrapping.lines("a\n\nb", 80));
   }

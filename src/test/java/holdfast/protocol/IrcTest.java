@@ -105,6 +105,10 @@ class IrcTest {
       client.send("PASS :" + alice + ":" + TestServers.PASSWORD, "NICK al", "USER a 0 * :A");
       assertTrue(client.next().startsWith(":holdfast 001 " + alice + " "));
     }
+    try (IrcSocket irssi = new IrcSocket(irc)) {
+      irssi.send("PASS " + alice + ":" + TestServers.PASSWORD, "NICK al", "USER a 0 * :A");
+      assertTrue(irssi.next().startsWith(":holdfast 001 " + alice + " "));
+    }
     try (IrcSocket client = new IrcSocket(irc)) {
       client.send("NICK " + alice, "USER a 0 * :A");
       assertTrue(client.next().startsWith(":holdfast 464 " + alice + " :Sign in with SASL"));

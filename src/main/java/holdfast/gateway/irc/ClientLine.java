@@ -93,6 +93,11 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
         params.add(rest.substring(1));
         break;
       }
+      if (command.equals("PASS")) {
+        // irssi sends a password with spaces without the colon before it.
+        params.add(rest);
+        break;
+      }
       params.add(word(rest));
       rest = behindWord(rest);
     }

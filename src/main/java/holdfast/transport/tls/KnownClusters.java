@@ -1,6 +1,7 @@
 package holdfast.transport.tls;
 
 import holdfast.util.TextFile;
+import holdfast.util.UserFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,12 +25,7 @@ public final class KnownClusters {
   /// The file of the user who runs this: `$XDG_CONFIG_HOME/holdfast/known_clusters`, by default
   /// below `~/.config`.
   public static KnownClusters ofUser(Map<String, String> environment) {
-    String settings = environment.getOrDefault("XDG_CONFIG_HOME", "");
-    Path folder =
-        settings.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".config")
-            : Path.of(settings);
-    return new KnownClusters(folder.resolve("holdfast").resolve(FILE));
+    return new KnownClusters(UserFolders.config(environment).resolve(FILE));
   }
 
   public Path file() {

@@ -7,6 +7,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -247,7 +249,9 @@ public final class ServerTrust {
         file.remember(address, keys);
       } catch (IOException e) {
         log.warn(
-            "{} cannot be written, so the next start trusts anew: {}", file.file(), e.toString());
+            "cannot write {}, so the next start will trust any key; set HOME to a writable folder: {}",
+            file.file(),
+            e.toString());
       }
     }
   }
@@ -291,9 +295,10 @@ public final class ServerTrust {
         Instant until = chain[0].getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isBefore(since) || now.isAfter(until)) {
+          // Clients report each message once, so it must not change with every attempt.
           throw new UntrustedException(
               "%s shows a certificate valid from %s to %s, and here it is %s: is this machine's clock right, and that server's?"
-                  .formatted(address, since, until, now));
+                  .formatted(address, since, until, LocalDate.ofInstant(now, ZoneOffset.UTC)));
         }
         judge(address, KeySalt.of(chain[1]), keys);
       } catch (IOException e) {

@@ -1,0 +1,83 @@
+package holdfast.console;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.FileInfo;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAddress;
+import holdfast.console.Arguments.BadLineException;
+import holdfast.util.UserFolders;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Sends files, and prints the links to those that arrive.
+final class FileCommands {
+  /// How long output waits for links. Then the files are listed without them.
+  private static final Duration LINKS_MAX = Duration.ofSeconds(5);
+
+  private FileCommands() {}
+
+  static void send(Chat chat, String rest) {
+    chat.outbox.sendFile(Arguments.here(chat), file(Arguments.given(rest)));
+  }
+
+  /// Finds a file by its path as typed, or as a terminal quotes it when the file is dropped there.
+  private static Path file(String typed) {
+    String unquoted =
+        typed.matches("(?s)'.*'|\".*\"")
+            ? typed.substring(1, typed.length() - 1)
+            : typed.replaceAll("\\\\(.)", "$1");
+    try {
+      return Stream.of(typed, unquoted)
+          .map(path ->
+              path.startsWith("~/") ? UserFolders.home().resolve(path.substring(2)) : Path.of(path))
+          .filter(Files::isRegularFile)
+          .findFirst()
+          .orElseThrow(() -> new BadLineException("Not sent: there is no file " + typed + "."));
+    } catch (InvalidPathException e) {
+      throw new BadLineException("Not sent: " + e.getMessage() + ".");
+    }
+  }
+
+  /// Prints a line for each file of a message, directly below it.
+  static void printLinks(Chat chat, OkPayload.HistoryMessage message) {
+    List<FileInfo> files = message.files();
+    if (files.isEmpty()) {
+      return;
+    }
+    // A script prints rows but no other notes, and not every message, so its rows name theirs.
+    Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
+    String prefix = chat.isScript() ? message.sender() + ", message " + message.seq() + ": " : "  ";
+    List<String> withoutLinks =
+        files.stream()
+            .map(file -> prefix + file.line(Optional.empty()) + "; /history shows its link")
+            .toList();
+    ClientRequest request =
+        new ClientRequest.Links(RequestHeader.PLAIN, files.stream().map(FileInfo::file).toList());
+    // `ask` blocks while many reads are outstanding, and their answers need the caller's lock.
+    CompletableFuture<List<String>> lines =
+        CompletableFuture.completedFuture(request)
+            .thenComposeAsync(
+                links -> chat.client.ask(links, OkPayload.Links.class), Thread::startVirtualThread)
+            .thenApply(answer -> lines(chat, prefix, files, answer))
+            .orTimeout(LINKS_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(_ -> withoutLinks);
+    chat.ask(chat.out.reserve(kind, lines), _ -> {});
+  }
+
+  private static List<String> lines(
+      Chat chat, String prefix, List<FileInfo> files, OkPayload.Links answer) {
+    Optional<String> web = chat.client.server().flatMap(ServerAddress::web);
+    return IntStream.range(0, files.size())
+        .mapToObj(i -> prefix + files.get(i).line(web.map(at -> at + answer.links().get(i).path())))
+        .toList();
+  }
+}

@@ -1,0 +1,73 @@
+package holdfast.console;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerEvent;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Keeps output in order when some of it has to wait for a server, as the links to a message's
+/// files do. Later output is queued behind it, so no caller blocks.
+final class OrderedOutput implements Output {
+  private final Output target;
+
+  /// Output that is not printed yet. Unless it is empty, its first element is not ready.
+  private final Deque<CompletableFuture<Runnable>> queue = new ArrayDeque<>();
+
+  OrderedOutput(Output target) {
+    this.target = target;
+  }
+
+  /// Reserves the current position for notes that are not known yet.
+  ///
+  /// @param notes must complete normally, and soon
+  /// @return completes once the notes no longer delay other output
+  synchronized CompletableFuture<Void> reserve(Kind kind, CompletableFuture<List<String>> notes) {
+    CompletableFuture<Runnable> printing =
+        notes.thenApply(lines -> () -> lines.forEach(line -> target.note(kind, line)));
+    queue.add(printing);
+    return printing.thenRun(this::printReady);
+  }
+
+  @Override
+  public void message(PrintedMessage said, String me, String present, boolean asked) {
+    print(() -> target.message(said, me, present, asked));
+  }
+
+  @Override
+  public void note(Kind kind, String text) {
+    print(() -> target.note(kind, text));
+  }
+
+  @Override
+  public void event(ServerEvent event) {
+    target.event(event);
+  }
+
+  @Override
+  public void answer(String request, OkPayload payload) {
+    target.answer(request, payload);
+  }
+
+  private synchronized void print(Runnable printing) {
+    queue.add(CompletableFuture.completedFuture(printing));
+    printReady();
+  }
+
+  private synchronized void printReady() {
+    while (!queue.isEmpty() && queue.peek().isDone()) {
+      queue.remove().join().run();
+    }
+  }
+
+  /// Waits until all earlier output is printed.
+  void flush() {
+    List<CompletableFuture<Runnable>> waiting;
+    synchronized (this) {
+      waiting = List.copyOf(queue);
+    }
+    waiting.forEach(CompletableFuture::join);
+    printReady();
+  }
+}

@@ -1,0 +1,24 @@
+package holdfast.util;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated("changes user.home")
+final class UserFoldersTest {
+  @Test
+  void noFolderDependsOnTheWorkingDirectory() {
+    String home = System.setProperty("user.home", "?");
+    try {
+      assertTrue(UserFolders.config(Map.of()).isAbsolute());
+      assertTrue(UserFolders.state(Map.of("XDG_STATE_HOME", "state")).isAbsolute());
+      assertEquals(Path.of("/etc/holdfast"), UserFolders.config(Map.of("XDG_CONFIG_HOME", "/etc")));
+    } finally {
+      System.setProperty("user.home", home);
+    }
+  }
+}
