@@ -18,6 +18,7 @@ import holdfast.util.Emoji;
 import holdfast.wire.ErrorSentences;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,6 +73,12 @@ final class Chat {
 
   /// Maximum number of names for completion, of each kind.
   private static final int NAMES_MAX = 2_000;
+
+  /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
+  private static final int SEEN_MAX = 64;
+
+  /// Prefix of the preferences with which the page marks a conversation as unread.
+  private static final String UNREAD = "unread.";
 
   /// How long after the last input the user counts as reading, ms.
   private static final long WATCHING_MS = 60_000;
@@ -518,10 +525,23 @@ final class Chat {
       here.loading = isTerminal();
       limit = isTerminal() ? Math.clamp(here.unread() + 1, 2 * OPENED_MIN, OPENED_MAX) : OPENED_MIN;
     }
+    clearUnreadFlag(name);
     ask(
         client.history(name, limit),
         page -> print(name, page, false),
         why -> notOpened(name, ConsoleTexts.failure(why)));
+  }
+
+  private void clearUnreadFlag(String name) {
+    synchronized (this) {
+      if (preferences.remove(UNREAD + name) == null) {
+        return;
+      }
+    }
+    askQuietly(
+        new ClientRequest.SetPreference(PLAIN, UNREAD + name, Optional.empty()),
+        OkPayload.Written.class,
+        _ -> {});
   }
 
   /// Opens a conversation, unless the user is typing for another one.
@@ -653,19 +673,30 @@ final class Chat {
   }
 
   void print(String name, HistoryMessage message, String here, boolean asked) {
+    print(name, message, here, asked, false);
+  }
+
+  private synchronized void print(
+      String name, HistoryMessage message, String here, boolean asked, boolean inThread) {
     learn("@" + message.sender());
     if (ignores(message.sender())) {
       return;
     }
     String text =
         isTerminal()
-            ? Conversation.decoratedText(message, () -> conversation(name))
+            ? Conversation.decoratedText(message, () -> conversation(name), inThread)
             : Conversation.text(message);
     if (message.sender().equals(me) && name.equals(present)) {
       newestOwn = newest(false);
     }
     out.message(new PrintedMessage(name, message.sender(), text, message.time()), me, here, asked);
     FileCommands.printLinks(this, message);
+    conversation(name).onPrinted(message, me);
+  }
+
+  /// Prints the root or a reply of a thread that the user has requested.
+  void printInThread(String name, HistoryMessage message) {
+    print(name, message, name, true, true);
   }
 
   /// Prints the start of a message in a conversation that is not open, where it stays unread.
@@ -806,7 +837,7 @@ final class Chat {
     outbox.await(saver.keeps() ? LEAVE_KEPT_MS : LEAVE_MS);
     save();
     try {
-      markRead().get(MARKS_MS, TimeUnit.MILLISECONDS);
+      CompletableFuture.allOf(markRead(), markSeen()).get(MARKS_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       // The unread count stays too high until the messages are shown again.
     } catch (InterruptedException e) {
@@ -850,6 +881,7 @@ final class Chat {
       while (end.isEmpty()) {
         Thread.sleep(TICK_MS);
         var _ = markRead();
+        var _ = markSeen();
         sendTyping();
         save();
         refresh();
@@ -885,6 +917,25 @@ final class Chat {
     }
     return client.ask(
         header -> new ClientRequest.MarkRead(header, name, seq), OkPayload.Written.class);
+  }
+
+  /// Clears the unread marks of the mentions that were printed, if the user is there.
+  private CompletableFuture<?> markSeen() {
+    List<ClientRequest> requests = new ArrayList<>();
+    synchronized (this) {
+      if (isWatched()) {
+        conversations.forEach((name, one) -> {
+          List<Long> seqs = one.takePrintedMentions(SEEN_MAX);
+          if (!seqs.isEmpty()) {
+            requests.add(new ClientRequest.MarkSeen(PLAIN, name, seqs));
+          }
+        });
+      }
+    }
+    return CompletableFuture.allOf(
+        requests.stream()
+            .map(request -> client.ask(request, OkPayload.Written.class))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private void sendTyping() {

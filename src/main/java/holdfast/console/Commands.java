@@ -146,6 +146,16 @@ final class Commands {
               "replies to the newest message, or the one with that number",
               "Alt-N lists message numbers. Example: /reply 17 Yes, at noon."),
           entry(
+              "/thread [NUMBER] [mute|unmute]",
+              ThreadCommands::thread,
+              "shows the newest thread, or the one with that message",
+              "/reply NUMBER TEXT writes in it. After /thread 17 mute, only @mentions there notify you."),
+          entry(
+              "/mentions [all]",
+              ThreadCommands::mentions,
+              "lists the mentions and replies that you have not seen, or all",
+              "/show 1 opens the first."),
+          entry(
               "/edit [NUMBER] TEXT",
               (chat, rest) -> {
                 Words words = Words.of(given(rest));
@@ -611,8 +621,8 @@ final class Commands {
       List.of(
           new Group(
               "messages",
-              "msg reply send edit delete hide react unreact save unsave saved retry me numbers"),
-          new Group("finding", "search show more history"),
+              "msg reply thread send edit delete hide react unreact save unsave saved retry me numbers"),
+          new Group("finding", "search mentions show more history"),
           new Group("conversations", "conversations query room next last"),
           new Group(
               "rooms",

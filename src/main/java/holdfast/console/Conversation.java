@@ -3,8 +3,10 @@ package holdfast.console;
 import holdfast.api.OkPayload.HistoryMessage;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /// A conversation as far as this console knows it. Guarded by its [Chat].
@@ -31,6 +33,9 @@ final class Conversation {
 
   /// Number of unread messages that mention the user.
   long mentions;
+
+  /// Messages that notified the user and were printed, until MARK_SEEN reports them.
+  private final NavigableSet<Long> printedMentions = new TreeSet<>();
 
   boolean muted;
 
@@ -104,6 +109,30 @@ final class Conversation {
         .findFirst();
   }
 
+  /// Returns the root of the thread that had the newest activity.
+  Optional<Long> newestThread() {
+    return messages.descendingMap().values().stream()
+        .flatMap(one -> one.root().or(() -> one.thread().map(_ -> one.seq())).stream())
+        .findFirst();
+  }
+
+  /// Records that a message was printed, if it notified the account `me`.
+  void onPrinted(HistoryMessage message, String me) {
+    if (!message.sender().equals(me) && (message.all() || message.notifies().contains(me))) {
+      printedMentions.add(message.seq());
+      if (printedMentions.size() > MESSAGES_MAX) {
+        printedMentions.pollFirst();
+      }
+    }
+  }
+
+  /// Removes and returns up to `count` of the printed mentions.
+  List<Long> takePrintedMentions(int count) {
+    List<Long> taken = printedMentions.stream().limit(count).toList();
+    taken.forEach(printedMentions::remove);
+    return taken;
+  }
+
   /// Formats `14` or `14 (2 for you)`.
   String unreadText() {
     return unread() + (mentions == 0 ? "" : " (" + mentions + " for you)");
@@ -115,14 +144,18 @@ final class Conversation {
         : message.text() + (message.edited().isPresent() ? " (edited)" : "");
   }
 
-  /// Returns the text for a terminal: an action is marked, and a reply quotes its original.
-  static String decoratedText(HistoryMessage message, Supplier<Conversation> in) {
+  /// Returns the text for a terminal: an action is marked, a reply quotes its original, and the
+  /// root of a thread counts its replies.
+  ///
+  /// @param inThread the message is printed below its root, so neither needs to refer to the other
+  static String decoratedText(HistoryMessage message, Supplier<Conversation> in, boolean inThread) {
     String text = text(message);
     if (text.startsWith(Commands.DEED)) {
       text = "*" + text.substring(Commands.DEED.length()) + "*";
     }
     long answered = message.replyTo().orElse(0L);
-    if (answered > 0 && !message.deleted()) {
+    boolean answersRoot = message.replyTo().equals(message.root());
+    if (answered > 0 && !message.deleted() && !(inThread && answersRoot)) {
       HistoryMessage quoted = in.get().messages.get(answered);
       text =
           (quoted == null || quoted.deleted()
@@ -130,6 +163,12 @@ final class Conversation {
                   : "(to " + quoted.sender() + ": " + Chat.quoted(quoted.text()) + ")")
               + "\n"
               + text;
+    }
+    if (!inThread && message.thread().isPresent()) {
+      long replies = message.thread().get().replies();
+      text +=
+          "\n(%d %s: /thread %d)"
+              .formatted(replies, replies == 1 ? "reply" : "replies", message.seq());
     }
     return text;
   }

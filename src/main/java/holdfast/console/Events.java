@@ -131,7 +131,11 @@ final class Events implements ChatClient.Listener {
             false,
             event.guest(),
             event.notice(),
-            event.files());
+            event.files(),
+            event.all(),
+            event.root(),
+            event.notifies(),
+            Optional.empty());
     boolean sentHere = event.requestId().filter(chat.client::isOwn).isPresent();
     synchronized (chat) {
       Conversation in = chat.conversation(name);
@@ -164,8 +168,8 @@ final class Events implements ChatClient.Listener {
       Chat chat, ServerEvent.Message event, HistoryMessage message, boolean isHidden) {
     Conversation in = chat.conversation(event.conversation());
     boolean named =
-        event.all()
-            || MentionDetector.concerns(event.text(), chat.me, chat.words(Commands.HIGHLIGHT));
+        event.isFor(chat.me)
+            || HighlightWords.matches(event.text(), chat.words(Commands.HIGHLIGHT));
     if (named) {
       in.mentions++;
     }
@@ -197,7 +201,11 @@ final class Events implements ChatClient.Listener {
         message.senderDeleted(),
         message.guest(),
         message.notice(),
-        deleted ? List.of() : message.files());
+        deleted ? List.of() : message.files(),
+        message.all(),
+        message.root(),
+        message.notifies(),
+        message.thread());
   }
 
   private static void onChange(

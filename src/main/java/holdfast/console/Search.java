@@ -48,7 +48,7 @@ final class Search {
         OkPayload.Found.class,
         page -> {
           chat.out.answer("SEARCH", page);
-          rows(page);
+          rows(page.messages());
           next = page.next();
           int missing = wanted - page.messages().size();
           if (page.unfinished() && missing > 0) {
@@ -74,7 +74,7 @@ final class Search {
     chat.ask(
         chat.client.ask(request.apply(from), OkPayload.Found.class),
         page -> {
-          rows(page);
+          rows(page.messages());
           if (page.next().isPresent()) {
             list(request, page.next(), none);
           } else {
@@ -83,14 +83,15 @@ final class Search {
         });
   }
 
-  private synchronized void rows(OkPayload.Found page) {
+  /// Prints further results, and numbers them.
+  synchronized void rows(List<OkPayload.FoundMessage> results) {
     int before = found.size();
-    for (OkPayload.FoundMessage one : page.messages()) {
+    for (OkPayload.FoundMessage one : results) {
       found.add(new Place(one.conversation(), one.message().seq()));
     }
     Commands.table(
         chat,
-        page.messages().stream().map(OkPayload.FoundMessage::message).toList(),
+        results.stream().map(OkPayload.FoundMessage::message).toList(),
         at -> List.of(Integer.toString(before + at + 1), found.get(before + at).conversation()));
   }
 

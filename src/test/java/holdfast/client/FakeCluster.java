@@ -130,7 +130,7 @@ public final class FakeCluster implements AutoCloseable {
                     file.file(), file.name(), "text/plain", 1, Optional.empty(), 0, 0))
             .toList();
     ServerEvent.Message message =
-        add(send.to(), sender, send.text(), Optional.of(requestId), files);
+        add(send.to(), sender, send.text(), Optional.of(requestId), files, List.of());
     OkPayload.Sent sent =
         new OkPayload.Sent(
             send.to(),
@@ -145,7 +145,12 @@ public final class FakeCluster implements AutoCloseable {
   /// Adds a message to a conversation that all fake accounts share.
   public synchronized ServerEvent.Message add(
       String conversation, String sender, String text, Optional<String> requestId) {
-    return add(conversation, sender, text, requestId, List.of());
+    return add(conversation, sender, text, requestId, List.of(), List.of());
+  }
+
+  /// Adds a message that notifies an account, whatever its text.
+  public synchronized void mention(String room, String sender, String text, String notified) {
+    add(room, sender, text, Optional.empty(), List.of(), List.of(notified));
   }
 
   private ServerEvent.Message add(
@@ -153,7 +158,8 @@ public final class FakeCluster implements AutoCloseable {
       String sender,
       String text,
       Optional<String> requestId,
-      List<OkPayload.FileInfo> files) {
+      List<OkPayload.FileInfo> files,
+      List<String> notifies) {
     long seq = lastSeqs.merge(conversation, 1L, Long::sum);
     ServerEvent.Message message =
         new ServerEvent.Message(
@@ -171,7 +177,7 @@ public final class FakeCluster implements AutoCloseable {
             false,
             files,
             Optional.empty(),
-            List.of(),
+            notifies,
             EventCursor.text(ID, messages.size() + 1, 0));
     messages.add(message);
     for (FakeServer server : servers) {

@@ -156,7 +156,7 @@ class TerminalScreenTest {
     shown.await("unread: @bob 2, #team 1");
     type("@bob hello\r");
     shown.await("12:00 alice: hello");
-    world.add("#team", "carol", "are you there, @alice?", Optional.empty());
+    world.mention("#team", "carol", "are you there, @alice?", "alice");
     shown.await("unread: #team 1 (1 for you)");
     assertEquals(2, shown.picture().split("hello", -1).length, shown::picture);
     assertTrue(shown.toString(StandardCharsets.UTF_8).contains("]9;carol in #team: are you"));
@@ -177,8 +177,8 @@ class TerminalScreenTest {
   void directMessagesAndMentionsElsewhereAreShownWithTheirSender() throws Exception {
     type("/query bob\r");
     shown.await("-- @bob --");
-    world.add("#plans", "carol", "lunch anyone", Optional.empty());
-    world.add("#plans", "carol", "you too, @alice", Optional.empty());
+    world.add("#plans", "carol", "lunch for `@alice`", Optional.empty());
+    world.mention("#plans", "carol", "you too", "alice");
     world.add("@dave", "dave", "call me", Optional.empty());
     shown.await("@dave: call me");
     shown.await("#plans 2 (1 for you), @dave 1");
@@ -191,7 +191,7 @@ class TerminalScreenTest {
     type("/room #plans\r");
     shown.await("-- #plans --");
     now.addAndGet(Duration.ofMinutes(2).toMillis());
-    world.add("#plans", "carol", "one", Optional.empty());
+    world.mention("#plans", "carol", "one", "alice");
     shown.await("carol: one");
     // Lets two ticks pass: only a tick removes an expired typing indicator.
     for (String typist : List.of("dave", "erin")) {
@@ -204,6 +204,7 @@ class TerminalScreenTest {
     shown.await("carol: two");
     type(" ");
     assertEquals(2, server.next(ClientRequest.MarkRead.class).seq());
+    assertEquals(List.of(1L), server.next(ClientRequest.MarkSeen.class).seqs());
   }
 
   @Test
@@ -246,6 +247,7 @@ class TerminalScreenTest {
     type("/send '" + file + "'\r");
     assertEquals("@bob the plan.txt", sent());
     assertEquals("0123456789", received.toString(StandardCharsets.UTF_8));
+    shown.await("alice: the plan.txt");
     world.add("@bob", "bob", "thanks", Optional.empty());
     world.add("#plans", "bob", "done", Optional.empty());
     shown.await("#plans 1");

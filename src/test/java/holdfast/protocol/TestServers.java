@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /// Servers of one cluster in this process, on free loopback ports, in a folder of the test.
 public final class TestServers implements AutoCloseable {
-  static final String PASSWORD = "correct horse";
+  public static final String PASSWORD = "correct horse";
 
   /// The payload of a request for which an account repeats its password.
   static final String PASSWORD_ONLY = "{'password':'" + PASSWORD + "'}";
@@ -265,7 +265,7 @@ public final class TestServers implements AutoCloseable {
   }
 
   /// The client port of server `number`, from 1.
-  int port(int number) {
+  public int port(int number) {
     return clientPorts.get(number - 1);
   }
 

@@ -11,12 +11,6 @@ import holdfast.wire.ErrorSentences;
 ///
 /// @param notifiesRoom whether the sender asked to notify all members, with Slack's `<!channel>`,
 ///   `<!here>` or `<!everyone>`. A literal `@all` never does: it may be a stranger's text.
-import holdfast.api.ErrorCode;
-import holdfast.api.InvalidRequestException;
-import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
-import holdfast.wire.ErrorSentences;
-
 public record WebhookMessage(String text, boolean notifiesRoom) {
   static WebhookMessage of(String text) {
     return new WebhookMessage(text, false);

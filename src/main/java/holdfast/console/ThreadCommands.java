@@ -1,0 +1,110 @@
+package holdfast.console;
+
+import static holdfast.api.RequestHeader.PLAIN;
+import static holdfast.console.Arguments.check;
+import static holdfast.console.Arguments.here;
+import static holdfast.console.Arguments.isNumber;
+import static holdfast.console.Arguments.number;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.HistoryMessage;
+import holdfast.client.ChatException;
+import holdfast.console.Arguments.BadLineException;
+import holdfast.console.Arguments.Words;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The commands that show and mute threads, and list the user's mentions.
+final class ThreadCommands {
+  private ThreadCommands() {}
+
+  static void thread(Chat chat, String rest) {
+    Words words = Words.of(rest);
+    boolean numbered = isNumber(words.first());
+    String action = numbered ? words.rest() : rest;
+    check(action.matches("|mute|unmute"));
+    String name = here(chat);
+    long seq = numbered ? number(words.first()) : newestThread(chat);
+    if (action.isEmpty()) {
+      ask(
+          chat,
+          new ClientRequest.Replies(
+              PLAIN, name, seq, Optional.empty(), Optional.empty(), Commands.ROWS),
+          OkPayload.Replies.class,
+          thread -> print(chat, name, seq, thread));
+    } else {
+      boolean unmutes = action.equals("unmute");
+      ask(
+          chat,
+          new ClientRequest.MuteThread(PLAIN, name, seq, unmutes),
+          OkPayload.Written.class,
+          _ -> chat.out.info(unmutes ? "The thread is no longer muted." : "The thread is muted."));
+    }
+  }
+
+  static void mentions(Chat chat, String rest) {
+    check(rest.isEmpty() || rest.equals("all"));
+    boolean onlyUnread = rest.isEmpty();
+    Search results = new Search(chat, Optional.empty(), "");
+    chat.search = results;
+    ask(
+        chat,
+        new ClientRequest.Mentions(PLAIN, onlyUnread, Optional.empty(), Commands.ROWS),
+        OkPayload.Mentions.class,
+        page -> {
+          chat.out.answer("MENTIONS", page);
+          results.rows(
+              page.messages().stream()
+                  .map(one -> new OkPayload.FoundMessage(one.conversation(), one.message()))
+                  .toList());
+          if (!page.messages().isEmpty()) {
+            chat.out.info("/show 1 opens the first.");
+          } else {
+            chat.out.info(
+                onlyUnread
+                    ? "No unread mentions. /mentions all lists earlier ones."
+                    : "No mentions.");
+          }
+        });
+  }
+
+  private static long newestThread(Chat chat) {
+    synchronized (chat) {
+      return chat.conversation(chat.present())
+          .newestThread()
+          .orElseThrow(() ->
+              new BadLineException("No recent message has replies. Alt-N shows message numbers."));
+    }
+  }
+
+  private static void print(Chat chat, String name, long seq, OkPayload.Replies thread) {
+    chat.out.answer("REPLIES", thread);
+    long root = thread.first().map(HistoryMessage::seq).orElse(seq);
+    synchronized (chat) {
+      chat.out.info(
+          "-- thread %d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
+      thread.first().ifPresent(first -> chat.printInThread(name, first));
+      if (thread.more()) {
+        chat.out.info("Only the newest " + thread.messages().size() + " replies are shown.");
+      }
+      thread.messages().forEach(reply -> chat.printInThread(name, reply));
+      chat.out.info("-- /reply " + root + " TEXT writes in this thread --");
+    }
+  }
+
+  /// Makes a request that servers of version 1.0 do not know.
+  private static <T extends OkPayload> void ask(
+      Chat chat, ClientRequest request, Class<T> type, Consumer<T> done) {
+    chat.ask(
+        chat.client.ask(request, type),
+        done,
+        why ->
+            chat.error(
+                why instanceof ChatException.Refused refused
+                        && refused.code() == ErrorCode.UNKNOWN_TYPE
+                    ? "This command works once all servers run version 1.1."
+                    : ConsoleTexts.failure(why)));
+  }
+}

@@ -1,0 +1,98 @@
+package holdfast.console;
+
+import static holdfast.util.Facts.assertMentions;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import holdfast.client.ClientSettings;
+import holdfast.client.HostPort;
+import holdfast.protocol.TestServers;
+import holdfast.transport.tls.ServerTrust;
+import java.io.InputStream;
+import java.io.LineNumberReader;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands whose work is mostly the server's, in a script at a real one.
+final class ScriptAtServerTest {
+  @TempDir private static Path folder;
+  private static TestServers servers;
+
+  @BeforeAll
+  static void start() throws Exception {
+    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
+  }
+
+  @AfterAll
+  static void stop() {
+    servers.close();
+  }
+
+  /// Runs a script, checks its exit status and returns what it printed.
+  private static String run(int status, String user, String... lines) {
+    StringWriter out = new StringWriter();
+    Script script =
+        new Script(
+            ClientSettings.of(List.of(new HostPort("127.0.0.1", servers.port(1))), "test")
+                .trusting(ServerTrust.unencrypted()),
+            Duration.ofMinutes(1),
+            new LineNumberReader(new StringReader(String.join("\n", lines))),
+            new PrintWriter(out),
+            new PrintWriter(out),
+            false,
+            false);
+    assertEquals(status, script.run(user, TestServers.PASSWORD), out::toString);
+    return out.toString();
+  }
+
+  @Test
+  void aThreadIsShownAloneAndItsRepliesAreMentionsUntilItIsMuted() throws Exception {
+    String ann = servers.person("ann").name();
+    String ben = servers.person("ben").name();
+    run(Console.SUCCESS, ann, "/create #trip", "where to?", "unrelated");
+    run(Console.SUCCESS, ben, "/join #trip", "/reply 1 the sea");
+    String shown = run(Console.SUCCESS, ann, "/room #trip", "/thread", "/thread 1 mute");
+    String thread = shown.substring(shown.lastIndexOf("where to?"));
+    assertEquals(2, thread.lines().count(), shown);
+    assertMentions(thread, "the sea");
+
+    run(Console.SUCCESS, ben, "/room #trip", "/reply 1 or the hills");
+    String mentions = run(Console.SUCCESS, ann, "/mentions");
+    assertMentions(mentions, "#trip", ben, "the sea");
+    assertFalse(mentions.contains("hills"), mentions);
+  }
+
+  @Test
+  void aSentFileArrivesUnchanged() throws Exception {
+    String cat = servers.person("cat").name();
+    String dan = servers.person("dan").name();
+    byte[] content = new byte[100_001];
+    new Random(1).nextBytes(content);
+    Path file = Files.write(folder.resolve("the plan.bin"), content);
+    run(Console.SUCCESS, cat, "/query " + dan, "/send " + file);
+
+    String shown = run(Console.SUCCESS, dan, "/query " + cat).strip();
+    assertMentions(shown, "the plan.bin (101 KB)");
+    URI link = URI.create(shown.substring(shown.lastIndexOf(' ') + 1));
+    try (InputStream download = link.toURL().openStream()) {
+      assertArrayEquals(content, download.readAllBytes());
+    }
+
+    Path empty = Files.createFile(folder.resolve("empty"));
+    String refusals =
+        run(Console.LINES_FAILED, cat, "/query " + dan, "/send " + empty, "/send " + folder);
+    assertMentions(refusals, "line 2: Cannot send empty", "line 3: Not sent");
+  }
+}
