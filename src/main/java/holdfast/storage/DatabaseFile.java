@@ -259,7 +259,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// Replaces a database that the log cannot bring up to date.
+  /// Replaces a database that the log cannot bring up to date. The log's record of the cluster has a
+  /// checksum, so it overrides the database's.
   ///
   /// @throws StoreException if the database has more than the log, which has then lost entries
   static void matchTo(LogFiles entries, DataDirectory data) throws IOException, StoreException {
@@ -274,14 +275,36 @@ public final class DatabaseFile {
       replace(data, "belongs to another cluster");
     } else if (state.position().index() < entries.start().index()) {
       replace(data, "is older than the log");
+    } else if (hasWrongFounding(entries, state)) {
+      replace(data, "is damaged (the id of its cluster and the salt of its keys differ)");
     } else if (!entries.has(state.position())) {
       throw DataDirectory.damaged(
           data.file(DataDirectory.LOG),
           "it lacks entry %s, which the database has".formatted(state.position()));
     } else {
+      correctSalt(entries.cluster(), state, data);
       return;
     }
     createOrCheck(data, false);
+  }
+
+  /// A log that does not name its cluster yet still has the founding entry, which makes id and salt
+  /// equal.
+  private static boolean hasWrongFounding(LogFiles entries, SnapshotState state) {
+    return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
+        && entries.start().index() == 0
+        && !state.keySalt().equals(state.clusterId());
+  }
+
+  /// With a wrong salt, no login succeeds or clients see another certificate.
+  private static void correctSalt(LogFiles.Cluster known, SnapshotState state, DataDirectory data) {
+    if (known.equals(LogFiles.Cluster.UNKNOWN) || known.keySalt().equals(state.keySalt())) {
+      return;
+    }
+    try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
+      main.prepare("UPDATE state SET key_salt = ?").set(1, known.keySalt()).update();
+    }
+    log.warn("{}: the key salt was damaged, and is taken from the log; check the disk", data.main());
   }
 
   private static void putAside(DataDirectory data, String reason) throws IOException {

@@ -38,7 +38,11 @@ public final class LogRepair {
       if (database.position().index() > 0
           && List.of("", database.cluster().id()).contains(entries.cluster().id())) {
         applied = database.position();
-        entries.belongsTo(database.cluster());
+        // A cluster is founded with its id as the salt. Anything else is damage in the database.
+        if (entries.cluster().equals(Cluster.UNKNOWN)
+            && database.cluster().keySalt().equals(database.cluster().id())) {
+          entries.belongsTo(database.cluster());
+        }
       }
       entries.findDamageAfter(readsAll ? 0 : applied.index());
       staysOpen = !repair(entries, applied);
