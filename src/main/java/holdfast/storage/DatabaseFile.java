@@ -259,8 +259,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// Replaces a database that the log cannot bring up to date. The log's record of the cluster has a
-  /// checksum, so it overrides the database's.
+  /// Replaces a database that the log cannot bring up to date. The log's record of the cluster has
+  /// a checksum, so it overrides the database's.
   ///
   /// @throws StoreException if the database has more than the log, which has then lost entries
   static void matchTo(LogFiles entries, DataDirectory data) throws IOException, StoreException {
@@ -304,7 +304,8 @@ public final class DatabaseFile {
     try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
       main.prepare("UPDATE state SET key_salt = ?").set(1, known.keySalt()).update();
     }
-    log.warn("{}: the key salt was damaged, and is taken from the log; check the disk", data.main());
+    log.warn(
+        "{}: the key salt was damaged, and is taken from the log; check the disk", data.main());
   }
 
   private static void putAside(DataDirectory data, String reason) throws IOException {
