@@ -273,7 +273,7 @@ final class ConsoleIT {
       talker.line("before");
       hearer.await("unread: @ivy");
       hearer.press("M-a");
-      hearer.await("ivy: before");
+      hearer.await(" ivy: before");
       int killed = server(talker.screen());
       talker.type("half a line");
       servers.kill(killed);
@@ -287,7 +287,7 @@ final class ConsoleIT {
       for (TerminalSession one : List.of(talker, hearer)) {
         List<String> screen = one.await("after 5", s -> shows(s, "ivy: after 5"));
         for (String text : List.of("before", "half a line, and its end", "after 1", "after 4")) {
-          long times = screen.stream().filter(line -> line.endsWith("ivy: " + text)).count();
+          long times = screen.stream().filter(line -> line.endsWith(" ivy: " + text)).count();
           assertEquals(1, times, text + " in\n" + String.join("\n", screen));
         }
         assertTrue(screen.stream().filter(line -> line.contains(gone)).count() <= 1);
