@@ -14,6 +14,8 @@
   <appender name="queue" class="holdfast.util.LogQueue">
     <appender-ref ref="stderr"/>
   </appender>
+  <!-- Jetty's warnings quote what strangers send. -->
+  <logger name="org.eclipse.jetty" level="${holdfast.log.jetty:-ERROR}"/>
   <logger name="org.jline" level="OFF"/>
   <logger name="org.sqlite" level="WARN"/>
   <root level="${holdfast.log:-${HOLDFAST_LOG:-INFO}}">

@@ -4,6 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.Answer;
 import holdfast.api.service.ClientChannel;
 import holdfast.config.ServerConfig;
+import holdfast.gateway.http.HttpServer;
 import holdfast.session.ClientConnection;
 import holdfast.session.ClientConnections;
 import holdfast.transport.FrameCutter;
@@ -12,6 +13,7 @@ import holdfast.transport.LineChannel;
 import holdfast.transport.LineHandler;
 import holdfast.transport.Listener;
 import holdfast.transport.budget.ConnectionBudget;
+import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.ServerCertificates;
 import holdfast.transport.tls.SocketStream;
@@ -52,7 +54,9 @@ final class ClientPorts implements AutoCloseable {
 
   private final ServerConfig config;
   private final ClientConnections connections;
+  private final Optional<ServerCertificates> certificates;
   private final Optional<TlsPort> tls;
+  private final int clientsMax;
   private final ConnectionBudget budget = budget(Runtime.getRuntime().maxMemory());
   private final LogThrottle rejectedLog = new LogThrottle(REJECTED_LOG_PAUSE);
   private final IoThreads io;
@@ -95,6 +99,8 @@ final class ClientPorts implements AutoCloseable {
       throws IOException {
     this.config = config;
     this.connections = connections;
+    this.certificates = certificates;
+    clientsMax = OpenFiles.connectionsMax(config.connectionsMax());
     tls = certificates.map(shown -> new TlsPort(shown, config.encryption().plainClients()));
     io = new IoThreads("client-io", IO_THREADS, config.idleTimeout());
   }
@@ -105,17 +111,39 @@ final class ClientPorts implements AutoCloseable {
   /// @param isShared other servers of this machine have it, too
   /// @throws IOException if it cannot be opened
   Listener open(String host, int port, boolean isShared, Protocol protocol) throws IOException {
-    int clientsMax = OpenFiles.connectionsMax(config.connectionsMax());
     Listener listener =
         new Listener("client", host, port, isShared, clientsMax, open, new Port(protocol));
     listeners.add(listener);
     return listener;
   }
 
-  /// Closes one port. Its connections continue.
-  void close(Listener listener) {
-    listener.close();
-    listeners.remove(listener);
+  /// The limit and the budget of all client ports, for a port that accepts its own connections.
+  ConnectionLimit limit() {
+    return new ConnectionLimit(budget, clientsMax, open);
+  }
+
+  /// The encryption of the web port; empty if this server has no certificates.
+  Optional<HttpServer.Tls> browserTls() {
+    return certificates.map(shown ->
+        new HttpServer.Tls(
+            shown::browserEngine,
+            tls.orElseThrow().slots(),
+            socket ->
+                config.encryption().plainClients() || TlsPort.isFromHere(socket.getChannel())));
+  }
+
+  /// Logs and counts a connection beyond the limit, and returns its refusal.
+  Answer.Refused reject() {
+    rejectedLog
+        .next(System.nanoTime())
+        .ifPresent(more ->
+            log.warn(
+                "{} clients are connected, which is the limit: others are refused{}",
+                connections.size(),
+                more));
+    connections.answers().error(ErrorCode.BUSY);
+    return new Answer.Refused(
+        ErrorCode.BUSY, "this server has reached its limit of connections; use another server");
   }
 
   private static ConnectionBudget budget(long heapBytes) {
@@ -143,21 +171,7 @@ final class ClientPorts implements AutoCloseable {
 
     @Override
     public void rejected(SocketChannel channel, Runnable ended) {
-      rejectedLog
-          .next(System.nanoTime())
-          .ifPresent(more ->
-              log.warn(
-                  "{} clients are connected, which is the limit: others are refused{}",
-                  connections.size(),
-                  more));
-      connections.answers().error(ErrorCode.BUSY);
-      byte[] refusal =
-          protocol
-              .refusal()
-              .apply(
-                  new Answer.Refused(
-                      ErrorCode.BUSY,
-                      "this server has reached its limit of connections; use another server"));
+      byte[] refusal = protocol.refusal().apply(reject());
       Begin regular = protocol.begin().get();
       Begin begin = new Begin(regular.cutter(), _ -> Rejection.INSTANCE, regular.encrypted());
       serve(channel, "rejected", begin, ended)

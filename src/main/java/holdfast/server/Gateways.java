@@ -3,11 +3,11 @@ package holdfast.server;
 import holdfast.api.OkPayload;
 import holdfast.api.service.ChatService;
 import holdfast.config.ServerConfig;
+import holdfast.gateway.http.HostCheck;
 import holdfast.gateway.json.JsonConnection;
 import holdfast.gateway.json.JsonFormat;
 import holdfast.gateway.metrics.HttpPort;
 import holdfast.gateway.metrics.ServerMetrics;
-import holdfast.gateway.web.HostCheck;
 import holdfast.node.Node;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.Member;
@@ -148,13 +148,14 @@ final class Gateways {
 
   /// Accepts no more connections. Those that are open continue.
   void stopListening() {
-    webPort.ifPresent(WebPort::close);
+    webPort.ifPresent(WebPort::stopListening);
     clientPorts.ifPresent(ClientPorts::stopListening);
     httpPort.ifPresent(HttpPort::close);
   }
 
   /// Closes all connections.
   void close() {
+    webPort.ifPresent(WebPort::close);
     clientPorts.ifPresent(ClientPorts::close);
   }
 }

@@ -2,9 +2,9 @@ package holdfast.server;
 
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
+import holdfast.gateway.http.HostCheck;
 import holdfast.gateway.metrics.HttpPort;
 import holdfast.gateway.metrics.ServerMetrics;
-import holdfast.gateway.web.HostCheck;
 import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
 import java.io.IOException;

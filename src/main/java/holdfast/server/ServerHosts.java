@@ -2,7 +2,7 @@ package holdfast.server;
 
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
-import holdfast.gateway.web.HostCheck;
+import holdfast.gateway.http.HostCheck;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.Member;
 import java.util.List;

@@ -2,9 +2,8 @@ package holdfast.server;
 
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
+import holdfast.gateway.http.HttpServer;
 import holdfast.gateway.web.FileDownloads;
-import holdfast.gateway.web.WebConnection;
-import holdfast.gateway.web.WebInput;
 import holdfast.gateway.web.WebOrigins;
 import holdfast.gateway.web.WebSite;
 import holdfast.node.status.ClusterView;
@@ -12,14 +11,14 @@ import holdfast.node.status.ClusterViews;
 import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
 import holdfast.service.Services;
-import holdfast.transport.Listener;
-import holdfast.transport.tls.TlsPort;
-import holdfast.wire.ClientCodec;
 import holdfast.wire.ErrorSentences;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -34,17 +33,23 @@ import org.slf4j.LoggerFactory;
 final class WebPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebPort.class);
 
+  /// Time for a request's head to arrive, and for a response to leave.
+  private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
+
+  /// Jetty starts at the first connection, or after this time: not while the first election needs
+  /// the processors, but before a failover brings browsers here.
+  private static final Duration START_DELAY = Duration.ofSeconds(15);
+
   private final Member own;
-  private final ClientPorts ports;
-  private final ClientPorts.Protocol protocol;
   private final WebSite site;
+  private final HttpServer server;
   private final HttpAddress address;
   private final int port;
   private final OptionalInt sharedPort;
   private final Optional<String> url;
 
   // Guarded by `this`. The own port first; empty: closed.
-  private List<Listener> listeners;
+  private List<HttpServer.Port> listeners;
   private boolean isClosed;
 
   private WebPort(
@@ -56,46 +61,46 @@ final class WebPort implements AutoCloseable {
       HttpAddress address)
       throws IOException {
     this.own = own;
-    this.ports = ports;
     this.address = address;
     this.site =
         new WebSite(
             services.chat(),
             Optional.of(new FileDownloads(services.fileLinks(), services.files())),
-            ClientCodec.LINE_BYTES_MAX,
-            new ServerHosts(config, views).check(),
+            config.idleTimeout(),
             new WebOrigins(() -> addresses(views), config.web().url().stream().toList(), this::url),
             () -> {
               ClusterView view = views.shown();
               return ServerHealth.of(own, Optional.of(view.status(List.of())), false);
             });
-    this.protocol =
-        new ClientPorts.Protocol(
-            () -> {
-              WebInput input = new WebInput();
-              return new ClientPorts.Begin(
-                  input,
-                  channel -> new WebConnection(channel, input, site),
-                  TlsPort::acceptBrowser);
-            },
-            refused -> WebConnection.refusal(ErrorSentences.of(refused)));
+    this.server =
+        new HttpServer(
+            new HttpServer.Settings(
+                "web",
+                HttpServer.Threads.VIRTUAL,
+                ports.limit(),
+                () -> ErrorSentences.of(ports.reject()),
+                0,
+                HTTP_IDLE_MAX,
+                ports.browserTls(),
+                new ServerHosts(config, views).check()),
+            site);
     this.sharedPort = address.sharedPort(config.hasNeighbours(own));
     this.listeners = listen(address.portFor(own.clientPort(), sharedPort.isPresent()));
-    this.port = listeners.getFirst().port();
+    this.port = listeners.getFirst().number();
     this.url =
         config.page(own).or(() -> Optional.of(localUrl()).filter(_ -> !config.web().isHidden(own)));
   }
 
-  private List<Listener> listen(int first) throws IOException {
+  private List<HttpServer.Port> listen(int first) throws IOException {
     boolean isOwnShared = sharedPort.equals(OptionalInt.of(first));
-    Listener listener = ports.open(address.host(), first, isOwnShared, protocol);
+    HttpServer.Port listener = server.listen(address.host(), first, isOwnShared);
     if (sharedPort.isEmpty() || isOwnShared) {
       return List.of(listener);
     }
     try {
-      return List.of(listener, ports.open(address.host(), sharedPort.getAsInt(), true, protocol));
+      return List.of(listener, server.listen(address.host(), sharedPort.getAsInt(), true));
     } catch (IOException e) {
-      ports.close(listener);
+      listener.close();
       throw e;
     }
   }
@@ -128,6 +133,8 @@ final class WebPort implements AutoCloseable {
     try {
       WebPort opened = new WebPort(config, own, views, ports, services, address);
       log.info("web page at {}", opened.localUrl());
+      CompletableFuture.delayedExecutor(START_DELAY.toSeconds(), TimeUnit.SECONDS)
+          .execute(opened.server::start);
       return Optional.of(opened);
     } catch (IOException e) {
       onFault.accept(
@@ -165,18 +172,24 @@ final class WebPort implements AutoCloseable {
         log.debug("no web page yet: {}", e.getMessage());
       }
     } else {
-      listeners.forEach(ports::close);
+      listeners.forEach(HttpServer.Port::close);
       listeners = List.of();
       log.info("the web page is closed while clients are sent to other servers");
     }
   }
 
+  /// Closes the port for good. Connections continue.
+  synchronized void stopListening() {
+    isClosed = true;
+    listeners.forEach(HttpServer.Port::close);
+    listeners = List.of();
+  }
+
+  /// Closes the port and all connections.
   @Override
-  public synchronized void close() {
-    if (!isClosed) {
-      isClosed = true;
-      listeners.forEach(ports::close);
-      site.close();
-    }
+  public void close() {
+    stopListening();
+    server.close();
+    site.close();
   }
 }

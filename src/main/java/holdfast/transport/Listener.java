@@ -4,14 +4,8 @@ import holdfast.transport.tls.SecuredSocket;
 import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.StandardSocketOptions;
-import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -36,9 +30,6 @@ public final class Listener implements AutoCloseable {
   }
 
   private static final Logger log = LoggerFactory.getLogger(Listener.class);
-
-  /// Connections that the kernel keeps waiting: after a failover all clients come at once.
-  private static final int BACKLOG = 4_096;
 
   /// Connections being turned away at once; more are closed without a word.
   private static final int REJECTIONS_MAX = 256;
@@ -113,53 +104,9 @@ public final class Listener implements AutoCloseable {
 
   private static ServerSocketChannel bind(String host, int port, boolean isShared)
       throws IOException {
-    InetAddress address;
-    try {
-      address = InetAddress.getByName(host);
-    } catch (UnknownHostException e) {
-      throw new IOException("the host " + host + " has no address", e);
-    }
     ServerSocketChannel server = ServerSocketChannel.open();
-    try {
-      server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-      if (isShared) {
-        server.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-      }
-      server.bind(new InetSocketAddress(address, port), BACKLOG);
-      onlyHere(host, address).ifPresent(why -> log.warn("port {}: {}", port, why));
-      return server;
-    } catch (IOException e) {
-      server.close();
-      boolean ours =
-          address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null;
-      String why = ours ? whyClosed(host, port, e) : host + " is not an address of this machine";
-      BindException sentence = new BindException(why);
-      sentence.initCause(e);
-      throw sentence;
-    }
-  }
-
-  /// Why a port on an address of this machine cannot be opened.
-  static String whyClosed(String host, int port, IOException cause) {
-    String name = "port " + port + " on " + host;
-    // Java throws a BindException for both; only the system's text tells them apart.
-    if (String.valueOf(cause.getMessage()).startsWith("Permission denied")) {
-      return name
-          + " needs a permission: give the server CAP_NET_BIND_SERVICE, as the package's unit does, or take a port above 1023";
-    }
-    return cause instanceof BindException
-        ? name + " is taken by another program"
-        : name + " cannot be opened: " + cause.getMessage();
-  }
-
-  /// Debian gives a machine's own name the address 127.0.1.1.
-  static Optional<String> onlyHere(String host, InetAddress address) {
-    boolean meant = host.equalsIgnoreCase("localhost") || host.equals(address.getHostAddress());
-    return address.isLoopbackAddress() && !meant && !host.contains(":")
-        ? Optional.of(
-            "%s is %s on this machine, see /etc/hosts, and no other machine reaches that: correct it there, or write the address instead of the name"
-                .formatted(host, address.getHostAddress()))
-        : Optional.empty();
+    ServerSockets.bind(server.socket(), host, port, isShared);
+    return server;
   }
 
   private void acceptLoop() {

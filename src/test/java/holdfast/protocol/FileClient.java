@@ -77,10 +77,14 @@ public final class FileClient {
   }
 
   /// Gets `path` from a server, and asks again as long as that says so.
-  static HttpResponse<byte[]> get(TestServers servers, int number, String path) throws Exception {
+  ///
+  /// @param headers names and values in turn
+  static HttpResponse<byte[]> get(TestServers servers, int number, String path, String... headers)
+      throws Exception {
     URI address = URI.create(servers.server(number).web().orElseThrow() + path);
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      HttpRequest request = HttpRequest.newBuilder(address).build();
+      HttpRequest.Builder builder = HttpRequest.newBuilder(address);
+      HttpRequest request = (headers.length == 0 ? builder : builder.headers(headers)).build();
       return await()
           .until(
               () -> http.send(request, HttpResponse.BodyHandlers.ofByteArray()),

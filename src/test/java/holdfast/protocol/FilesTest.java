@@ -23,11 +23,13 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -90,6 +92,8 @@ final class FilesTest {
       for (int number = 1; number <= 3; number++) {
         assertArrayEquals(photo, download(servers, number, ofBob + "/photo.png"));
       }
+      assertArrayEquals(photo, download(servers, 1, ofBob + "/100%25%2F%5C;.png"));
+      assertRanges(photo, ofBob);
       String forged = ofBob.substring(0, 40) + ofAlice.substring(40);
       assertEquals(404, get(servers, 2, forged).statusCode());
 
@@ -107,6 +111,23 @@ final class FilesTest {
         await().until(() -> copyAt(servers, number, id).isEmpty());
       }
     }
+  }
+
+  /// A download that broke off continues at another server.
+  private static void assertRanges(byte[] file, String link) throws Exception {
+    String tag = get(servers, 1, link).headers().firstValue("ETag").orElseThrow();
+    HttpResponse<byte[]> part =
+        get(servers, 2, link, "Range", "bytes=70000-199999", "If-Range", tag);
+    assertEquals(206, part.statusCode());
+    assertEquals(
+        Optional.of("bytes 70000-199999/" + file.length),
+        part.headers().firstValue("Content-Range"));
+    assertArrayEquals(Arrays.copyOfRange(file, 70_000, 200_000), part.body());
+    assertArrayEquals(
+        file, get(servers, 2, link, "Range", "bytes=1-2", "If-Range", "\"other\"").body());
+    assertArrayEquals(file, get(servers, 2, link, "Range", "bytes=1-2,5-6").body());
+    assertEquals(
+        416, get(servers, 2, link, "Range", "bytes=%d-".formatted(file.length)).statusCode());
   }
 
   @Test

@@ -166,7 +166,11 @@ public final class RawClient implements AutoCloseable {
     return line.append(",'payload':").append(payload).append('}').toString();
   }
 
+  /// Ends the sending side as its protocol says: on a WebSocket, with a close frame.
   public void closeSendingSide() throws IOException {
+    if (out instanceof RawWebSocket.LineSink) {
+      out.close();
+    }
     socket.shutdownOutput();
   }
 

@@ -167,19 +167,26 @@ final class RawWebSocket implements AutoCloseable {
     };
   }
 
-  /// Sends each line, which must be written at once, as a text message.
   OutputStream lineSink() {
-    return new OutputStream() {
-      @Override
-      public void write(int one) {
-        throw new UnsupportedOperationException();
-      }
+    return new LineSink();
+  }
 
-      @Override
-      public void write(byte[] line) throws IOException {
-        send(TEXT, new String(line, ISO_8859_1).strip().getBytes(ISO_8859_1));
-      }
-    };
+  /// Sends each line, which must be written at once, as a text message; at the end a close frame.
+  final class LineSink extends OutputStream {
+    @Override
+    public void write(int one) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void write(byte[] line) throws IOException {
+      send(TEXT, new String(line, ISO_8859_1).strip().getBytes(ISO_8859_1));
+    }
+
+    @Override
+    public void close() throws IOException {
+      send(CLOSE, new byte[0]);
+    }
   }
 
   @Override

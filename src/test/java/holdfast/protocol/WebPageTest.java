@@ -62,7 +62,8 @@ final class WebPageTest {
       text.append((char) next);
     }
     Matcher length = LENGTH.matcher(text);
-    int bytes = length.find() ? Integer.parseInt(length.group(1)) : 0;
+    int bytes =
+        text.indexOf("HTTP/1.1 304 ") < 0 && length.find() ? Integer.parseInt(length.group(1)) : 0;
     return text + new String(socket.getInputStream().readNBytes(bytes), ISO_8859_1);
   }
 
@@ -120,18 +121,11 @@ final class WebPageTest {
     }
   }
 
-  /// A script that loads each of its modules by itself takes seconds to start on a phone's line.
+  /// A browser that finds modules level by level takes seconds on a phone's line.
   @ParameterizedTest
-  @ValueSource(strings = {"/main.js", "/cluster/main.js"})
-  void aPagesScriptIsOneFileAndTheLibrary(String script) throws IOException {
-    assertFalse(get(script).contains("\nexport "), "the scripts are not joined correctly");
-    assertEquals(
-        List.of("/lib/preact.js"),
-        Pattern.compile("^import .* from '(.*)';$", Pattern.MULTILINE)
-            .matcher(get(script))
-            .results()
-            .map(found -> found.group(1))
-            .toList());
+  @CsvSource({"/, /core/timers.js", "/cluster, /cluster/words.js"})
+  void aPagePreloadsWhatItsModulesImport(String page, String module) throws IOException {
+    assertTrue(get(page).contains("<link rel=\"modulepreload\" href=\"" + module + "\">"));
   }
 
   @Test
@@ -158,14 +152,15 @@ final class WebPageTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "GET /../holdfast/web/index.html HTTP/1.1|404",
-        "GET /%2e%2e/logback.xml HTTP/1.1|404",
+        "GET /../holdfast/web/index.html HTTP/1.1|400",
+        "GET /%2e%2e/logback.xml HTTP/1.1|400",
+        "GET /ui/../index.html HTTP/1.1|404",
         "GET //index.html HTTP/1.1|404",
         "GET /holdfast/Holdfast.class HTTP/1.1|404",
         "POST / HTTP/1.1|405",
         "GET http://elsewhere/ HTTP/1.1|400",
-        "GET / HTTP/2.0|400",
-        "GET  / HTTP/1.1|400",
+        "GET / HTTP/2.0|426",
+        "GET / / HTTP/1.1|400",
         "{\"type\":\"STATUS\"}|400",
         "GET /ws HTTP/1.1|426",
       })

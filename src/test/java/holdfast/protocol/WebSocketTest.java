@@ -95,7 +95,7 @@ final class WebSocketTest {
     "0x83 0x80 0 0 0 0, 1002", // no such opcode
     "0x80 0x80 0 0 0 0, 1002", // nothing to continue
     "0x09 0x80 0 0 0 0, 1002", // a control frame in parts
-    "0x89 0xfe 0 126, 1002", // a long control frame
+    "0x89 0xfe 0 126 0 0 0 0 0, 1002", // a long control frame
     "0x82 0x80 0 0 0 0, 1003", // binary
     "0x81 0x81 0 0 0 0 0xff, 1007", // not UTF-8
     "0x81 0xff 0x80 0 0 0 0 0 0 0, 1009", // a length below 0

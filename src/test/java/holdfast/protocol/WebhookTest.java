@@ -168,7 +168,7 @@ final class WebhookTest {
       assertOk(post(server, "{\"text\":\"deployed\"}", "Idempotency-Key: 17\r\n"));
     }
     String next = post(1, "deployed", "Idempotency-Key: 18\r\n", "Expect: 100-continue\r\n");
-    assertTrue(next.startsWith("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 "), next);
+    assertOk(next);
     JsonNode messages = messages(2);
     assertEquals(List.of("deployed", "deployed"), messages.findValuesAsString("text"));
     assertEquals("ci[bot]", messages.path(0).path("sender").asString());

@@ -49,20 +49,22 @@ class ListenerTest {
 
   @Test
   void aMissingPermissionIsNotCalledATakenPort() {
-    String denied = Listener.whyClosed("0.0.0.0", 443, new BindException("Permission denied"));
+    String denied = ServerSockets.whyClosed("0.0.0.0", 443, new BindException("Permission denied"));
     assertTrue(denied.contains("CAP_NET_BIND_SERVICE"), denied);
-    String taken = Listener.whyClosed("0.0.0.0", 443, new BindException("Address already in use"));
+    String taken =
+        ServerSockets.whyClosed("0.0.0.0", 443, new BindException("Address already in use"));
     assertTrue(taken.endsWith("is taken by another program"), taken);
   }
 
   @Test
   void aNameThatOnlyThisMachineCanReachIsWarnedOf() throws Exception {
     InetAddress debian = InetAddress.ofLiteral("127.0.1.1");
-    assertMentions(Listener.onlyHere("chat1", debian), "chat1", "127.0.1.1", "/etc/hosts");
-    assertEquals(Optional.empty(), Listener.onlyHere("127.0.1.1", debian));
-    assertEquals(Optional.empty(), Listener.onlyHere("localhost", debian));
-    assertEquals(Optional.empty(), Listener.onlyHere("::1", InetAddress.ofLiteral("::1")));
-    assertEquals(Optional.empty(), Listener.onlyHere("chat1", InetAddress.ofLiteral("10.0.0.1")));
+    assertMentions(ServerSockets.onlyHere("chat1", debian), "chat1", "127.0.1.1", "/etc/hosts");
+    assertEquals(Optional.empty(), ServerSockets.onlyHere("127.0.1.1", debian));
+    assertEquals(Optional.empty(), ServerSockets.onlyHere("localhost", debian));
+    assertEquals(Optional.empty(), ServerSockets.onlyHere("::1", InetAddress.ofLiteral("::1")));
+    assertEquals(
+        Optional.empty(), ServerSockets.onlyHere("chat1", InetAddress.ofLiteral("10.0.0.1")));
   }
 
   @Test

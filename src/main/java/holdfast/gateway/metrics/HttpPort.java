@@ -1,25 +1,20 @@
 package holdfast.gateway.metrics;
 
-import holdfast.gateway.web.HostCheck;
-import holdfast.gateway.web.HttpRequest;
-import holdfast.gateway.web.HttpResponse;
-import holdfast.gateway.web.WebInput;
+import holdfast.gateway.http.Exchange;
+import holdfast.gateway.http.HostCheck;
+import holdfast.gateway.http.HttpServer;
 import holdfast.node.status.ServerHealth;
-import holdfast.transport.IoThreads;
-import holdfast.transport.LineChannel;
-import holdfast.transport.LineHandler;
-import holdfast.transport.Listener;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.tls.SocketStream.PlainStream;
+import holdfast.transport.budget.ConnectionLimit;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/// The port for operators: health checks and metrics over HTTP. It has a thread and a budget of its
+/// The port for operators: health checks and metrics over HTTP. It has threads and a budget of its
 /// own, so that it answers however many clients the server has. A connection is for one request.
 public final class HttpPort implements AutoCloseable {
   /// Connections at once. Of more, the oldest give way, of the address that has most: slow clients
@@ -29,17 +24,15 @@ public final class HttpPort implements AutoCloseable {
   /// What each connection counts in the budget.
   private static final int CONNECTION_BYTES = 32 << 10;
 
-  /// A connection on which nothing comes for so long is closed. Sending a reply may take as long.
+  /// Time for a request to arrive, and for its response to leave.
   private static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
   private final String host;
-  private final HostCheck hosts;
-  private final Map<String, Supplier<HttpResponse>> pages;
-  private final ConnectionBudget budget =
-      new ConnectionBudget(
-          (long) CONNECTIONS_MAX * CONNECTION_BYTES, (long) CONNECTIONS_MAX * CONNECTION_BYTES);
-  private final IoThreads io = new IoThreads("http-io", 1, IDLE_MAX);
-  private final Listener listener;
+  private final Supplier<ServerHealth> alive;
+  private final Supplier<ServerHealth> ready;
+  private final Supplier<byte[]> metrics;
+  private final HttpServer server;
+  private final HttpServer.Port port;
 
   /// Opens the port.
   ///
@@ -58,25 +51,27 @@ public final class HttpPort implements AutoCloseable {
       Supplier<byte[]> metrics)
       throws IOException {
     this.host = host;
-    this.hosts = hosts;
-    pages =
-        Map.of(
-            "/healthz", () -> health(alive.get()),
-            "/readyz", () -> health(ready.get()),
-            "/metrics",
-                () ->
-                    new HttpResponse(200, Map.of(), metrics.get())
-                        .with("Content-Type", PrometheusTextFormatWriter.CONTENT_TYPE));
-    try {
-      listener = new Listener("http", host, port, CONNECTIONS_MAX, new Connections());
-    } catch (IOException e) {
-      io.close();
-      throw e;
-    }
-  }
-
-  private static HttpResponse health(ServerHealth health) {
-    return HttpResponse.text(health.serves() ? 200 : 503, health.sentence());
+    this.alive = alive;
+    this.ready = ready;
+    this.metrics = metrics;
+    long bytesMax = (long) CONNECTIONS_MAX * CONNECTION_BYTES;
+    // No connection is rejected: the budget closes an older one instead.
+    ConnectionLimit limit =
+        new ConnectionLimit(
+            new ConnectionBudget(bytesMax, bytesMax), Integer.MAX_VALUE, new AtomicInteger());
+    server =
+        new HttpServer(
+            new HttpServer.Settings(
+                "http",
+                HttpServer.Threads.DEDICATED,
+                limit,
+                () -> "too many connections",
+                CONNECTION_BYTES,
+                IDLE_MAX,
+                Optional.empty(),
+                hosts),
+            this::handle);
+    this.port = server.listen(host, port, false);
   }
 
   /// The address of a page.
@@ -85,89 +80,32 @@ public final class HttpPort implements AutoCloseable {
   public URI address(String path) {
     return URI.create(
         "http://%s:%d%s"
-            .formatted(host.contains(":") ? "[" + host + "]" : host, listener.port(), path));
+            .formatted(host.contains(":") ? "[" + host + "]" : host, port.number(), path));
   }
 
-  private HttpResponse answer(HttpRequest request) {
-    if (!hosts.accepts(request.host())) {
-      return HttpResponse.text(421, HostCheck.refusal(request.host()));
+  private void handle(Exchange exchange) {
+    if (exchange.closing().refuseUnlessRead()) {
+      return;
     }
-    if (!request.isRead()) {
-      return HttpResponse.ONLY_READ;
+    switch (exchange.path()) {
+      case "/healthz" -> respond(exchange, alive.get());
+      case "/readyz" -> respond(exchange, ready.get());
+      case "/metrics" ->
+          exchange
+              .with("Content-Type", PrometheusTextFormatWriter.CONTENT_TYPE)
+              .respond(200, metrics.get());
+      default -> exchange.respondText(404, "there is no such page");
     }
-    HttpResponse page =
-        pages
-            .getOrDefault(request.path(), () -> HttpResponse.text(404, "there is no such page"))
-            .get();
-    return request.method().equals("HEAD") ? page.withoutBody() : page;
+  }
+
+  private static void respond(Exchange exchange, ServerHealth health) {
+    exchange.respondText(health.serves() ? 200 : 503, health.sentence());
   }
 
   /// Closes the port and all connections.
   @Override
   public void close() {
-    listener.close();
-    io.close();
-  }
-
-  private final class Connections implements Listener.Handler {
-    @Override
-    public void accepted(SocketChannel channel, Runnable ended) {
-      try {
-        io.open(
-            new PlainStream(channel),
-            new LineChannel.Settings("http", WebInput::new, Long.MAX_VALUE, budget),
-            Connection::new,
-            ended);
-      } catch (IOException e) {
-        // It is gone again.
-        ended.run();
-      }
-    }
-
-    /// The budget closes an older one instead.
-    @Override
-    public void rejected(SocketChannel channel, Runnable ended) {
-      accepted(channel, ended);
-    }
-  }
-
-  private final class Connection implements LineHandler {
-    private final LineChannel channel;
-
-    private Connection(LineChannel channel) {
-      this.channel = channel;
-    }
-
-    private void end(HttpResponse last) {
-      channel.closeAfterFlush(last.with("Connection", "close").bytes(), IDLE_MAX);
-    }
-
-    @Override
-    public boolean onLine(byte[] head) {
-      try {
-        end(answer(HttpRequest.parse(head)));
-      } catch (HttpRequest.RefusedException e) {
-        end(HttpResponse.text(e.status(), e.getMessage()));
-      }
-      return false;
-    }
-
-    @Override
-    public void onTooLarge() {
-      end(HttpResponse.HEAD_TOO_LONG);
-    }
-
-    @Override
-    public void onEnd() {
-      channel.close();
-    }
-
-    @Override
-    public void onClosed(String why) {}
-
-    @Override
-    public int ownBytes() {
-      return CONNECTION_BYTES;
-    }
+    port.close();
+    server.close();
   }
 }

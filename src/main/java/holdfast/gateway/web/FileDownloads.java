@@ -1,32 +1,30 @@
 package holdfast.gateway.web;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.ClientChannel;
 import holdfast.api.service.RequestRefused;
+import holdfast.gateway.http.Exchange;
 import holdfast.service.files.FileService;
 import holdfast.service.token.FileLinks;
 import holdfast.storage.RejectedReadException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.eclipse.jetty.http.ByteRange;
 
-/// Answers `GET /f/…`: streams a message's file at the pace of the receiver. Only pictures are
-/// shown inline, and no answer can run a script. Thread-safe.
+/// Answers `GET /f/…`: streams a message's file at the pace of the receiver. A request may name one
+/// range of bytes. Only pictures are shown inline, and no answer can run a script. Thread-safe.
 public final class FileDownloads {
-  private static final Logger log = LoggerFactory.getLogger(FileDownloads.class);
-
-  /// A download holds at most two chunks in memory.
+  /// A download holds one chunk in memory.
   private static final int CHUNK_BYTES = 32 << 10;
 
   /// Downloads at a time: in all, of all guests, and of one account. Beyond: 503.
@@ -46,14 +44,6 @@ public final class FileDownloads {
   /// A receiver that takes no chunk for this long is disconnected.
   private static final Duration STALLED_MAX = Duration.ofSeconds(30);
 
-  private static final HttpResponse NOT_FOUND =
-      HttpResponse.text(
-          404, "this link has expired, or the file is gone; open the chat for a new one");
-
-  private static final HttpResponse UNAVAILABLE =
-      HttpResponse.text(503, "this server cannot deliver the file now; try again, or try another")
-          .with("Retry-After", "2");
-
   private final FileLinks links;
   private final FileService files;
   private final Semaphore guestSlots = new Semaphore(GUEST_DOWNLOADS_MAX);
@@ -67,36 +57,31 @@ public final class FileDownloads {
     this.files = files;
   }
 
-  /// Begins a download on a virtual thread. Returns the refusal if it is known at once.
-  ///
-  /// @param onEnd called at the end of the download: with the refusal, or empty if the whole answer
-  ///   was sent. It is not called if the connection was closed
-  Optional<HttpResponse> begin(
-      HttpRequest request, ClientChannel channel, Consumer<Optional<HttpResponse>> onEnd) {
-    Optional<FileLinks.Claims> verified = links.verify(request.path());
-    if (verified.isEmpty()) {
-      return Optional.of(NOT_FOUND);
+  /// Answers a request, and blocks until the receiver has taken the file.
+  void serve(Exchange exchange) throws IOException, InterruptedException {
+    Optional<FileLinks.Claims> claims = links.verify(exchange.path());
+    if (claims.isEmpty()) {
+      notFound(exchange);
+    } else if (!acquire(claims.get().account())) {
+      unavailable(exchange);
+    } else {
+      try {
+        download(exchange, claims.get());
+      } finally {
+        release(claims.get().account());
+      }
     }
-    FileLinks.Claims claims = verified.get();
-    if (!acquire(claims.account())) {
-      return Optional.of(UNAVAILABLE);
-    }
-    Thread.ofVirtual()
-        .name("download")
-        .start(() -> {
-          Optional<HttpResponse> refusal;
-          try {
-            refusal = download(request, claims, channel);
-          } catch (IOException | InterruptedException | RuntimeException e) {
-            log.debug("the download of file {} has failed", claims.file(), e);
-            channel.close();
-            return;
-          } finally {
-            release(claims.account());
-          }
-          onEnd.accept(refusal);
-        });
-    return Optional.empty();
+  }
+
+  private static void notFound(Exchange exchange) {
+    exchange.respondText(
+        404, "this link has expired, or the file is gone; open the chat for a new one");
+  }
+
+  private static void unavailable(Exchange exchange) {
+    exchange
+        .with("Retry-After", "2")
+        .respondText(503, "this server cannot deliver the file now; try again, or try another");
   }
 
   private synchronized boolean acquire(long account) {
@@ -114,32 +99,34 @@ public final class FileDownloads {
     running.computeIfPresent(account, (_, count) -> count == 1 ? null : count - 1);
   }
 
-  private Optional<HttpResponse> download(
-      HttpRequest request, FileLinks.Claims claims, ClientChannel channel)
+  private void download(Exchange exchange, FileLinks.Claims claims)
       throws IOException, InterruptedException {
     boolean hasGuestSlot = false;
     try {
       if (links.isOfGuest(claims)) {
         hasGuestSlot = guestSlots.tryAcquire();
         if (!hasGuestSlot) {
-          return Optional.of(UNAVAILABLE);
+          unavailable(exchange);
+          return;
         }
       }
       FileLinks.Granted granted = links.authorize(claims);
       Optional<Path> copy = files.verified(granted.file());
       if (copy.isEmpty()) {
-        return Optional.of(UNAVAILABLE);
+        unavailable(exchange);
+        return;
       }
-      channel.memory().trust(claims.account());
-      send(channel, head(granted, request).head());
-      if (!request.method().equals("HEAD")) {
-        stream(copy.get(), channel);
-      }
-      return Optional.empty();
+      exchange.connection().memory().trust(claims.account());
+      // The content behind an id never changes.
+      send(exchange, granted, "\"" + claims.file() + "\"", copy.get());
     } catch (RequestRefused e) {
-      return Optional.of(e.code() == ErrorCode.NO_SUCH_MESSAGE ? NOT_FOUND : UNAVAILABLE);
+      if (e.code() == ErrorCode.NO_SUCH_MESSAGE) {
+        notFound(exchange);
+      } else {
+        unavailable(exchange);
+      }
     } catch (RejectedReadException e) {
-      return Optional.of(UNAVAILABLE);
+      unavailable(exchange);
     } finally {
       if (hasGuestSlot) {
         guestSlots.release();
@@ -147,48 +134,66 @@ public final class FileDownloads {
     }
   }
 
-  private HttpResponse head(FileLinks.Granted granted, HttpRequest request) throws IOException {
+  /// Sends one range, or the whole file if the request names none or several (RFC 9110, section
+  /// 14).
+  private void send(Exchange exchange, FileLinks.Granted granted, String tag, Path copy)
+      throws IOException, InterruptedException {
+    long size = granted.file().size();
+    Optional<List<ByteRange>> asked =
+        exchange
+            .header("Range")
+            .filter(range -> range.startsWith("bytes=") && !range.contains(","))
+            .filter(_ -> exchange.header("If-Range").orElse(tag).equals(tag))
+            .map(range -> ByteRange.parse(List.of(range), size));
+    if (asked.isPresent() && asked.get().isEmpty()) {
+      exchange
+          .with("Content-Range", ByteRange.toNonSatisfiableHeaderValue(size))
+          .respondText(416, "the file has no such range");
+      return;
+    }
+    ByteRange range = asked.map(List::getFirst).orElse(new ByteRange(0, size - 1));
+    asked.ifPresent(_ -> exchange.with("Content-Range", range.toHeaderValue(size)));
+    describe(exchange.with("ETag", tag), granted);
+    exchange.begin(asked.isPresent() ? 206 : 200, range.getLength());
+    if (!exchange.method().equals("HEAD")) {
+      stream(copy, range, exchange);
+    }
+    exchange.end();
+  }
+
+  private void describe(Exchange exchange, FileLinks.Granted granted) throws IOException {
     String type = files.typeOf(granted.file());
     String name =
         URLEncoder.encode(granted.name(), StandardCharsets.UTF_8)
             .replace("+", "%20")
             .replace("*", "%2A");
-    return HttpResponse.empty(200)
+    exchange
         .with("Content-Type", type)
-        .with("Content-Length", Long.toString(granted.file().size()))
         .with(
             "Content-Disposition",
             (type.equals(FileService.OTHER_TYPE) ? "attachment" : "inline")
                 + "; filename*=UTF-8''"
                 + name)
         .with("Content-Security-Policy", "default-src 'none'; sandbox")
-        .with("X-Content-Type-Options", "nosniff")
-        .with("Referrer-Policy", "no-referrer")
         .with("Cache-Control", "private, max-age=86400")
-        .with("Connection", request.isKeptAlive() ? "keep-alive" : "close");
+        .with("Accept-Ranges", "bytes");
   }
 
-  private static void stream(Path copy, ClientChannel channel)
+  private static void stream(Path copy, ByteRange range, Exchange exchange)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + DOWNLOAD_MAX.toNanos();
+    exchange.connection().memory().add(CHUNK_BYTES);
     try (InputStream in = Files.newInputStream(copy)) {
-      for (byte[] chunk = in.readNBytes(CHUNK_BYTES);
-          chunk.length > 0;
-          chunk = in.readNBytes(CHUNK_BYTES)) {
+      in.skipNBytes(range.first());
+      for (long left = range.getLength(); left > 0; left -= CHUNK_BYTES) {
         if (System.nanoTime() - deadline > 0) {
           throw new IOException("the receiver is too slow");
         }
-        send(channel, chunk);
+        byte[] chunk = in.readNBytes((int) Math.min(left, CHUNK_BYTES));
+        exchange.write(ByteBuffer.wrap(chunk), STALLED_MAX);
       }
-    }
-  }
-
-  private static void send(ClientChannel channel, byte[] bytes)
-      throws IOException, InterruptedException {
-    boolean isQueued = channel.send(bytes);
-    channel.flush();
-    if (!isQueued || !channel.awaitBelow(0, STALLED_MAX)) {
-      throw new IOException("the receiver is gone, or reads nothing");
+    } finally {
+      exchange.connection().memory().add(-CHUNK_BYTES);
     }
   }
 }

@@ -12,24 +12,22 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
-/// The page's files, by their paths. They are read from the program's jar, and compressed once,
-/// when the first browser asks. Thread-safe.
+/// The page's files, by their paths. Each is read from the program's jar and compressed when it is
+/// first requested. Thread-safe.
 final class WebFiles implements AutoCloseable {
   private static final String FOLDER = "holdfast/web/";
 
@@ -49,21 +47,17 @@ final class WebFiles implements AutoCloseable {
           "woff2", "font/woff2",
           "txt", "text/plain; charset=utf-8");
 
-  /// Scripts that pages start with. Each is served with the modules that it imports as one file: a
-  /// browser finds imports only after it has loaded the file they stand in, which takes seconds on
-  /// a phone's line.
-  private static final List<String> ENTRIES = List.of("/main.js", "/cluster/main.js");
+  /// Older browsers cannot import JSON. They import `NAME.json.js` instead, which exports it.
+  private static final String JSON_IMPORT = ".json' with { type: 'json' }";
 
+  private static final String JSON_MODULE = ".json.js";
+
+  /// The script that a page starts with.
+  private static final Pattern ENTRY = Pattern.compile("<script type=\"module\" src=\"([^\"]+)\"");
+
+  /// A static import or re-export, as Prettier formats it.
   private static final Pattern IMPORT =
-      Pattern.compile("^(import|export) (\\{[^}]*\\}) from '([^']+)';\\n", Pattern.MULTILINE);
-
-  private static final Pattern JSON_IMPORT =
-      Pattern.compile(
-          "^import (\\w+) from '([^']+)' with \\{ type: 'json' \\};$", Pattern.MULTILINE);
-
-  private static final Pattern EXPORT =
-      Pattern.compile(
-          "^export ((?:const|class|function|async function) (\\w+))", Pattern.MULTILINE);
+      Pattern.compile("^(?:import|export) [^;'=]*?\\bfrom '([^']+)';$", Pattern.MULTILINE);
 
   /// Hex digits of a content's digest.
   private static final int TAG_LENGTH = 16;
@@ -72,11 +66,7 @@ final class WebFiles implements AutoCloseable {
   ///
   /// @param tag changes with the content
   /// @param compressed empty if that would not make it smaller
-  record WebFile(String type, String tag, byte[] content, Optional<byte[]> compressed) {
-    String text() {
-      return new String(content, StandardCharsets.UTF_8);
-    }
-  }
+  record WebFile(String type, String tag, byte[] content, Optional<byte[]> compressed) {}
 
   private final Path program;
 
@@ -84,8 +74,10 @@ final class WebFiles implements AutoCloseable {
   /// program. Empty: the program is a folder.
   private final Optional<JarFile> jar;
 
-  private final Object lock = new Object();
-  private Optional<CompletableFuture<Map<String, WebFile>>> loaded = Optional.empty();
+  private final Map<String, WebFile> loaded = new ConcurrentHashMap<>();
+
+  /// The resource behind each path; empty until the first request. Guarded by `this`.
+  private final SortedMap<String, String> resources = new TreeMap<>();
 
   /// @throws IOException if the program's own file cannot be opened
   WebFiles() throws IOException {
@@ -98,117 +90,86 @@ final class WebFiles implements AutoCloseable {
         Files.isDirectory(program) ? Optional.empty() : Optional.of(new JarFile(program.toFile()));
   }
 
-  /// All files by their paths, such as `/main.js`. Reads them at the first call, on a thread of its
-  /// own.
-  CompletableFuture<Map<String, WebFile>> all() {
-    synchronized (lock) {
-      if (loaded.isEmpty() || loaded.get().isCompletedExceptionally()) {
-        CompletableFuture<Map<String, WebFile>> loading = new CompletableFuture<>();
-        loaded = Optional.of(loading);
-        Thread.ofPlatform()
-            .name("web-files")
-            .daemon()
-            .start(() -> {
-              try {
-                loading.complete(load());
-              } catch (IOException | RuntimeException e) {
-                loading.completeExceptionally(e);
-              }
-            });
+  /// Returns the file at a path such as `/main.js`, or empty if there is none.
+  Optional<WebFile> find(String path) throws IOException {
+    if (!loaded.containsKey(path)) {
+      Optional<byte[]> content = content(path);
+      if (content.isPresent()) {
+        loaded.putIfAbsent(path, file(path, content.get()));
       }
-      return loaded.get();
     }
+    return Optional.ofNullable(loaded.get(path));
   }
 
-  private Map<String, WebFile> load() throws IOException {
-    Map<String, WebFile> files = new TreeMap<>();
-    for (String name : names()) {
-      files.put("/" + name.substring(FOLDER.length()), file(name));
-    }
-    for (Map.Entry<String, String> library : LIBRARIES.entrySet()) {
-      files.put(library.getKey(), file(library.getValue()));
-    }
-    Map<String, WebFile> modules = new TreeMap<>(files);
-    Set<String> imported = new HashSet<>();
-    for (String entry : ENTRIES) {
-      StringBuilder script = new StringBuilder();
-      Map<String, String> names = new LinkedHashMap<>();
-      append(entry, modules, names, script);
-      imported.addAll(names.keySet());
-      files.put(entry, file(entry, script.toString().getBytes(StandardCharsets.UTF_8)));
-    }
-    imported.removeAll(ENTRIES);
-    imported.removeAll(LIBRARIES.keySet());
-    files.keySet().removeAll(imported);
-    files.put("/files.json", file("files.json", list(files)));
-    return Map.copyOf(files);
+  private WebFile require(String path) throws IOException {
+    return find(path).orElseThrow(() -> new IOException("the page has no file " + path));
   }
 
-  /// Appends a module behind those that it imports, unless it is there. Each becomes a function's
-  /// result that has its exports, under a name of its own. Libraries stay files.
-  ///
-  /// @param names of the modules so far, by their paths
-  private static void append(
-      String path, Map<String, WebFile> modules, Map<String, String> names, StringBuilder script) {
-    String source = withJsonInlined(path, modules, names);
-    Matcher imports = IMPORT.matcher(source);
-    StringBuilder body = new StringBuilder();
-    List<String> exports = new ArrayList<>();
-    while (imports.find()) {
-      String module = URI.create(path).resolve(imports.group(3)).getPath();
-      if (LIBRARIES.containsKey(module)) {
-        if (names.putIfAbsent(module, "module" + names.size()) == null) {
-          script.append("import * as %s from '%s';\n".formatted(names.get(module), module));
+  private Optional<byte[]> content(String path) throws IOException {
+    return switch (path) {
+      case "/files.json" -> Optional.of(list());
+      default ->
+          resources().containsKey(path)
+              ? Optional.of(forBrowsers(path, read(resources().get(path))))
+              : Optional.empty();
+    };
+  }
+
+  private byte[] forBrowsers(String path, byte[] content) throws IOException {
+    if (path.endsWith(JSON_MODULE)) {
+      return bytes("export default " + text(content));
+    }
+    if (path.endsWith(".js")) {
+      return bytes(text(content).replace(JSON_IMPORT, JSON_MODULE + "'"));
+    }
+    return path.endsWith(".html") ? bytes(withPreloads(text(content))) : content;
+  }
+
+  /// Lists in a page's head every module that it starts with. A browser would otherwise find them
+  /// level by level, at a round trip each. Modules that are loaded by `import()` are not listed.
+  private String withPreloads(String page) throws IOException {
+    List<String> modules = new ArrayList<>(matches(ENTRY, page));
+    int entries = modules.size();
+    for (int i = 0; i < modules.size(); i++) {
+      String module = modules.get(i);
+      for (String specifier : matches(IMPORT, text(require(module).content()))) {
+        String imported = URI.create(module).resolve(specifier).getPath();
+        if (!modules.contains(imported)) {
+          modules.add(imported);
         }
-      } else if (!names.containsKey(module)) {
-        append(module, modules, names, script);
       }
-      String taken = imports.group(2).replace(" as ", ": ");
-      if (imports.group(1).equals("export")) {
-        exports.add(taken.substring(1, taken.length() - 1).replaceFirst(",\\s*$", ""));
-      }
-      imports.appendReplacement(
-          body, Matcher.quoteReplacement("const %s = %s;\n".formatted(taken, names.get(module))));
     }
-    imports.appendTail(body);
-    EXPORT.matcher(source).results().map(export -> export.group(2)).forEach(exports::add);
-    names.put(path, "module" + names.size());
-    script
-        .append("// ")
-        .append(path)
-        .append("\nconst ")
-        .append(names.get(path))
-        .append(" = (() => {\n")
-        .append(EXPORT.matcher(body).replaceAll("$1"))
-        .append("return { %s };\n})();\n".formatted(String.join(", ", exports)));
+    String links =
+        modules.stream()
+            .skip(entries)
+            .map("  <link rel=\"modulepreload\" href=\"%s\">\n"::formatted)
+            .collect(Collectors.joining());
+    return page.replace("</head>", links + "</head>");
   }
 
-  /// Returns a module's source with a constant in place of each import of a JSON file. Older
-  /// browsers cannot import JSON.
-  private static String withJsonInlined(
-      String path, Map<String, WebFile> modules, Map<String, String> names) {
-    return JSON_IMPORT
-        .matcher(modules.get(path).text())
-        .replaceAll(found -> {
-          String file = URI.create(path).resolve(found.group(2)).getPath();
-          names.putIfAbsent(file, found.group(1));
-          return Matcher.quoteReplacement(
-              "const %s = %s;".formatted(found.group(1), modules.get(file).text().strip()));
-        });
+  private static List<String> matches(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(found -> found.group(1)).toList();
+  }
+
+  private synchronized SortedMap<String, String> resources() throws IOException {
+    if (resources.isEmpty()) {
+      for (String name : names()) {
+        String path = "/" + name.substring(FOLDER.length());
+        resources.put(path.endsWith(".json") ? path + ".js" : path, name);
+      }
+      resources.putAll(LIBRARIES);
+    }
+    return resources;
   }
 
   private List<String> names() throws IOException {
     if (jar.isPresent()) {
       return jar.get().stream()
           .filter(entry -> entry.getName().startsWith(FOLDER) && !entry.isDirectory())
-          .map(entry -> entry.getName())
+          .map(JarEntry::getName)
           .toList();
     }
-    Path folder = program.resolve(FOLDER);
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> found = Files.walk(folder)) {
+    try (Stream<Path> found = Files.walk(program.resolve(FOLDER))) {
       return found
           .filter(Files::isRegularFile)
           .map(file -> program.relativize(file).toString().replace('\\', '/'))
@@ -216,21 +177,21 @@ final class WebFiles implements AutoCloseable {
     }
   }
 
-  private static WebFile file(String name) throws IOException {
+  private static byte[] read(String name) throws IOException {
     try (InputStream content = WebFiles.class.getClassLoader().getResourceAsStream(name)) {
       if (content == null) {
         throw new IOException("the program has no file " + name);
       }
-      return file(name, content.readAllBytes());
+      return content.readAllBytes();
     }
   }
 
-  private static WebFile file(String name, byte[] content) throws IOException {
+  private static WebFile file(String path, byte[] content) throws IOException {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
       gzip.write(content);
     }
-    String ending = name.substring(name.lastIndexOf('.') + 1);
+    String ending = path.substring(path.lastIndexOf('.') + 1);
     return new WebFile(
         TYPES.getOrDefault(ending, "application/octet-stream"),
         tag(content),
@@ -249,17 +210,27 @@ final class WebFiles implements AutoCloseable {
     }
   }
 
-  /// What the page's service worker keeps. Other contents have another version.
-  private static byte[] list(Map<String, WebFile> files) {
+  /// Lists what the page's service worker keeps. Other contents have another version.
+  private byte[] list() throws IOException {
     List<String> tags = new ArrayList<>();
-    files.forEach((path, file) -> tags.add(path + file.tag()));
-    return "{\"version\":\"%s\",\"files\":[%s]}"
-        .formatted(
-            tag(String.join("\n", tags).getBytes(StandardCharsets.UTF_8)),
-            files.keySet().stream()
-                .map(path -> "\"" + path + "\"")
-                .collect(Collectors.joining(",")))
-        .getBytes(StandardCharsets.UTF_8);
+    for (String path : resources().keySet()) {
+      tags.add(path + require(path).tag());
+    }
+    return bytes(
+        "{\"version\":\"%s\",\"files\":[%s]}"
+            .formatted(
+                tag(bytes(String.join("\n", tags))),
+                resources().keySet().stream()
+                    .map(path -> "\"" + path + "\"")
+                    .collect(Collectors.joining(","))));
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package holdfast.gateway.web;
 
+import holdfast.gateway.http.HostCheck;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

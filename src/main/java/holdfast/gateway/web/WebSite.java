@@ -1,6 +1,8 @@
 package holdfast.gateway.web;
 
 import holdfast.api.service.ChatService;
+import holdfast.gateway.http.Exchange;
+import holdfast.gateway.http.HttpServer;
 import holdfast.gateway.web.WebFiles.WebFile;
 import holdfast.node.status.ServerHealth;
 import holdfast.service.token.FileLinks;
@@ -9,14 +11,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the web port of one server serves: the page's files, the server's health, and the chat.
-/// Thread-safe.
-public final class WebSite implements AutoCloseable {
+/// Routes the requests at the web port: the page's files, health, WebSockets, downloads and
+/// webhooks. Each request has a virtual thread. Thread-safe.
+public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebSite.class);
 
   /// At most one line about refused pages in this time.
@@ -25,115 +27,146 @@ public final class WebSite implements AutoCloseable {
   private static final Map<String, String> SHORT_PATHS =
       Map.of("/", "/index.html", "/cluster", "/cluster.html");
 
+  /// Files that a security policy applies to. Modules and styles follow that of their page.
+  private static final Pattern WITH_POLICY = Pattern.compile(".*\\.(?:html|svg)|/worker\\.js");
+
+  /// 16 bytes in base64 (RFC 6455, section 4.1).
+  private static final Pattern WEBSOCKET_KEY = Pattern.compile("[A-Za-z0-9+/]{22}(?:==)?");
+
   private final ChatService chat;
   private final Optional<FileDownloads> downloads;
-  private final int frameBytesMax;
-  private final HostCheck hosts;
+  private final Duration idleMax;
   private final WebOrigins origins;
   private final Supplier<ServerHealth> ready;
   private final WebFiles files;
   private final LogThrottle refusalLog = new LogThrottle(REFUSAL_LOG_PAUSE);
 
-  /// @param frameBytesMax the longest frame of a client
+  /// @param idleMax the time after which a silent WebSocket is closed
   /// @param ready whether the server can serve clients
   /// @throws IOException if the program's own file cannot be opened
   public WebSite(
       ChatService chat,
       Optional<FileDownloads> downloads,
-      int frameBytesMax,
-      HostCheck hosts,
+      Duration idleMax,
       WebOrigins origins,
       Supplier<ServerHealth> ready)
       throws IOException {
     this.chat = chat;
     this.downloads = downloads;
-    this.frameBytesMax = frameBytesMax;
-    this.hosts = hosts;
+    this.idleMax = idleMax;
     this.origins = origins;
     this.ready = ready;
     this.files = new WebFiles();
   }
 
-  ChatService chat() {
-    return chat;
+  @Override
+  public void handle(Exchange exchange) throws IOException, InterruptedException {
+    String path = exchange.path();
+    if (path.equals("/ws")) {
+      upgrade(exchange);
+    } else if (exchange.method().equals("POST") && path.startsWith(WebhookPost.PREFIX)) {
+      new WebhookPost(exchange).run(chat);
+    } else if (!exchange.refuseUnlessRead()) {
+      get(exchange, path);
+    }
   }
 
-  /// What answers `request`, if it asks for the file of a message.
-  Optional<FileDownloads> downloadsFor(HttpRequest request) {
-    return downloads.filter(_ -> request.path().startsWith(FileLinks.PREFIX));
+  private void get(Exchange exchange, String path) throws IOException, InterruptedException {
+    if (path.startsWith(FileLinks.PREFIX) && downloads.isPresent()) {
+      downloads.get().serve(exchange);
+    } else if (path.equals("/readyz")) {
+      health(exchange);
+    } else if (path.equals("/trusted")) {
+      exchange.respondText(
+          200, "This browser trusts the server now. Close this tab, and go on where you were.");
+    } else {
+      file(exchange, SHORT_PATHS.getOrDefault(path, path));
+    }
   }
 
-  int frameBytesMax() {
-    return frameBytesMax;
+  private void health(Exchange exchange) {
+    ServerHealth health = ready.get();
+    exchange
+        .header("Origin")
+        .filter(origin -> origins.allows(origin, exchange.host()))
+        .ifPresent(origin -> exchange.with("Access-Control-Allow-Origin", origin));
+    exchange
+        .with("Vary", "Origin")
+        .respondText(health.serves() ? 200 : 503, health.serves() ? "ready" : health.sentence());
   }
 
-  HostCheck hosts() {
-    return hosts;
+  private void file(Exchange exchange, String path) {
+    Optional<WebFile> found;
+    try {
+      found = files.find(path);
+    } catch (IOException e) {
+      exchange.respondText(503, "the page cannot be read: " + e.getMessage());
+      return;
+    }
+    if (found.isEmpty()) {
+      exchange.respondText(404, "there is no such page");
+      return;
+    }
+    WebFile file = found.get();
+    Optional<byte[]> compressed =
+        file.compressed().filter(_ -> exchange.has("Accept-Encoding", "gzip"));
+    byte[] body = compressed.orElse(file.content());
+    String tag = "\"" + file.tag() + (compressed.isPresent() ? "-gzip\"" : "\"");
+    exchange.with("ETag", tag).with("Cache-Control", "no-cache").with("Vary", "Accept-Encoding");
+    if (WITH_POLICY.matcher(path).matches()) {
+      exchange.with("Content-Security-Policy", origins.policy(exchange.host()));
+    }
+    if (exchange.has("If-None-Match", tag) || exchange.has("If-None-Match", "W/" + tag)) {
+      exchange.begin(304, body.length);
+      exchange.end();
+      return;
+    }
+    compressed.ifPresent(_ -> exchange.with("Content-Encoding", "gzip"));
+    exchange.with("Content-Type", file.type()).respond(200, body);
   }
 
-  WebOrigins origins() {
-    return origins;
+  /// Opens a WebSocket, or says why not. Browsers hide that reason, so the page asks again with
+  /// POST.
+  private void upgrade(Exchange exchange) {
+    String origin = exchange.header("Origin").orElse("");
+    boolean isCut = !origin.isEmpty() && !exchange.has("Upgrade", "websocket");
+    if (!origin.isEmpty() && !origins.allows(origin, exchange.host())) {
+      refusePage(
+          exchange,
+          403,
+          "pages from %s may not connect to %s: set web.url to the first, or have the proxy pass on the host"
+              .formatted(WebOrigins.printable(origin), exchange.host()));
+    } else if (isCut) {
+      refusePage(
+          exchange.offeringUpgrade("websocket"),
+          426,
+          "a proxy in between does not forward WebSockets: have it pass on the headers Upgrade and Connection at /ws");
+    } else if (!isHandshake(exchange)) {
+      exchange
+          .offeringUpgrade("websocket")
+          .with("Sec-WebSocket-Version", "13")
+          .refuse(426, "this address is for WebSocket, version 13");
+    } else if (!WEBSOCKET_KEY.matcher(exchange.header("Sec-WebSocket-Key").orElse("")).matches()) {
+      exchange.refuse(400, "Sec-WebSocket-Key is not 16 bytes in base64");
+    } else if (origin.isEmpty()) {
+      exchange.refuse(403, "the header Origin is missing");
+    } else if (!exchange.refuseUnlessRead()) {
+      exchange.upgrade(new WebSocketChannel(exchange.connection(), chat, idleMax));
+    }
   }
 
-  void logRefusal(String why) {
+  private static boolean isHandshake(Exchange exchange) {
+    return exchange.method().equals("GET")
+        && exchange.has("Upgrade", "websocket")
+        && exchange.has("Connection", "upgrade")
+        && exchange.has("Sec-WebSocket-Version", "13");
+  }
+
+  private void refusePage(Exchange exchange, int status, String why) {
     refusalLog
         .next(System.nanoTime())
         .ifPresent(more -> log.warn("a page was refused: {}{}", why, more));
-  }
-
-  /// The answer to a GET or HEAD. Complete at once, but for the first request of a file.
-  CompletableFuture<HttpResponse> get(HttpRequest request) {
-    if (request.path().equals("/readyz")) {
-      return CompletableFuture.completedFuture(health(request));
-    }
-    if (request.path().equals("/trusted")) {
-      return CompletableFuture.completedFuture(
-          HttpResponse.text(
-              200,
-              "This browser trusts the server now. Close this tab, and go on where you were."));
-    }
-    return files
-        .all()
-        .thenApply(all -> file(request, all))
-        .exceptionally(
-            failure -> HttpResponse.text(503, "the page cannot be read: " + failure.getMessage()));
-  }
-
-  private HttpResponse health(HttpRequest request) {
-    ServerHealth health = ready.get();
-    HttpResponse response =
-        HttpResponse.text(
-                health.serves() ? 200 : 503, health.serves() ? "ready" : health.sentence())
-            .with("Vary", "Origin");
-    return request
-        .header("origin")
-        .filter(origin -> origins.allows(origin, request.host()))
-        .map(origin -> response.with("Access-Control-Allow-Origin", origin))
-        .orElse(response);
-  }
-
-  private HttpResponse file(HttpRequest request, Map<String, WebFile> all) {
-    WebFile file = all.get(SHORT_PATHS.getOrDefault(request.path(), request.path()));
-    if (file == null) {
-      return HttpResponse.text(404, "there is no such page");
-    }
-    boolean isCompressed = file.compressed().isPresent() && request.has("accept-encoding", "gzip");
-    String tag = "\"" + file.tag() + (isCompressed ? "-gzip\"" : "\"");
-    HttpResponse response =
-        request.has("if-none-match", tag) || request.has("if-none-match", "W/" + tag)
-            ? HttpResponse.empty(304)
-            : new HttpResponse(
-                200,
-                Map.of("Content-Type", file.type()),
-                isCompressed ? file.compressed().get() : file.content());
-    if (isCompressed && response.status() == 200) {
-      response = response.with("Content-Encoding", "gzip");
-    }
-    return response
-        .with("ETag", tag)
-        .with("Cache-Control", "no-cache")
-        .with("Vary", "Accept-Encoding")
-        .with("Content-Security-Policy", origins.policy(request.host()));
+    exchange.refuse(status, why);
   }
 
   @Override

@@ -1,3 +1,3 @@
-/// HTTP and WebSocket for browsers and senders of webhooks: the page's files, downloads, and the
-/// checks of `Host` and `Origin`. Start with [WebConnection].
+/// What the web port serves to browsers and senders of webhooks: the page's files, WebSockets,
+/// downloads and posts. Start with [WebSite].
 package holdfast.gateway.web;

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /// Limits the TLS handshakes that are under way: each takes as much memory as a hundred requests.
 /// Further ones wait before they cost anything, and addresses take turns. For any number of
 /// threads.
-final class HandshakeSlots {
+public final class HandshakeSlots {
   /// As many as the processors can compute in a fraction of a second.
   static final int SLOTS = 256;
 
@@ -21,7 +21,7 @@ final class HandshakeSlots {
   private int taken;
 
   /// The place of one handshake.
-  final class Slot {
+  public final class Slot {
     private final String origin;
     private final Runnable begin;
     private boolean isTaken;
@@ -38,14 +38,14 @@ final class HandshakeSlots {
     }
 
     /// Whether the handshake may go on.
-    boolean isTaken() {
+    public boolean isTaken() {
       synchronized (HandshakeSlots.this) {
         return isTaken;
       }
     }
 
     /// This server has computed its part: the other side's time begins.
-    void awaitOther(long nowNanos) {
+    public void awaitOther(long nowNanos) {
       synchronized (HandshakeSlots.this) {
         awaitedNanos = nowNanos;
       }
@@ -55,7 +55,7 @@ final class HandshakeSlots {
     /// wait.
     ///
     /// @param isAwaited whether the other side must act next, not this server
-    boolean isOverdue(long nowNanos, boolean isAwaited) {
+    public boolean isOverdue(long nowNanos, boolean isAwaited) {
       synchronized (HandshakeSlots.this) {
         if (!isTaken || isReleased) {
           return false;
@@ -69,7 +69,7 @@ final class HandshakeSlots {
     }
 
     /// The handshake has ended, or will not begin.
-    void release() {
+    public void release() {
       synchronized (HandshakeSlots.this) {
         if (isReleased) {
           return;
@@ -86,7 +86,7 @@ final class HandshakeSlots {
   }
 
   /// Returns a slot. If it is not taken yet, `begin` runs when it is.
-  Slot slot(String origin, Runnable begin) {
+  public Slot slot(String origin, Runnable begin) {
     Slot slot = new Slot(origin, begin);
     synchronized (this) {
       if (taken < SLOTS) {

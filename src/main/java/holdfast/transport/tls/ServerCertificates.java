@@ -224,22 +224,23 @@ public final class ServerCertificates {
 
   /// The server's side of a new connection.
   SSLEngine engine() {
-    return engine(context, TlsSettings.APPLICATION_PROTOCOL);
+    return engine(context, List.of(TlsSettings.APPLICATION_PROTOCOL));
   }
 
   /// Creates the server's side of a new connection from a browser.
-  SSLEngine browserEngine() {
-    return engine(browserContext, "http/1.1");
+  public SSLEngine browserEngine() {
+    return engine(browserContext, List.of(TlsSettings.HTTP_2, "http/1.1"));
   }
 
-  private SSLEngine engine(SSLContext context, String protocol) {
+  private SSLEngine engine(SSLContext context, List<String> protocols) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = engine.getSSLParameters();
     TlsSettings.apply(parameters);
     engine.setSSLParameters(parameters);
-    engine.setHandshakeApplicationProtocolSelector(
-        (_, offered) -> chooseProtocol(offered, protocol));
+    engine.setHandshakeApplicationProtocolSelector((_, offered) ->
+        chooseProtocol(
+            offered, protocols.stream().filter(offered::contains).findFirst().orElse("")));
     return engine;
   }
 

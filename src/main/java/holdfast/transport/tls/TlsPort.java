@@ -70,9 +70,9 @@ public final class TlsPort implements AutoCloseable {
     return new Undecided(channel, takesPlain || isFromHere, certificates::engine);
   }
 
-  /// Like `accept`, at a port for browsers.
-  public SocketStream acceptBrowser(SocketChannel channel) {
-    return new Undecided(channel, takesPlain || isFromHere(channel), certificates::browserEngine);
+  /// The limit on handshakes, which the web port shares.
+  public HandshakeSlots slots() {
+    return slots;
   }
 
   /// Returns true if the other end is on this machine.

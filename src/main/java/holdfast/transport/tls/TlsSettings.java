@@ -13,13 +13,16 @@ import javax.net.ssl.TrustManager;
 
 /// What both sides of a connection agree on: TLS 1.3, and how Holdfast's own clients name
 /// themselves.
-final class TlsSettings {
+public final class TlsSettings {
   /// The first byte of a TLS connection: a handshake record. No line of text begins with it.
-  static final byte FIRST_BYTE = 0x16;
+  public static final byte FIRST_BYTE = 0x16;
 
   /// The application protocol (ALPN) of Holdfast's clients and servers. Who names it is shown the
   /// certificate of the cluster's authority, who does not the public one, if there is one.
   static final String APPLICATION_PROTOCOL = "holdfast";
+
+  /// The ALPN name of HTTP/2.
+  public static final String HTTP_2 = "h2";
 
   /// The ALPN protocol with which a public authority validates a domain name (RFC 8737).
   static final String PROOF_PROTOCOL = "acme-tls/1";

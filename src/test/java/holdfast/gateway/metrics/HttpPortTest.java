@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.gateway.web.HostCheck;
+import holdfast.gateway.http.HostCheck;
 import holdfast.node.status.ServerHealth;
 import java.io.IOException;
 import java.net.InetAddress;

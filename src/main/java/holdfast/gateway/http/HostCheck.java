@@ -1,4 +1,4 @@
-package holdfast.gateway.web;
+package holdfast.gateway.http;
 
 import java.util.Locale;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package holdfast.gateway.web;
+package holdfast.gateway.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,0 +1,356 @@
+package holdfast.gateway.http;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpURI;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.websocket.core.FrameHandler;
+import org.eclipse.jetty.websocket.core.server.Handshaker;
+
+/// One request and its response. A handler ends it with `respond`, `respondText`, `refuse` or
+/// `upgrade`, none of which blocks, or streams a body with `write` and `end`.
+public final class Exchange {
+  /// The memory of an open request beyond its head: Jetty's objects and a virtual thread.
+  private static final int REQUEST_BYTES = 4 << 10;
+
+  private static final Handshaker HANDSHAKER = Handshaker.newInstance();
+
+  private final Request request;
+  private final Response response;
+  private final Callback callback;
+  private final EndPoint transport;
+  private final ClientEndPoint connection;
+  private final boolean isHttp2;
+  private final int heldBytes;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile boolean hasFailed;
+
+  /// Guarded by `this`.
+  private boolean isEnded;
+
+  /// A request's body is refused with this status and sentence.
+  public static final class BodyException extends Exception {
+    private static final long serialVersionUID = 1L;
+    private final int status;
+
+    private BodyException(int status, String sentence) {
+      super(sentence);
+      this.status = status;
+    }
+
+    public int status() {
+      return status;
+    }
+  }
+
+  Exchange(Request request, Response response, Callback callback) {
+    this.request = request;
+    this.response = response;
+    this.callback = callback;
+    transport = request.getConnectionMetaData().getConnection().getEndPoint();
+    connection =
+        (ClientEndPoint) (transport instanceof EndPoint.Wrapper tls ? tls.unwrap() : transport);
+    isHttp2 = connection.isHttp2();
+    // The connection has counted a head of HTTP/1 while it arrived.
+    heldBytes = REQUEST_BYTES + (isHttp2 ? headBytes(request) : 0);
+    connection.beginRequest(heldBytes);
+    request.addFailureListener(_ -> hasFailed = true);
+    response.getHeaders().put("X-Content-Type-Options", "nosniff");
+    response.getHeaders().put("Referrer-Policy", "no-referrer");
+  }
+
+  private static int headBytes(Request request) {
+    int bytes = request.getHttpURI().asString().length();
+    for (HttpField header : request.getHeaders()) {
+      bytes += header.getName().length() + String.valueOf(header.getValue()).length();
+    }
+    return bytes + request.getHeaders().size() * ClientEndPoint.HEAD_BYTES_PER_LINE;
+  }
+
+  // ---- the request
+
+  public ClientEndPoint connection() {
+    return connection;
+  }
+
+  public String method() {
+    return request.getMethod();
+  }
+
+  /// Whether the request only reads: GET or HEAD.
+  public boolean isRead() {
+    return method().equals("GET") || method().equals("HEAD");
+  }
+
+  /// The path as it came, without the query.
+  public String path() {
+    return Optional.ofNullable(request.getHttpURI().getPath()).orElse("");
+  }
+
+  /// What the client calls this server, perhaps with a port. May be empty in HTTP/1.0.
+  public String host() {
+    return isHttp2
+        ? Optional.ofNullable(request.getHttpURI().getAuthority()).orElse("")
+        : header("Host").orElse("");
+  }
+
+  /// Returns a header by its name in any case. Repeated headers are joined by commas.
+  public Optional<String> header(String name) {
+    List<String> values = request.getHeaders().getValuesList(name);
+    return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
+  }
+
+  int headerCount() {
+    return request.getHeaders().size();
+  }
+
+  /// Whether a header that is a list has this element, in any case, with or without parameters.
+  public boolean has(String name, String element) {
+    return Arrays.stream(header(name).orElse("").split(",", -1))
+        .anyMatch(part -> part.split(";", 2)[0].strip().equalsIgnoreCase(element));
+  }
+
+  /// Whether the head announces a body.
+  public boolean announcesBody() {
+    return request.getLength() > 0 || header("Transfer-Encoding").isPresent();
+  }
+
+  /// Checks the announced length of the body, without reading any of it.
+  ///
+  /// @throws BodyException if it exceeds `bytesMax`
+  public void checkBodyLength(int bytesMax) throws BodyException {
+    checkLength(request.getLength(), bytesMax);
+  }
+
+  private static void checkLength(long bytes, int bytesMax) throws BodyException {
+    if (bytes > bytesMax) {
+      throw new BodyException(413, "a body may have at most %d bytes".formatted(bytesMax));
+    }
+  }
+
+  /// Waits for the whole body. Its memory is counted as it arrives.
+  ///
+  /// @throws BodyException if it is too long, too slow, malformed or cut off
+  public byte[] readBody(int bytesMax, Duration timeMax)
+      throws BodyException, InterruptedException {
+    long deadline = System.nanoTime() + timeMax.toNanos();
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    try {
+      boolean isLast = false;
+      while (!isLast) {
+        Content.Chunk chunk = awaitChunk(deadline, timeMax);
+        byte[] bytes = BufferUtil.toArray(chunk.getByteBuffer());
+        isLast = chunk.isLast();
+        chunk.release();
+        checkLength((long) body.size() + bytes.length, bytesMax);
+        body.writeBytes(bytes);
+        // The stream doubles its capacity.
+        connection.memory().add(2L * bytes.length);
+      }
+      return body.toByteArray();
+    } finally {
+      connection.memory().add(-2L * body.size());
+    }
+  }
+
+  private Content.Chunk awaitChunk(long deadlineNanos, Duration timeMax)
+      throws BodyException, InterruptedException {
+    Content.Chunk chunk = request.read();
+    while (chunk == null) {
+      Semaphore arrived = new Semaphore(0);
+      request.demand(arrived::release);
+      long nanos = deadlineNanos - System.nanoTime();
+      if (nanos <= 0 || !arrived.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+        throw new BodyException(
+            408, "the body did not arrive within %d s".formatted(timeMax.toSeconds()));
+      }
+      chunk = request.read();
+    }
+    if (Content.Chunk.isFailure(chunk)) {
+      throw new BodyException(400, "the body is malformed or incomplete");
+    }
+    return chunk;
+  }
+
+  /// Whether the client no longer waits for the response. Does not block. Jetty does not read an
+  /// HTTP/1 connection during a request, so this method does: the body must have been read, and the
+  /// response must close the connection.
+  public synchronized boolean isAbandoned() {
+    if (isEnded || hasFailed || !connection.isOpen()) {
+      return true;
+    }
+    try {
+      connection.beginTurn();
+      return !isHttp2 && transport.fill(BufferUtil.allocate(1)) < 0;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  // ---- the response
+
+  /// Sets a header of the response.
+  public Exchange with(String name, String value) {
+    response.getHeaders().put(name, value);
+    return this;
+  }
+
+  /// Makes this the last request of an HTTP/1 connection.
+  public Exchange closing() {
+    return isHttp2 ? this : with("Connection", "close");
+  }
+
+  /// Names the protocol that a response with status 426 asks for. HTTP/2 forbids this header.
+  public Exchange offeringUpgrade(String protocol) {
+    return isHttp2 ? this : with("Upgrade", protocol);
+  }
+
+  /// Sends the response. Jetty leaves out the body for HEAD.
+  public void respond(int status, byte[] body) {
+    begin(status, body.length);
+    Duration limit = connection.connector().settings().idleMax();
+    CompletableFuture<Void> _ =
+        send(true, ByteBuffer.wrap(body), limit)
+            .whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
+  }
+
+  /// Responds with a sentence for people.
+  public void respondText(int status, String sentence) {
+    with("Content-Type", "text/plain; charset=utf-8")
+        .with("Cache-Control", "no-store")
+        .respond(status, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Responds with a sentence, and closes an HTTP/1 connection.
+  public void refuse(int status, String sentence) {
+    closing().respondText(status, sentence);
+  }
+
+  /// Refuses the request if it has a body, or another method than GET or HEAD. Returns true if it
+  /// did.
+  public boolean refuseUnlessRead() {
+    if (announcesBody()) {
+      refuse(413, "requests have no body here");
+      return true;
+    }
+    if (!isRead()) {
+      with("Allow", "GET, HEAD").refuse(405, "only GET and HEAD");
+      return true;
+    }
+    return false;
+  }
+
+  /// Sets the status and the length of a body that follows by `write`.
+  public void begin(int status, long length) {
+    response.setStatus(status);
+    response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
+  }
+
+  /// Writes a part of the body, and waits until the client has taken it.
+  ///
+  /// @throws IOException if the client is gone, or needs more than `limit`
+  public void write(ByteBuffer part, Duration limit) throws IOException, InterruptedException {
+    try {
+      send(false, part, limit).get();
+    } catch (ExecutionException e) {
+      throw new IOException("the receiver is gone, or reads nothing", e);
+    }
+  }
+
+  /// Ends a response that was begun with `begin`.
+  public void end() {
+    finish(Optional.empty());
+  }
+
+  private CompletableFuture<Void> send(boolean isLast, ByteBuffer bytes, Duration limit) {
+    Callback.Completable sent = new Callback.Completable();
+    response.write(isLast, bytes, sent);
+    connection.countMemory();
+    return sent.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /// Turns the connection into a WebSocket without extensions. The caller has checked the headers.
+  public void upgrade(FrameHandler handler) {
+    // The session would parse and keep what is removed here.
+    HttpFields headers =
+        HttpFields.build(request.getHeaders())
+            .remove(HttpHeader.SEC_WEBSOCKET_EXTENSIONS)
+            .remove(HttpHeader.SEC_WEBSOCKET_SUBPROTOCOL);
+    HttpURI address = HttpURI.from(path());
+    Request reduced =
+        new Request.Wrapper(request) {
+          @Override
+          public HttpFields getHeaders() {
+            return headers;
+          }
+
+          @Override
+          public HttpURI getHttpURI() {
+            return address;
+          }
+        };
+    boolean isUpgraded =
+        JettyConnector.createFor(
+            connection,
+            () ->
+                HANDSHAKER.upgradeRequest(
+                    (_, _, _) -> handler,
+                    reduced,
+                    response,
+                    Callback.from(this::end, this::abort),
+                    connection.connector().webSockets(),
+                    session -> session.setIdleTimeout(Duration.ZERO)));
+    if (!isUpgraded) {
+      refuse(400, "this is not a valid WebSocket handshake");
+    }
+  }
+
+  /// Waits until the response is sent or has failed.
+  public void awaitEnd() throws InterruptedException {
+    ended.await();
+  }
+
+  /// Ends the exchange without a complete response.
+  void abort(Throwable cause) {
+    finish(Optional.of(cause));
+  }
+
+  private void finish(Optional<Throwable> failure) {
+    synchronized (this) {
+      if (isEnded) {
+        return;
+      }
+      isEnded = true;
+    }
+    connection.endRequest(heldBytes);
+    ended.countDown();
+    if (failure.isEmpty()) {
+      callback.succeeded();
+      return;
+    }
+    if (!isHttp2) {
+      connection.close();
+    }
+    callback.failed(new EofException(failure.get()));
+  }
+}

@@ -1,0 +1,95 @@
+package holdfast.gateway.http;
+
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Jetty's handler: checks what every request must satisfy, and passes it to the server's handler.
+/// No refusal repeats input that has not been validated.
+final class RequestChecks extends Handler.Abstract.NonBlocking {
+  private static final Logger log = LoggerFactory.getLogger(RequestChecks.class);
+
+  private static final int HEADERS_MAX = 100;
+
+  /// A path that a redirect may repeat. Proxies accept only short response heads.
+  private static final Pattern REDIRECTED_PATH = Pattern.compile("/[!-~]{0,511}+");
+
+  private final HostCheck hosts;
+  private final HttpServer.Handler handler;
+
+  RequestChecks(HostCheck hosts, HttpServer.Handler handler) {
+    this.hosts = hosts;
+    this.handler = handler;
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) {
+    Exchange exchange = new Exchange(request, response, callback);
+    exchange.connection().connector().handlers().execute(() -> run(exchange));
+    return true;
+  }
+
+  private void run(Exchange exchange) {
+    try {
+      checkAndHandle(exchange);
+    } catch (IOException | InterruptedException e) {
+      log.debug("a request of {} was aborted: {}", exchange.connection().remote(), e.getClass());
+      exchange.abort(e);
+    } catch (RuntimeException e) {
+      if (exchange.connection().isOpen()) {
+        log.error("a request of {} ended by a bug", exchange.connection().remote(), e);
+      }
+      exchange.abort(e);
+    }
+  }
+
+  private void checkAndHandle(Exchange exchange) throws IOException, InterruptedException {
+    ClientEndPoint connection = exchange.connection();
+    String host = exchange.host();
+    if (connection.rejection().isPresent()) {
+      exchange.with("Retry-After", "1").refuse(503, connection.rejection().get());
+    } else if (exchange.headerCount() > HEADERS_MAX) {
+      exchange.refuse(431, "a request may have at most %d headers".formatted(HEADERS_MAX));
+    } else if (!host.isEmpty() && HostCheck.name(host).isEmpty()) {
+      exchange.refuse(400, "the header Host is not a host name or an IP address");
+    } else if (connection.lacksEncryption()) {
+      redirectToTls(exchange);
+    } else if (!connection.isEncrypted() && !hosts.accepts(host)) {
+      exchange.refuse(421, HostCheck.refusal(host));
+    } else {
+      handler.handle(exchange);
+    }
+  }
+
+  /// Sends a browser to the encrypted page of the host that it asked for.
+  private static void redirectToTls(Exchange exchange) {
+    String why = "this server accepts only encrypted connections from other machines: use https";
+    if (exchange.host().isEmpty()) {
+      exchange.refuse(426, why);
+      return;
+    }
+    String path = REDIRECTED_PATH.matcher(exchange.path()).matches() ? exchange.path() : "/";
+    exchange.with("Location", "https://" + exchange.host() + path).refuse(307, why);
+  }
+
+  /// Answers a request that Jetty has refused. Jetty's own error page would repeat the request.
+  static boolean onError(Request request, Response response, Callback callback) {
+    int status = response.getStatus();
+    String sentence =
+        switch (status) {
+          case 400 -> "this is not a valid HTTP request";
+          case 414, 431 ->
+              "the head of a request may have at most %d bytes"
+                  .formatted(JettyConnector.HEAD_BYTES_MAX);
+          default -> HttpStatus.getMessage(status);
+        };
+    new Exchange(request, response, callback).refuse(status, sentence);
+    return true;
+  }
+}

@@ -1,0 +1,206 @@
+package holdfast.gateway.web;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.InvalidRequestException;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.Answer;
+import holdfast.api.service.ChatService;
+import holdfast.api.service.ChatSession;
+import holdfast.api.service.ClientChannel;
+import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.RequestRefused;
+import holdfast.api.service.SharedEvent;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.Webhook;
+import holdfast.gateway.http.Exchange;
+import holdfast.service.webhook.format.WebhookBody;
+import holdfast.service.webhook.format.WebhookHeaders;
+import holdfast.wire.ErrorSentences;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// One `POST /hooks/SECRET`: a session with a single request, no login and no events. The body is
+/// read only after the secret and the rate have been checked. Thread-safe.
+public final class WebhookPost implements ClientChannel, ClientProtocol {
+  /// Begins the path of a webhook; its secret follows.
+  static final String PREFIX = "/hooks/";
+
+  /// Bytes of a body.
+  public static final int BODY_BYTES_MAX = 256 << 10;
+
+  /// Time for a body to arrive.
+  private static final Duration BODY_TIME_MAX = Duration.ofSeconds(10);
+
+  /// Headers with which senders name a delivery, the same in each repeat. The first one counts.
+  private static final List<String> DELIVERY_IDS =
+      List.of("idempotency-key", "webhook-id", "x-github-delivery", "x-gitlab-event-uuid");
+
+  /// Exactly these bytes: Alertmanager and Grafana take anything else for a failure.
+  private static final byte[] POSTED = "ok".getBytes(StandardCharsets.US_ASCII);
+
+  private static final Answer.Refused CLOSED =
+      new Answer.Refused(ErrorCode.SHUTTING_DOWN, "this server is closing the connection");
+
+  private static final byte[] NOTHING = {};
+
+  private final Exchange exchange;
+  private final String secret;
+  private final RequestHeader header;
+  private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+
+  /// The status of the response to BAD_REQUEST.
+  private volatile int badRequestStatus = 400;
+
+  /// The length of the body, once it has been read.
+  private volatile int bodyBytes;
+
+  WebhookPost(Exchange exchange) {
+    this.exchange = exchange;
+    secret = exchange.path().substring(PREFIX.length());
+    header =
+        DELIVERY_IDS.stream()
+            .flatMap(name -> exchange.header(name).stream())
+            .filter(id -> !id.isEmpty())
+            .map(id -> HexFormat.of().formatHex(Digest.of(Digest.bytesOf(id)).toBytes()))
+            .map(RequestHeader::of)
+            .findFirst()
+            .orElse(RequestHeader.PLAIN);
+  }
+
+  /// Submits the post, and waits until the response has been sent.
+  void run(ChatService chat) throws InterruptedException {
+    try {
+      ClientRequest.PostWebhook.checkSecret(secret);
+      exchange.checkBodyLength(BODY_BYTES_MAX);
+    } catch (InvalidRequestException e) {
+      exchange.refuse(400, ErrorSentences.of(e));
+      return;
+    } catch (Exchange.BodyException e) {
+      exchange.refuse(e.status(), e.getMessage());
+      return;
+    }
+    ChatSession session = chat.open(this, this);
+    try {
+      session.submitPost(header, secret, this::readPost, this::onAnswer);
+      respond(answer.join());
+      exchange.awaitEnd();
+    } finally {
+      session.onClosed("the post has ended");
+    }
+  }
+
+  private ClientRequest.PostWebhook readPost() throws RequestRefused, InterruptedException {
+    try {
+      byte[] body = exchange.readBody(BODY_BYTES_MAX, BODY_TIME_MAX);
+      if (body.length == 0) {
+        throw new RequestRefused(ErrorCode.BAD_REQUEST, "the request has no body");
+      }
+      bodyBytes = body.length;
+      return WebhookBody.read(WebhookHeaders.of(exchange::header), body).toRequest(header, secret);
+    } catch (Exchange.BodyException e) {
+      badRequestStatus = e.status();
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
+    }
+  }
+
+  private byte[] onAnswer(Answer given) {
+    answer.complete(given);
+    return NOTHING;
+  }
+
+  /// Never answers 429, after which Alertmanager gives up until its next interval.
+  private void respond(Answer given) {
+    if (!(given instanceof Answer.Refused refused)) {
+      exchange.closing().with("Content-Type", "text/plain").respond(200, POSTED);
+    } else if (refused.code() == ErrorCode.BAD_CREDENTIALS) {
+      exchange.refuse(404, Webhook.NOT_VALID);
+    } else if (refused.code() == ErrorCode.BAD_REQUEST) {
+      exchange.refuse(badRequestStatus, refused.message());
+    } else if (refused.code() == ErrorCode.UNKNOWN_TYPE) {
+      exchange.refuse(415, refused.message());
+    } else {
+      long seconds = TimeUnit.MILLISECONDS.toSeconds(refused.retryAfterMs().orElse(0)) + 1;
+      exchange.with("Retry-After", Long.toString(seconds)).refuse(503, ErrorSentences.of(refused));
+    }
+  }
+
+  // ---- the session's view
+
+  /// Whether the sender has given up. Its next post with the same text is then a repeat.
+  @Override
+  public boolean isClosed() {
+    return bodyBytes > 0 ? exchange.isAbandoned() : !exchange.connection().isOpen();
+  }
+
+  @Override
+  public void close() {
+    answer.complete(CLOSED);
+  }
+
+  @Override
+  public void closeAfterFlush(byte[] last, Duration limit) {
+    close();
+  }
+
+  @Override
+  public void closeInsteadOfFlush(byte[] last, Duration limit) {
+    close();
+  }
+
+  @Override
+  public String remote() {
+    return exchange.connection().remote();
+  }
+
+  @Override
+  public String origin() {
+    return exchange.connection().origin();
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return exchange.connection().isEncrypted();
+  }
+
+  @Override
+  public Memory memory() {
+    return exchange.connection().memory();
+  }
+
+  @Override
+  public byte[] event(SharedEvent event) {
+    return NOTHING;
+  }
+
+  @Override
+  public byte[] notice(Answer.Refused notice) {
+    return NOTHING;
+  }
+
+  @Override
+  public boolean send(byte[] frame) {
+    return true;
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void flushLater() {}
+
+  @Override
+  public boolean awaitBelow(long bytes, Duration timeout) {
+    return true;
+  }
+
+  @Override
+  public void resume() {}
+
+  @Override
+  public void closeAfterSilence(Duration most) {}
+}

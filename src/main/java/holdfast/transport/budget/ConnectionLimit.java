@@ -1,0 +1,68 @@
+package holdfast.transport.budget;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Limits the number of connections at all ports that share it. At the limit, strangers give way to
+/// new connections (`ConnectionBudget.makeRoom`). Thread-safe.
+public final class ConnectionLimit {
+  /// Connections that are being told of their rejection. Further ones are closed without an answer.
+  private static final int REJECTIONS_MAX = 256;
+
+  private final ConnectionBudget budget;
+  private final int connectionsMax;
+  private final AtomicInteger open;
+  private final AtomicInteger rejections = new AtomicInteger();
+
+  /// @param open counts the admitted connections
+  public ConnectionLimit(ConnectionBudget budget, int connectionsMax, AtomicInteger open) {
+    this.budget = budget;
+    this.connectionsMax = connectionsMax;
+    this.open = open;
+  }
+
+  /// The memory of the same connections.
+  public ConnectionBudget budget() {
+    return budget;
+  }
+
+  /// Counts a new connection. Returns empty if the caller must close it without an answer.
+  ///
+  /// @param origin see `Origin`
+  public Optional<Ticket> admit(String origin) {
+    if (open.incrementAndGet() <= connectionsMax || budget.makeRoom(origin)) {
+      return Optional.of(new Ticket(open, false));
+    }
+    open.decrementAndGet();
+    if (rejections.incrementAndGet() <= REJECTIONS_MAX) {
+      return Optional.of(new Ticket(rejections, true));
+    }
+    rejections.decrementAndGet();
+    return Optional.empty();
+  }
+
+  /// The place of one connection.
+  public static final class Ticket {
+    private final AtomicInteger count;
+    private final boolean isRejected;
+    private final AtomicBoolean isReleased = new AtomicBoolean();
+
+    private Ticket(AtomicInteger count, boolean isRejected) {
+      this.count = count;
+      this.isRejected = isRejected;
+    }
+
+    /// Whether the connection exceeds the limit, and may only be told so.
+    public boolean isRejected() {
+      return isRejected;
+    }
+
+    /// Frees the place. Further calls have no effect.
+    public void release() {
+      if (isReleased.compareAndSet(false, true)) {
+        count.decrementAndGet();
+      }
+    }
+  }
+}

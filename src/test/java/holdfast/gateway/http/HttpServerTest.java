@@ -1,0 +1,235 @@
+package holdfast.gateway.http;
+
+import static holdfast.gateway.http.TestHttpServer.ask;
+import static holdfast.gateway.http.TestHttpServer.send;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.gateway.http.TestHttpServer.Limits;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What any stranger can send to a port, and what it may cost.
+final class HttpServerTest {
+  private static final String GET = "GET / HTTP/1.1\nHost: localhost\nConnection: close\n\n";
+  private static final String POST = "POST / HTTP/1.1\nHost: localhost\n";
+  private static final String CHUNKED = "Transfer-Encoding: chunked";
+  private static final int BODY_BYTES_MAX = 200_000;
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final List<Socket> sockets = new ArrayList<>();
+  private volatile Duration bodyTimeMax = MINUTE;
+  private TestHttpServer server;
+
+  /// Answers with the request's body.
+  private void echo(Exchange exchange) throws InterruptedException {
+    try {
+      exchange.checkBodyLength(BODY_BYTES_MAX);
+      exchange.closing().respond(200, exchange.readBody(BODY_BYTES_MAX, bodyTimeMax));
+    } catch (Exchange.BodyException e) {
+      exchange.refuse(e.status(), e.getMessage());
+    }
+  }
+
+  private void start(Limits limits) throws Exception {
+    server = new TestHttpServer(this::echo, limits, true);
+  }
+
+  private Socket connect(boolean isEncrypted) throws IOException {
+    sockets.add(isEncrypted ? server.connectEncrypted() : server.connect());
+    return sockets.getLast();
+  }
+
+  private static void assertStatus(int status, String answer) {
+    assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
+  }
+
+  @AfterEach
+  void closedConnectionsLeaveNothingCounted() throws IOException {
+    try {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+      await().until(() -> server.budget().used() == 0 && server.openConnections() == 0);
+    } finally {
+      server.close();
+    }
+  }
+
+  @Test
+  void withoutTlsOnlyOwnHostsAreAnswered() throws Exception {
+    start(Limits.AMPLE);
+    assertStatus(421, ask(connect(false), GET.replace("localhost", "evil.example")));
+    assertStatus(200, ask(connect(false), GET.replace("localhost", "192.168.1.5:8191")));
+    assertStatus(200, ask(connect(true), GET.replace("localhost", "chat.example.org")));
+  }
+
+  @Test
+  void connectionsContinueAfterTheirPortIsClosed() throws Exception {
+    start(Limits.AMPLE);
+    Socket earlier = connect(false);
+    await().until(() -> server.openConnections() == 1);
+    server.closePort();
+    assertThrows(ConnectException.class, server::connect);
+    assertStatus(200, ask(earlier, GET));
+  }
+
+  @Test
+  void aConnectionBeyondTheLimitIsToldSo() throws Exception {
+    start(new Limits(1, Limits.AMPLE.bytes(), MINUTE));
+    Socket first = connect(false);
+    await().until(() -> server.budget().used() > 0);
+    String answer = ask(connect(true), GET);
+    assertStatus(503, answer);
+    assertTrue(answer.contains("Retry-After: 1\r\n"), answer);
+    assertStatus(200, ask(first, GET));
+  }
+
+  /// Each short line becomes three objects.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnfinishedHeadCountsAsWhatItBecomes(boolean isEncrypted) throws Exception {
+    start(Limits.AMPLE);
+    send(connect(isEncrypted), "GET / HTTP/1.1\n" + "a:b\n".repeat(3_000));
+    await().until(() -> server.budget().used() > 3_000 * 100);
+  }
+
+  @Test
+  void theBufferOfAnUnfinishedTlsRecordIsCounted() throws Exception {
+    start(Limits.AMPLE);
+    connect(false).getOutputStream().write(new byte[] {0x16, 3, 3, 0x30, 0, 1});
+    await().until(() -> server.budget().used() > 32 << 10);
+  }
+
+  @Test
+  void strangersWithLongHeadsGiveWayToOthers() throws Exception {
+    start(new Limits(1_000, 1 << 20, MINUTE));
+    for (int i = 0; i < 100; i++) {
+      send(connect(false), "GET / HTTP/1.1\nCookie: " + "x".repeat(16_000));
+    }
+    await().until(() -> server.openConnections() < 30 && sockets.size() == 100);
+    await().ignoreExceptions().until(() -> ask(connect(false), GET).startsWith("HTTP/1.1 200 "));
+  }
+
+  @Test
+  void aHeadThatTricklesInIsCutOff() throws Exception {
+    start(new Limits(1_000, Limits.AMPLE.bytes(), Duration.ofMillis(200)));
+    Socket slow = connect(false);
+    send(slow, "GET / HTTP/1.1\nX: ");
+    await().until(() -> !isWritable(slow));
+  }
+
+  private static boolean isWritable(Socket socket) {
+    try {
+      send(socket, "x");
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Test
+  void refusalsDoNotRepeatTheRequest() throws Exception {
+    start(Limits.AMPLE);
+    for (String head :
+        List.of("GET /evil HTTP/1.1\nevil", "GET /evil evil", "GET / HTTP/1.1\nHost: evil:evil")) {
+      String answer = ask(connect(false), head + "\n\n");
+      assertFalse(answer.startsWith("HTTP/1.1 200") || answer.contains("evil"), answer);
+    }
+    assertStatus(431, ask(connect(false), POST + "X:y\n".repeat(1_000) + "\n"));
+  }
+
+  @Test
+  void chunksAreJoinedAndNoRequestFollowsThem() throws Exception {
+    start(Limits.AMPLE);
+    String answer =
+        ask(connect(false), POST + CHUNKED + "\n\n7;a=b\nbackup \n4\ndone\n0\n\n" + GET);
+    assertTrue(answer.endsWith("\r\n\r\nbackup done"), answer);
+  }
+
+  @Test
+  void aBodyArrivesOverHttp2() throws Exception {
+    start(Limits.AMPLE);
+    String body = "x".repeat(BODY_BYTES_MAX);
+    try (HttpClient client = server.client()) {
+      HttpRequest post =
+          server.request("/").POST(HttpRequest.BodyPublishers.ofString(body)).build();
+      HttpResponse<String> answer = client.send(post, HttpResponse.BodyHandlers.ofString());
+      assertEquals(HttpClient.Version.HTTP_2, answer.version());
+      assertEquals(body, answer.body());
+    }
+  }
+
+  @Test
+  void theMemoryThatIsCountedGrowsWithTheBodyThatHasArrived() throws Exception {
+    start(Limits.AMPLE);
+    Socket socket = connect(false);
+    send(socket, POST + "Content-Length: " + BODY_BYTES_MAX + "\n\nx");
+    await().until(() -> server.budget().used() > 8_000);
+    assertTrue(server.budget().used() < 50_000);
+    socket.getOutputStream().write("x".repeat(100_000).getBytes(ISO_8859_1));
+    await().until(() -> server.budget().used() > 100_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1|x|, 200001, 413", "-1|, 1, 400", "1|xy|, 1, 400"})
+  void endlessOrMalformedChunksAreRefused(String chunk, int count, int status) throws Exception {
+    start(Limits.AMPLE);
+    String body = chunk.replace('|', '\n').repeat(count);
+    assertStatus(status, ask(connect(false), POST + CHUNKED + "\n\n" + body));
+  }
+
+  @Test
+  void aBodyThatTakesTooLongIsRefused() throws Exception {
+    bodyTimeMax = Duration.ofMillis(100);
+    start(Limits.AMPLE);
+    assertStatus(408, ask(connect(false), POST + "Content-Length: 3\n\na"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Content-Length: 200001, 413",
+    "Content-Length: 99999999999999999999, 400",
+    "Content-Length: -1, 400",
+    "Content-Length: 1|Content-Length: 2, 400",
+    "Content-Length: 1|" + CHUNKED + ", 400",
+    "Transfer-Encoding: gzip, 400"
+  })
+  void aLengthThatIsTooLargeOrUnclearIsRefusedBeforeTheBody(String headers, int status)
+      throws Exception {
+    start(Limits.AMPLE);
+    assertStatus(status, ask(connect(false), POST + headers.replace('|', '\n') + "\n\n"));
+  }
+
+  /// A webhook's sender that gives up repeats its post, which must not become a second message.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHandlerSeesThatItsClientHasGivenUp(boolean isEncrypted) throws Exception {
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
+    Socket socket = connect(isEncrypted);
+    send(socket, GET);
+    Exchange exchange = waiting.get();
+    assertFalse(exchange.isAbandoned());
+    socket.close();
+    await().until(exchange::isAbandoned);
+    exchange.refuse(503, "too late");
+  }
+}

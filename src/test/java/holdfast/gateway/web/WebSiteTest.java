@@ -1,0 +1,144 @@
+package holdfast.gateway.web;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.gateway.http.TestHttpServer;
+import holdfast.node.status.ServerHealth;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The web port as a phone in the same network sees it.
+final class WebSiteTest {
+  private static final WebOrigins ORIGINS =
+      new WebOrigins(
+          () -> List.of("http://127.0.0.1:8191", "http://127.0.0.1:8192"),
+          List.of(),
+          () -> Optional.of("http://127.0.0.1:8191"));
+
+  private static WebSite site;
+  private static TestHttpServer server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    site =
+        new WebSite(
+            (_, _) -> {
+              throw new AssertionError("no test here speaks the chat's protocol");
+            },
+            Optional.empty(),
+            Duration.ofMinutes(1),
+            ORIGINS,
+            () -> new ServerHealth(true, "serves"));
+    server = new TestHttpServer(site, TestHttpServer.Limits.AMPLE, false);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+    site.close();
+  }
+
+  private static String encrypted(String head) throws IOException {
+    try (Socket socket = server.connectEncrypted()) {
+      return TestHttpServer.ask(socket, head + "\nConnection: close\n\n");
+    }
+  }
+
+  private static String plain(String head) throws IOException {
+    try (Socket socket = server.connect()) {
+      return TestHttpServer.ask(socket, head + "\n\n");
+    }
+  }
+
+  @Test
+  void withTlsAnyHostIsAnswered() throws Exception {
+    assertTrue(encrypted("GET /readyz HTTP/1.1\nHost: chat.example.org").endsWith("ready\n"));
+  }
+
+  @Test
+  void aPhoneIsSentToTheEncryptedPageOfTheHostThatItAskedFor() throws Exception {
+    String answer = plain("GET /cluster HTTP/1.1\nHost: 192.168.1.5:8190");
+    assertTrue(answer.startsWith("HTTP/1.1 307 "), answer);
+    assertTrue(answer.contains("\r\nLocation: https://192.168.1.5:8190/cluster\r\n"), answer);
+  }
+
+  @Test
+  void aLongPathIsNotRepeatedInARedirect() throws Exception {
+    String answer = plain("GET /%s HTTP/1.1\nHost: h".formatted("x".repeat(5_000)));
+    assertTrue(answer.contains("\r\nLocation: https://h/\r\n"), answer);
+  }
+
+  /// With TLS any valid name is answered, and each server of this machine repeats it six times.
+  @Test
+  void theLongestHostNameKeepsThePolicyWithinAProxysBuffer() {
+    assertTrue(ORIGINS.policy("a".repeat(253) + ":8191").length() <= 3_000);
+  }
+
+  /// The servers know each other as 127.0.0.1, a phone does not.
+  @ParameterizedTest
+  @CsvSource({
+    "https://192.168.1.5:8192, true",
+    "https://192.168.1.5:8193, false",
+    "https://192.168.1.6:8192, false",
+  })
+  void pagesOfServersOfThisMachineAreKnownByTheHostThatWasAskedFor(String origin, boolean isKnown)
+      throws Exception {
+    String answer = encrypted("GET /readyz HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: " + origin);
+    assertEquals(isKnown, answer.contains("Access-Control-Allow-Origin: " + origin), answer);
+  }
+
+  /// The page asks with POST why its WebSocket was refused.
+  @ParameterizedTest
+  @CsvSource({
+    "GET, https://192.168.1.5:8191, 426, a proxy",
+    "POST, https://192.168.1.5:8191, 426, a proxy",
+    "POST, https://chat.example.org, 403, pages from https://chat.example.org may not connect",
+  })
+  void theReasonForARefusedWebSocketIsTold(String method, String origin, int status, String reason)
+      throws Exception {
+    String answer =
+        encrypted("%s /ws HTTP/1.1\nHost: 192.168.1.5:8191\nOrigin: %s".formatted(method, origin));
+    assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
+    assertTrue(answer.contains("\r\n\r\n" + reason), answer);
+  }
+
+  @Test
+  void browsersGetAllFilesAtOnceOverHttp2() throws Exception {
+    try (HttpClient client = server.client()) {
+      HttpResponse<byte[]> page =
+          client.send(server.request("/").build(), HttpResponse.BodyHandlers.ofByteArray());
+      assertEquals(HttpClient.Version.HTTP_2, page.version());
+      String text = new String(page.body(), ISO_8859_1);
+      assertFalse(text.contains("href=\"/cluster/"), text);
+      List<String> modules =
+          text.lines()
+              .filter(line -> line.contains("modulepreload"))
+              .map(line -> line.split("\"", -1)[3])
+              .toList();
+      assertTrue(modules.containsAll(List.of("/lib/preact.js", "/core/errors.json.js")), text);
+      modules.stream()
+          .map(path ->
+              client.sendAsync(server.request(path).build(), HttpResponse.BodyHandlers.ofString()))
+          .toList()
+          .forEach(module -> {
+            assertEquals(200, module.join().statusCode());
+            assertFalse(module.join().body().contains("with { type:"), module.join()::toString);
+          });
+    }
+    await().until(() -> server.budget().used() == 0);
+  }
+}
