@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Runs operators' commands as separate processes, from the jar, in a cluster's folder.
-final class Commands {
+public final class Commands {
   private Commands() {}
 
   /// A command's output and exit status.
@@ -37,7 +37,7 @@ final class Commands {
   }
 
   /// Runs a command that must succeed, and returns its output.
-  static String ok(ServerProcesses servers, String... arguments)
+  public static String ok(ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
     Said said = run(servers, arguments);
     assertEquals(0, said.status(), String.join(" ", arguments) + "\n" + said.text());

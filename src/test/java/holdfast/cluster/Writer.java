@@ -39,6 +39,9 @@ public final class Writer implements AutoCloseable {
   /// How long the short pause lasts after a wait for messages. A test injects its fault then.
   private static final Duration HURRY = Duration.ofSeconds(2);
 
+  /// Begins a reply, without spaces. Versions 1.0 and 1.1 find different mentions in it.
+  private static final String MENTIONS = "@%s,@channel,`@writer0`,";
+
   /// The content of an OK.
   record Acknowledged(String text, long seq, long nanos) {}
 
@@ -57,6 +60,7 @@ public final class Writer implements AutoCloseable {
   private final AtomicInteger refusals = new AtomicInteger();
   private volatile boolean stopping;
   private volatile boolean relaxes;
+  private volatile Optional<String> addressee = Optional.empty();
   private volatile long hurryEndNanos = System.nanoTime();
   private volatile Optional<String> failure = Optional.empty();
 
@@ -91,11 +95,18 @@ public final class Writer implements AutoCloseable {
       until("REGISTER", credentials(), name + "-register", false);
       until("CREATE_ROOM", json("{'room':'" + room + "'}"), name + "-create", true);
       until("JOIN_ROOM", json("{'room':'" + room + "'}"), name + "-join", true);
+      long parentSeq = 1;
       for (int number = 1; !stopping; number++) {
-        String text = padding + name + " " + number;
+        Optional<String> mentioned = addressee;
+        String text = padding + mentioned.map(MENTIONS::formatted).orElse("") + name + " " + number;
+        String more = mentioned.isPresent() ? ",'reply_to':" + parentSeq : "";
         JsonNode sent =
             until(
-                "SEND", json("{'to':'%s','text':'%s'}".formatted(room, text)), name + number, true);
+                "SEND",
+                json("{'to':'%s','text':'%s'%s}".formatted(room, text, more)),
+                name + number,
+                true);
+        parentSeq = Math.max(1, sent.path("seq").asLong() - 1);
         synchronized (acknowledged) {
           acknowledged.add(new Acknowledged(text, sent.path("seq").asLong(), System.nanoTime()));
         }
@@ -203,6 +214,11 @@ public final class Writer implements AutoCloseable {
     if (!ready.await(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS) || failure.isPresent()) {
       throw new AssertionError(name + " never wrote a message: " + failure.orElse("no OK"));
     }
+  }
+
+  /// From now on each message is a reply that mentions `other`. The room must have a message.
+  void replyAndMention(String other) {
+    addressee = Optional.of(other);
   }
 
   /// Lets this writer slow down while the test does not wait for its messages.

@@ -39,6 +39,13 @@ public final class Writers implements AutoCloseable {
     return writers;
   }
 
+  /// From now on each writer replies to recent messages, and mentions the next writer.
+  public void replyAndMention() {
+    for (int i = 0; i < all.size(); i++) {
+      all.get(i).replyAndMention(all.get((i + 1) % all.size()).name());
+    }
+  }
+
   /// Waits until each has `more` further messages acknowledged.
   public void awaitMore(int more) throws InterruptedException {
     Writer.awaitMore(all, more);

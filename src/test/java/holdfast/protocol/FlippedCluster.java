@@ -317,6 +317,7 @@ final class FlippedCluster {
       }
       seen.add(client.ask("CONVERSATIONS", "{}"));
       seen.add(client.ask("SAVED", "{}"));
+      seen.add(client.ask("MENTIONS", "{}"));
       seen.add(client.ask("SEARCH", "{'query':'word','limit':100}"));
       if (!clusterId.isEmpty()) {
         client.send("SYNC", "{'cursor':'%s'}".formatted(EventCursor.text(clusterId, 1, 0)));

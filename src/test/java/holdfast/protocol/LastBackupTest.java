@@ -150,6 +150,25 @@ final class LastBackupTest {
     }
   }
 
+  /// The file was made by `backup` of 1.0.0, whose schema has no threads.
+  @Test
+  void repliesInABackupOfVersion100FormThreads() throws Exception {
+    unpack("/holdfast/storage/backup-1.0.0.zip");
+    try (TestServers servers = restore(folder.resolve("old.backup"), 1);
+        RawClient alice = login(servers, 1, "alice");
+        RawClient bob = login(servers, 1, "bob")) {
+      JsonNode thread = alice.ok("REPLIES", "{'conversation':'#garden','seq':1}");
+      assertEquals(List.of("save me one", "two, even"), texts(thread.path("messages")));
+      String mute = "{'conversation':'#garden','seq':3}";
+      await().until(() -> bob.ask("MUTE_THREAD", mute).path("type").asString().equals("OK"));
+      bob.ok("SEND", "{'to':'#garden','text':'thanks','reply_to':4}");
+
+      JsonNode mentions = alice.ok("MENTIONS", "{}", LINEARIZABLE);
+      assertEquals(List.of("thanks", "lunch, @alice?"), texts(mentions.path("messages")));
+      assertEquals(1, mentions.path("unread").asInt(), "a mention of 1.0.0 has no mark");
+    }
+  }
+
   private void unpack(String resource) throws IOException {
     try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream(resource))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

@@ -24,6 +24,8 @@ import tools.jackson.databind.JsonNode;
 /// change that adds a request adds it to `useWhatIsNew`.
 final class MixedVersions {
   private static final String ROOM = "#mixed";
+  private static final String THREAD = "{'conversation':'" + ROOM + "','seq':1}";
+  private static final String SEEN = "{'conversation':'" + ROOM + "','seqs':[1]}";
   private static final String USER = "upgrader";
   private static final String CREDENTIALS =
       "{'username':'%s','password':'%s'}".formatted(USER, Writer.PASSWORD);
@@ -53,6 +55,9 @@ final class MixedVersions {
       client.ok("REGISTER", CREDENTIALS);
       client.ok("LOGIN", CREDENTIALS);
       client.ok("CREATE_ROOM", "{'room':'" + ROOM + "'}");
+      client.ok("SEND", "{'to':'" + ROOM + "','text':'question'}");
+      client.ok("SEND", "{'to':'" + ROOM + "','text':'answer','reply_to':1}");
+      client.ok("SEND", "{'to':'" + ROOM + "','text':'thanks','reply_to':2}");
     }
     return started;
   }
@@ -112,6 +117,10 @@ final class MixedVersions {
     for (int number : servers.all()) {
       ask(number, true, "ELECTIONS", "{}");
       ask(number, true, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
+      ask(number, replaced.contains(number), "REPLIES", THREAD);
+      ask(number, replaced.contains(number), "MENTIONS", "{}");
+      ask(number, false, "MUTE_THREAD", THREAD);
+      ask(number, false, "MARK_SEEN", SEEN);
       if (replaced.contains(number)) {
         talkByIrc(number);
       }
@@ -121,6 +130,19 @@ final class MixedVersions {
       assertFalse(
           servers.status(number).toString().contains("newer version"),
           () -> "server " + number + " met a command that it cannot read");
+    }
+  }
+
+  /// Once all servers are replaced, each must take the new writes, and show the thread that the
+  /// older version has stored.
+  void useWhatNeedsAllServers() throws IOException, InterruptedException {
+    for (int number : servers.all()) {
+      ask(number, true, "MUTE_THREAD", THREAD);
+      ask(number, true, "MARK_SEEN", SEEN);
+      try (RawClient client = RawClient.connect(servers.clientPort(number))) {
+        client.ok("LOGIN", CREDENTIALS);
+        assertEquals(2, client.ok("REPLIES", THREAD).at("/first/thread/replies").asInt());
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package holdfast.tools;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.cluster.Commands;
 import holdfast.cluster.RoomFollower;
 import holdfast.cluster.ServerProcesses;
 import holdfast.cluster.TestJvm;
@@ -73,6 +74,7 @@ public final class RollingUpgrade {
   }
 
   private void run() throws IOException, InterruptedException {
+    writers.replyAndMention();
     writers.awaitMore(MESSAGES);
     for (int number : order()) {
       if (kills) {
@@ -84,16 +86,23 @@ public final class RollingUpgrade {
       versions.useWhatIsNew();
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " has the present version");
+      checkDatabases();
     }
     awaitWebAddresses();
+    versions.useWhatNeedsAllServers();
     takeBack(servers.all().getLast());
     writers.stop();
     follower.awaitMessage(writers.lastSeq());
     writers.check(servers, servers.all());
+    checkDatabases();
     assertTrue(follower.webConnections() > 0, "the follower never used a WebSocket");
     System.out.printf(
         "  %d acknowledged messages are on each server once; longest time without one %d ms%n",
         writers.acknowledged(), writers.longestGapMs());
+  }
+
+  private void checkDatabases() throws IOException, InterruptedException {
+    System.out.print(Commands.ok(servers, "check").indent(4));
   }
 
   /// The primary last, as `restart` does.
