@@ -358,41 +358,6 @@ public sealed interface OkPayload {
       Optional<Long> root,
       @As(UNLESS_ZERO) List<String> notifies,
       Optional<ThreadInfo> thread) {
-    /// A message as a 1.0 server sends it.
-    public HistoryMessage(
-        long seq,
-        String sender,
-        String text,
-        long time,
-        Optional<Long> edited,
-        boolean deleted,
-        Optional<Long> replyTo,
-        Map<String, List<String>> reactions,
-        Optional<String> requestId,
-        boolean senderDeleted,
-        boolean guest,
-        boolean notice,
-        List<FileInfo> files) {
-      this(
-          seq,
-          sender,
-          text,
-          time,
-          edited,
-          deleted,
-          replyTo,
-          reactions,
-          requestId,
-          senderDeleted,
-          guest,
-          notice,
-          files,
-          false,
-          Optional.empty(),
-          List.of(),
-          Optional.empty());
-    }
-
     /// A message of somebody who is no guest.
     public HistoryMessage(
         long seq,
@@ -418,7 +383,11 @@ public sealed interface OkPayload {
           senderDeleted,
           false,
           false,
-          List.of());
+          List.of(),
+          false,
+          Optional.empty(),
+          List.of(),
+          Optional.empty());
     }
 
     /// A message as it was sent.

@@ -77,7 +77,11 @@ class ClientCodecTest {
           false,
           false,
           true,
-          List.of());
+          List.of(),
+          false,
+          none(0),
+          List.of(),
+          Optional.empty());
 
   private static final OkPayload.HistoryMessage DELETED =
       new OkPayload.HistoryMessage(
@@ -357,8 +361,23 @@ class ClientCodecTest {
         new OkPayload.History(
             List.of(
                 new OkPayload.HistoryMessage(
-                    1, "anna", "hi", 5, none(0), false, none(0), Map.of(), none(), false, true,
-                    false, List.of())),
+                    1,
+                    "anna",
+                    "hi",
+                    5,
+                    none(0),
+                    false,
+                    none(0),
+                    Map.of(),
+                    none(),
+                    false,
+                    true,
+                    false,
+                    List.of(),
+                    false,
+                    none(0),
+                    List.of(),
+                    Optional.empty())),
             false));
   }
 
