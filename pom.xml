@@ -38,6 +38,8 @@
     <prometheus.version>1.10.0</prometheus.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <htm.version>3.1.1</htm.version>
+    <marked.version>18.1.3</marked.version>
+    <jemoji.version>2.0.0</jemoji.version>
     <junit.version>6.1.3</junit.version>
     <mockito.version>5.24.0</mockito.version>
     <awaitility.version>4.4.0</awaitility.version>
@@ -179,6 +181,23 @@
       <groupId>org.mvnpm</groupId>
       <artifactId>htm</artifactId>
       <version>${htm.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>marked</artifactId>
+      <version>${marked.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>net.fellbaum</groupId>
+      <artifactId>jemoji</artifactId>
+      <version>${jemoji.version}</version>
+      <!-- Only its data is used. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
 
     <dependency>

@@ -70,7 +70,7 @@ test('without storage everything works until the page ends', async () => {
   alice.send('hello');
   cluster.server(1).kill();
   await clock.until(() => isSent(alice) && texts(bob).length === 1, 'the message');
-  assert.equal(alice.state.open.draft, 'half a sent');
+  assert.equal(alice.draft(alice.state.open.name), 'half a sent');
   const forbidden = browsers.bob.open('http://s3', { storage: () => { throw new Error('SecurityError'); } });
   const signedIn = forbidden.signIn('bob', 'correct horse');
   await clock.advance(200);
@@ -85,7 +85,7 @@ test('a draft belongs to its conversation and survives a reload', async () => {
   const page = alice.reload();
   page.open('@bob');
   await clock.advance(200);
-  assert.equal(page.state.open.draft, 'psst');
+  assert.equal(page.draft(page.state.open.name), 'psst');
   assert.equal(page.state.conversations.find(each => each.name === ROOM).draft, 'half a sent');
 });
 

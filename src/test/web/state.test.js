@@ -1,16 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nameBefore } from '../../main/resources/holdfast/web/core/room.js';
-import { INITIAL, mentions, onEvent, opened } from '../../main/resources/holdfast/web/core/state.js';
+import { INITIAL, onEvent, opened } from '../../main/resources/holdfast/web/core/state.js';
 import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
-
-test('a mention is a name behind @, not in the middle of a word', () => {
-  for (const text of ['@bob', 'hi @Bob!', '(@bob)', '@bob.', '@bob-', 'a @x @bob', '_@bob', '你好@bob 你好']) assert.ok(mentions(text, 'bob'), text);
-  for (const text of ['bob', 'x@bob.org', 'e@bob', '@bobby', '@bob.by', '@ bob', null]) assert.ok(!mentions(text, 'bob'), text);
-  const begin = performance.now();
-  assert.ok(!mentions('@bob' + '.'.repeat(8000) + 'x', 'bob'));
-  assert.ok(performance.now() - begin < 100);
-});
 
 test('nothing lies between a name and the name before it', () => {
   assert.equal(nameBefore('b'), 'a'.padEnd(32, 'z'));
@@ -23,7 +15,7 @@ test('an event that comes twice changes nothing the second time', () => {
   const conversation = { name: ROOM, lastSeq: 0, readSeq: 0, unread: 0, mentions: 0, last: null, peerReadSeq: null, draft: '' };
   const events = [
     ['MESSAGE', { conversation: ROOM, seq: 1, sender: 'bob', text: 'hi @alice', time: 1 }],
-    ['MESSAGE', { conversation: ROOM, seq: 2, sender: 'bob', text: 'there', time: 2 }],
+    ['MESSAGE', { conversation: ROOM, seq: 2, sender: 'bob', text: 'there', time: 2, reply_to: 1, root: 1 }],
     ['REACTION', { conversation: ROOM, seq: 1, username: 'bob', emoji: '👍', removed: false }],
     ['REACTION', { conversation: ROOM, seq: 1, username: 'eve', emoji: '👍', removed: false }],
     ['MESSAGE_EDITED', { conversation: ROOM, seq: 2, text: 'here', edited: 3 }],
@@ -31,18 +23,19 @@ test('an event that comes twice changes nothing the second time', () => {
     ['MESSAGE_DELETED', { conversation: ROOM, seqs: [2] }],
     ['ANNOUNCEMENT', { text: 'Maintenance', time: 9 }],
   ];
-  const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened(ROOM, '') };
+  const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened(ROOM, 1) };
   const apply = state => events.reduce((before, [type, event]) => onEvent(before, type, event, true), state);
   const once = apply(start);
   assert.deepEqual(apply(once), once);
   assert.deepEqual(once.open.messages.map(({ text, reactions }) => [text, reactions]), [['hi @alice', { '👍': ['bob', 'eve'] }], [null, {}]]);
   assert.equal(once.conversations[0].unread, 1);
+  assert.deepEqual(once.open.messages[0].thread, { replies: 1, repliers: ['bob'], lastSeq: 2 });
 });
 
 test('a name may begin a new conversation, and what comes twice does not', () => {
   const message = (seq, text, time) => ['MESSAGE', { conversation: '@anna', seq, sender: 'anna', text, time }];
   const conversation = { name: '@anna', lastSeq: 0, readSeq: 0, unread: 0, mentions: 0, last: null, peerReadSeq: null, draft: '' };
-  const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened('@anna', '') };
+  const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened('@anna', 1) };
   const apply = (state, [type, event]) => onEvent(state, type, event, true);
   const first = [message(1, 'one', 1), message(2, 'two', 2), message(1, 'one', 1)].reduce(apply, start);
   assert.deepEqual(first.open.messages.map(each => each.text), ['one', 'two']);

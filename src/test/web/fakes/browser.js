@@ -67,6 +67,12 @@ export class Browser {
       clearTimeout: clock.clearTimeout,
       isOnline: () => this.isOnline,
       isVisible: () => tab.isVisible,
+      attention: {
+        get isPresent() {
+          return tab.isVisible;
+        },
+        subscribe: callback => tab.wakes.push(callback),
+      },
       onWake: callback => tab.wakes.push(callback),
       onHide: callback => tab.hides.push(callback),
       onStorage: callback => tab.storageListeners.push(callback),

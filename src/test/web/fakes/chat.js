@@ -7,6 +7,7 @@ export class Chat {
   outcomes = new Map();
   events = [];
   offline = new Set();
+  seen = new Set();
 
   // Requests before this place in the log are not remembered.
   forgottenBefore = 0;
@@ -102,6 +103,10 @@ export class Chat {
     if (text.trim() === '') return refusal('BAD_REQUEST', 'text is empty');
     const seq = found.messages.length + 1;
     const message = { seq, sender: account, text, time: this.index, edited: null, deleted: false, reply_to: replyTo, reactions: {}, requestId };
+    const root = replyTo && (found.messages[replyTo - 1].root ?? replyTo);
+    const answered = root ? [root, replyTo].map(each => found.messages[each - 1].sender) : [];
+    const isNotified = name => name !== account && (answered.includes(name) || new RegExp(`(^|\\W)@${name}\\b`).test(text));
+    Object.assign(message, { root, notifies: to.startsWith('#') ? found.members.filter(isNotified) : [] });
     found.messages.push(message);
     found.time = this.index;
     found.read[account] = seq;
@@ -143,6 +148,11 @@ export class Chat {
     found.read[account] = read;
     const readers = conversation.startsWith('#') ? [account] : found.members;
     this.#event('READ', readers, reader => ({ conversation: found.nameFor(reader), username: account, seq: read }));
+    return {};
+  }
+
+  MARK_SEEN(account, { conversation, seqs }) {
+    seqs.forEach(seq => this.seen.add(`${account} ${conversation} ${seq}`));
     return {};
   }
 
@@ -192,7 +202,7 @@ export class Chat {
     const read = found.read[account] ?? 0;
     const unread = found.messages.slice(read);
     const last = found.messages.at(-1);
-    const isMention = each => !each.deleted && found.key.startsWith('#') && each.sender !== account && new RegExp(`(^|\\W)@${account}\\b`).test(each.text);
+    const isMention = each => !each.deleted && each.notifies.includes(account);
     return {
       conversation: found.nameFor(account),
       last_seq: found.messages.length,
@@ -209,7 +219,30 @@ export class Chat {
     if (!found.members.includes(account)) return refusal('NOT_A_MEMBER');
     const all = found.messages.filter(each => each.seq < (before ?? Infinity) && each.seq > (after ?? 0));
     const page = after === undefined ? all.slice(-limit) : all.slice(0, limit);
-    return { messages: page.map(message => this.#shown(message, account)), more: all.length > page.length };
+    return { messages: page.map(message => this.#withThread(found, message, account)), more: all.length > page.length };
+  }
+
+  #withThread(found, message, account) {
+    const replies = found.messages.filter(each => each.root === message.seq);
+    const repliers = [...new Set(replies.map(each => each.sender).reverse())];
+    const thread = replies.length > 0 ? { replies: replies.length, repliers, last_seq: replies.at(-1).seq } : undefined;
+    return { ...this.#shown(message, account), thread };
+  }
+
+  REPLIES(account, { conversation, seq, before = Infinity, limit }) {
+    const found = this.find(account, conversation);
+    const all = found.messages.filter(each => each.root === seq && each.seq < before);
+    const messages = all.slice(-limit).map(message => this.#shown(message, account));
+    return { first: this.#withThread(found, found.messages[seq - 1], account), messages, more: all.length > limit };
+  }
+
+  MENTIONS(account, { unread: onlyUnread, before, limit }) {
+    const all = [...this.conversations.values()].flatMap(({ key, messages }) => messages
+      .filter(each => !each.deleted && each.notifies.includes(account))
+      .map(each => ({ ...this.#shown(each, account), conversation: key, unread: !this.seen.has(`${account} ${key} ${each.seq}`) })));
+    const listed = all.filter(each => each.unread || !onlyUnread).reverse();
+    const next = Number(before ?? 0) + limit;
+    return { messages: listed.slice(next - limit, next), next: String(next), more: listed.length > next, unread: all.filter(each => each.unread).length };
   }
 
   PREFERENCES(account) {

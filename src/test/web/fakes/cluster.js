@@ -3,7 +3,7 @@ import { Chat } from './chat.js';
 const COMMIT_MS = 3;
 const HOLD_MS = 3_000;
 const HOLD_STEP_MS = 20;
-const READS = new Set(['CONVERSATIONS', 'HISTORY', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS']);
+const READS = new Set(['CONVERSATIONS', 'HISTORY', 'REPLIES', 'MENTIONS', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS']);
 const BUSY = { code: 'BUSY', message: 'an earlier write must come first', retry: true };
 const NO_PRIMARY = { code: 'NO_PRIMARY', message: 'no primary could be reached', retry: true };
 const LOGGED_OUT = { code: 'NOT_LOGGED_IN', message: 'LOGIN first', retry: false };

@@ -115,6 +115,7 @@ function check(files, lib) {
   host.resolveModuleNameLiterals = (names, from) => names.map(({ text }) => {
     const root = roots.find(each => from.startsWith(each));
     const address = resolve('/', dirname(relative(root, from)), text);
+    if (address === '/lib/marked.js') return { resolvedModule: { resolvedFileName: join(folder, 'marked.d.ts'), extension: '.d.ts' } };
     const resolvedFileName = address === '/lib/preact.js' ? LIBRARY : roots.map(each => join(each, address)).find(existsSync);
     return { resolvedModule: resolvedFileName && { resolvedFileName, extension: /(\.d)?\.\w+$/.exec(resolvedFileName)[0] } };
   });

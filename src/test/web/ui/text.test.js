@@ -6,10 +6,12 @@ register('./page-paths.js', import.meta.url);
 globalThis.matchMedia = () => ({ matches: true });
 const { conversationAddress, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
 const { sentence } = await import('../../../main/resources/holdfast/web/core/errors.js');
-const { folded, formatted, isLong, isOnlyEmoji, marked, mentions, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
+const { folded, formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
+const { searchEmoji, withEmoji } = await import('../../../main/resources/holdfast/web/ui/emoji-data.js');
+await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).loadParser();
 
 const flat = parts => [parts].flat(Infinity);
-const links = text => flat(formatted(text, 'cat')).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
+const links = (text, notified) => flat(formatted(text, 'cat', notified)).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
 
 test('a refusal is told in words for people, with the time to wait', () => {
   const told = (code, message, retryAfter) => sentence({ code, message, retryAfter });
@@ -51,7 +53,7 @@ test('a mark of direction ends a link, so that none shows another address than i
 });
 
 test('rooms and people become links to their conversations, but not inside of words and code', () => {
-  assert.deepEqual(links('@ben. is in #town, mail x@ben.example, `#code`'), ['#/@ben', '#/town']);
+  assert.deepEqual(links('@ben. is in #town, mail x@ben.example, `#code`', { notifies: ['ben'] }), ['#/@ben', '#/town']);
 });
 
 test('a text stays as it is, whatever markup it has', () => {
@@ -61,7 +63,7 @@ test('a text stays as it is, whatever markup it has', () => {
 
 /** What is drawn, as HTML: only to read it here. */
 const drawn = parts => [parts].flat(Infinity).map(part => (part.markup
-  ? part.markup.replace(/\$/, () => drawn(part.values.at(-1)))
+  ? part.values.map((value, at) => part.markup.split('$')[at] + drawn(value === null ? 'null' : value)).join('') + part.markup.split('$').at(-1)
   : part)).join('');
 
 test('signs around words make them bold, italic or struck', () => {
@@ -76,7 +78,7 @@ test('signs around words make them bold, italic or struck', () => {
 
 test('signs that style nothing stay as they are', () => {
   for (const text of ['2*3*4', '2 * 3 * 4', 'a snake_case_name', '__init__', '*.js,*.ts', 'rm *.js *.ts', '*args, **kwargs', '~5 to ~6',
-    '~/a:~/b', '*_*', '-_- ^_^', '* one\n* two', '*open', 'a*', '****', '_id,_rev']) {
+    '~/a:~/b', '*_*', '-_- ^_^', '*open', 'a*', '****', '_id,_rev']) {
     assert.equal(drawn(formatted(text, 'cat')), text);
   }
   assert.deepEqual(links('https://example.org/?v=_abc_ https://example.org/a_b_'), ['https://example.org/?v=_abc_', 'https://example.org/a_b_']);
@@ -90,7 +92,7 @@ test('a block of code has no empty lines around it', () => {
 
 test('a long text of signs is drawn quickly', () => {
   const begin = performance.now();
-  for (const piece of ['*a ', '*a*!', '_a', '*', '*`a', '*`*`', '~~a*_', '_a _b_c ']) formatted(piece.repeat(20_000 / piece.length), 'cat');
+  for (const piece of ['*a ', '*a*!', '_a', '*', '*`a', '*`*`', '~~a*_', '_a _b_c ', '[a](http://', '[', '> a\n> > b\n', '- a\n  - b\n']) formatted(piece.repeat(20_000 / piece.length), 'cat');
   assert.ok(performance.now() - begin < 5_000);
 });
 
@@ -98,9 +100,41 @@ test('one line shows the words without the signs', () => {
   assert.equal(plain('**see** `a*b` _and *this*_ 2*3'), 'see a*b and this 2*3');
 });
 
-test('a mention is the whole name, or the name at the beginning', () => {
-  for (const text of ['@cat', 'Hello @cat!', 'cat: look', 'cat, look', '(@Cat)', 'ask @cat.']) assert.ok(mentions(text, 'cat'), text);
-  for (const text of ['@cathy', '@cat.fish', 'x@cat', 'cat looks', 'concat: no']) assert.ok(!mentions(text, 'cat'), text);
+test('only a name that the server has notified is drawn as a mention', () => {
+  assert.deepEqual(links('@Ben, @eve and @al_ `@ben`', { notifies: ['ben', 'al_'] }), ['#/@ben', '#/@al_']);
+  assert.equal(drawn(formatted('@channel!', 'cat')), '@channel!');
+  assert.equal(drawn(formatted('@channel!', 'cat', { notifiesAll: true })), '<span class="mention me">@channel</span>!');
+});
+
+const blocks = text => drawn(formatted(text, 'cat')).replaceAll(' value=null', '');
+
+test('quotes and lists end with their last marked line, and keep line breaks, styles and numbers', () => {
+  for (const [text, expected] of [
+    ['> *one*\n> two\nanswer', '<blockquote><strong>one</strong>\ntwo</blockquote>answer'],
+    ['> one\n>\n> # two\n> <b>', '<blockquote>one\n\n# two\n<b></blockquote>'],
+    ['to do:\n- a\n  more\n  - b\n- c\nthanks', 'to do:\n<ul><li>a\nmore<ul><li>b</li></ul></li><li>c</li></ul>thanks'],
+    ['3. a\n7. b', '<ol><li value=3>a</li><li value=7>b</li></ol>'],
+    ['> * a\n> * b', '<blockquote><ul><li>a</li><li>b</li></ul></blockquote>'],
+    ['- [x]: y\n- ---\n- # z', '<ul><li>[x]: y</li></ul>- ---<ul><li># z</li></ul>'],
+  ]) assert.equal(blocks(text), expected);
+});
+
+test('what only resembles Markdown stays as it is', () => {
+  for (const text of ['>_<', '>5 s', '>>> 1 + 1', '-5 degrees', '- old\n+ new', '2026. A year', '# no heading', 'a\n---', '    indented',
+    '[x](javascript:alert(1))', '[x](/here)', '[x](http://[)', '&amp; \\*', '> '.repeat(4000) + 'x']) assert.equal(blocks(text), text);
+});
+
+test('a labelled link shows the host that it really leads to', () => {
+  assert.equal(plain('[my *new* plan](https://example.org/a_(b)).'), 'my new plan (example.org).');
+  assert.equal(plain('[bank.com](https://bank.com@evil.example/)'), 'bank.com (evil.example)');
+  assert.equal(plain('[x](https://аpple.com)'), 'x (xn--pple-43d.com)');
+  assert.match(blocks('[a\u202Eb](https://example.org/)'), /<bdi>ab<\/bdi>.*\(example.org\)/s);
+});
+
+test('emoji names are replaced, except in code and within words', () => {
+  assert.equal(withEmoji(':tada: done :+1::+1:, :nonsense:'), '🎉 done 👍👍, :nonsense:');
+  for (const text of ['root:x:0:0', '`a :tada: b`', '```\n:tada:\n```', 'https://example.org/:tada:']) assert.equal(withEmoji(text), text);
+  for (const emoji of ['👍🏽', '🇱🇹', '1️⃣', '👩🏽‍❤️‍💋‍👨🏿', '🏴󠁧󠁢󠁳󠁣󠁴󠁿']) assert.deepEqual(searchEmoji(emoji).map(found => found.emoji), [emoji]);
 });
 
 test('one to four emoji alone are shown larger', () => {
@@ -117,6 +151,8 @@ test('an address leads back to what it was made from', () => {
   assert.equal(parseAddress('#/join/12').name, '#join');
   assert.deepEqual(parseAddress('#/ticket/t1.AB-_'), { page: 'ticket', ticket: 't1.AB-_' });
   assert.equal(parseAddress('#/ticket/pins').name, '#ticket');
+  assert.deepEqual(parseAddress('#/town/thread/3/9'), { page: 'conversation', name: '#town', seq: null, panel: 'thread', root: 3, reply: 9 });
+  assert.equal(parseAddress('#/mentions').name, '#mentions');
   assert.equal(parseAddress('').page, 'list');
   assert.equal(parseAddress('#/search/a%20b').query, 'a b');
   assert.equal(parseAddress('#/%E0%A4%A').page, 'conversation');

@@ -4,6 +4,8 @@
 
 const PREFIX = 'holdfast-';
 const LIST = '/files.json';
+// Large, so it is not in the list: it is kept once a page has asked for it.
+const EMOJI = '/emoji.json';
 const PAGES = { '/': '/index.html', '/cluster': '/cluster.html' };
 const NEVER_KEPT = new Set(['/readyz', '/ws', LIST]);
 
@@ -33,7 +35,10 @@ async function answer({ request, clientId, resultingClientId }, path) {
   const version = versions.get(clientId) ?? (await newest());
   if (resultingClientId) versions.set(resultingClientId, version);
   const kept = version && (await (await caches.open(version)).match(path, { ignoreVary: true }));
-  return kept ?? fetch(request);
+  if (kept) return kept;
+  const response = await fetch(request);
+  if (version && response.ok && path === EMOJI) await (await caches.open(version)).put(path, response.clone());
+  return response;
 }
 
 // The names of the complete versions, oldest first. The list is kept last, so one without it is not complete.

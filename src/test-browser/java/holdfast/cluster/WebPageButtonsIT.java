@@ -27,7 +27,7 @@ final class WebPageButtonsIT {
   private static final String RECORDER =
       """
       const CONTROLS = 'button, a.icon-button, input[type=checkbox], input[type=radio]';
-      const LISTS = '.emoji-grid, .choose, .reactions';
+      const LISTS = '.emoji-grid, .emoji-groups, .choose, .reactions';
       const seen = new Set();
       // Shown or not by the load: a busy server ends a search early.
       const used = new Set(['Older results']);
@@ -158,6 +158,8 @@ final class WebPageButtonsIT {
 
   private void writeInTheRoom() {
     click("Emoji");
+    click("Flags");
+    click("Common");
     click("tada");
     click("Send");
     bob.sees("🎉");
@@ -178,6 +180,11 @@ final class WebPageButtonsIT {
     say("hello yourself");
     message(bob, "hello yourself").getByRole(AriaRole.LINK, inside("^In reply to")).waitFor();
 
+    onMessage("hello alice", "Reply in thread");
+    click("Mute this thread");
+    assertThat(alice.button("Mute this thread")).hasAttribute("aria-pressed", "true");
+    click("Close");
+
     onMessage("hello yourself", "Edit");
     click("Cancel");
     onMessage("hello yourself", "Edit");
@@ -191,6 +198,8 @@ final class WebPageButtonsIT {
     assertEquals("hello bob", clipboard());
     chooseFor("hello bob", "Copy link");
     assertTrue(clipboard().matches("http.*/#/town/\\d+"), clipboard());
+    chooseFor("hello bob", "Mark as unread");
+    alice.log().getByText("New since").waitFor();
     chooseFor("hello bob", "Pin to the room");
     click("Dismiss");
     chooseFor("hello alice", "Delete for me");

@@ -550,7 +550,7 @@ final class WebPageIT {
       bob.say("@alice too");
       alice
           .page()
-          .waitForFunction("() => document.querySelector('.count')?.textContent.trim() === '@2'");
+          .waitForFunction("() => document.querySelector('li .count')?.textContent.trim() === '@2'");
       assertThat(rooms).hasText(new String[] {"tower", "town"});
       alice.page().mouse().move(700, 300);
       assertThat(rooms).hasText(new String[] {"town", "tower"});
@@ -727,7 +727,7 @@ final class WebPageIT {
     }
   }
 
-  private static String findings(Page page) {
+  static String findings(Page page) {
     StringBuilder text = new StringBuilder();
     new AxeBuilder(page)
         .analyze()

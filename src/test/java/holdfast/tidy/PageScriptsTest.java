@@ -31,9 +31,11 @@ final class PageScriptsTest {
   private static final int MINOR_MIN = 19;
 
   @Test
-  void scriptsOfThePagePassTheirTests() throws Exception {
+  void scriptsOfThePagePassTheirTests(@TempDir Path tools) throws Exception {
     requireNode();
-    Result tests = run(TESTS, "node", "--test", "--test-reporter=dot");
+    unpack("org.webjars.npm/marked", "marked.esm.js", tools);
+    String parser = "PAGE_PARSER=" + tools.resolve("marked.esm.js");
+    Result tests = run(TESTS, "env", parser, "node", "--test", "--test-reporter=dot");
     assertEquals(0, tests.status, tests.output);
   }
 
@@ -41,6 +43,7 @@ final class PageScriptsTest {
   void scriptsUseOnlyWhatExists(@TempDir Path tools) throws Exception {
     requireNode();
     unpack("org.webjars.npm/typescript", "typescript.js|lib\\..*\\.d\\.ts", tools);
+    unpack("org.webjars.npm/marked", "marked.d.ts", tools);
     unpack("org.mvnpm/htm", "htm.mjs", tools);
     Result check = run(TESTS, "node", "types/check.js", tools.toString());
     assertEquals(0, check.status, check.output);

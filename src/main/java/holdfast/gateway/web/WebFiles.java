@@ -33,7 +33,8 @@ final class WebFiles implements AutoCloseable {
 
   /// Files of libraries, by their paths in the page.
   private static final Map<String, String> LIBRARIES =
-      Map.of("/lib/preact.js", "META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js");
+      Map.of("/lib/preact.js", "META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
+ "/lib/marked.js", "META-INF/resources/webjars/marked/18.1.3/lib/marked.esm.js");
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -108,6 +109,7 @@ final class WebFiles implements AutoCloseable {
   private Optional<byte[]> content(String path) throws IOException {
     return switch (path) {
       case "/files.json" -> Optional.of(list());
+      case "/emoji.json" -> Optional.of(EmojiList.json());
       default ->
           resources().containsKey(path)
               ? Optional.of(forBrowsers(path, read(resources().get(path))))

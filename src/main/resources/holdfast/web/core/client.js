@@ -3,16 +3,18 @@ import { Connector } from './connector.js';
 import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
 import { Files } from './files.js';
+import { Mentions } from './mentions.js';
 import { Outbox } from './outbox.js';
 import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
 import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
-import { conversationOf, INITIAL, readUpTo } from './state.js';
+import { conversationOf, INITIAL, markedUnread, readUpTo } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
+import { Thread } from './thread.js';
 import { Timeline } from './timeline.js';
 import { Timers } from './timers.js';
 import { Writes } from './writes.js';
@@ -29,6 +31,7 @@ const SIGN_OUT_PATIENCE_MS = 2_000;
 const TOKEN_PATIENCE_MS = 500;
 
 const READ_MARK_PAUSE_MS = 300;
+const RETURN_PAUSE_MS = 200;
 const ROOM_PAUSE_MS = 100;
 const TYPING_PAUSE_MS = 3_000;
 
@@ -54,6 +57,8 @@ class Client {
   #files;
   #writes;
   #timeline;
+  #thread;
+  #mentions;
   #room;
   #profiles;
   #readMarks = new Map();
@@ -82,10 +87,13 @@ class Client {
       drafts: this.#drafts,
     });
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
+    const write = (type, payload) => this.#writes.write(type, payload);
     this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
     this.#files = new Files(env, this.#store, this.#requests);
     this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
     this.#timeline = new Timeline(this.#store, read, name => this.#writes.unsentOf(name));
+    this.#thread = new Thread(this.#store, read, write);
+    this.#mentions = new Mentions(this.#store, this.#timers, read, write);
     this.#room = new Room(this.#store, read);
     this.#profiles = new Profiles(this.#store, this.#timers, read);
     this.#connector = new Connector(env, this.#servers, this.#session, {
@@ -100,6 +108,7 @@ class Client {
     });
     env.onHide(() => this.#outbox.leave());
     env.onWake(() => this.#outbox.comeBack());
+    env.attention.subscribe(() => env.attention.isPresent && this.#refreshSilentChanges());
     env.onStorage(key => this.#onStored(Storage.nameOf(key)));
     this.#store.change({ phase: 'signedOut', servers: this.#servers.list });
     if (this.#session.token) this.#beginAccount();
@@ -108,6 +117,10 @@ class Client {
 
   get state() {
     return this.#store.state;
+  }
+
+  get attention() {
+    return this.#env.attention;
   }
 
   subscribe(listener) {
@@ -211,15 +224,17 @@ class Client {
     const { connection, servers } = this.state;
     this.#timers.clear();
     this.#profiles.clear();
+    this.#mentions.clear();
     this.#readMarks.clear();
     this.#files.forgetLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
 
   // Another tab may have changed the password: then it has a new token for this one, too. Returns whether there was a login.
+  // Only the first refusal counts: later ones on the same connection say nothing about the new token.
   #onLoginRefused(error) {
     const { token } = this.#session;
-    if (token) this.#timers.once(`refused ${token}`, TOKEN_PATIENCE_MS, () => this.#renewLogin(token, error));
+    if (token) this.#timers.once('refused', TOKEN_PATIENCE_MS, () => this.#renewLogin(token, error));
     return token !== null;
   }
 
@@ -262,7 +277,19 @@ class Client {
     this.#store.change({ isGuest: this.#session.isGuest });
     this.#profiles.refresh();
     if (!this.#session.cursor || login.reset) this.#load(login);
-    else this.#sync.refreshPresence();
+    else {
+      this.#sync.refreshPresence();
+      this.#refreshSilentChanges();
+      this.#mentions.refresh();
+    }
+  }
+
+  // Reads what the account's other devices change without an event: preferences and unread marks.
+  #refreshSilentChanges() {
+    const { phase, connection } = this.state;
+    if (phase !== 'signedIn' || connection.status !== 'connected') return;
+    this.#timers.once('preferences', RETURN_PAUSE_MS, () => this.#sync.loadPreferences());
+    this.#mentions.refreshIfUnread();
   }
 
   #showConnection(status, server = this.state.connection.server, solo = this.state.connection.solo) {
@@ -297,7 +324,13 @@ class Client {
       this.#readMarks.clear();
       this.#store.change({ conversations: [] });
     }
-    Promise.all([this.#sync.load(login), this.#timeline.reload(login.reset), this.#room.refresh()]).catch(() => {});
+    this.#mentions.refresh();
+    Promise.all([
+      this.#sync.load(login),
+      this.#timeline.reload(login.reset),
+      this.#thread.reload(),
+      this.#room.refresh(),
+    ]).catch(() => {});
   }
 
   #onEvent(type, event) {
@@ -310,6 +343,7 @@ class Client {
     }
     if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
     this.#sync.onEvent(type, event);
+    this.#mentions.onEvent(type, event);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM' && event.change !== 'topic' && event.room === this.state.open?.name) {
       this.#timers.once('room', ROOM_PAUSE_MS, () => this.#room.refresh());
@@ -324,9 +358,53 @@ class Client {
 
   // The history's answer says why a room cannot be shown.
   async open(name, seq = null) {
-    const isShown = this.#timeline.open(name, seq, this.#drafts.get(name));
+    const isShown = this.#timeline.open(name, seq);
     this.#room.load().catch(() => {});
+    this.clearUnreadMark(name);
     await isShown;
+  }
+
+  // A private flag: the read position stays, and others still see the messages as read.
+  markUnread(seq) {
+    this.#timeline.showUnreadFrom(seq);
+    return this.setPreference(`unread.${this.state.open.name}`, String(seq));
+  }
+
+  clearUnreadMark(name) {
+    if (markedUnread(this.state.preferences, name)) this.setPreference(`unread.${name}`, null).catch(() => {});
+  }
+
+  openThread(root, seq = null) {
+    return this.#thread.open(root, seq);
+  }
+
+  closeThread(root) {
+    if (this.state.open?.thread?.root === root) this.#thread.close();
+  }
+
+  loadOlderReplies() {
+    return this.#thread.loadOlder();
+  }
+
+  muteThread(isMuted) {
+    return this.#thread.mute(isMuted);
+  }
+
+  refreshMentions() {
+    this.#mentions.refresh();
+  }
+
+  loadMoreMentions() {
+    return this.#mentions.loadMore();
+  }
+
+  // Reports messages of the open conversation that a person has had on the screen.
+  markSeen(seqs) {
+    this.#mentions.markSeen(this.state.open?.name, seqs).catch(() => {});
+  }
+
+  markAllSeen() {
+    return this.#mentions.markAllSeen();
   }
 
   close() {
@@ -381,11 +459,12 @@ class Client {
 
   // ---- writing
 
-  // `attachments`: see Files.keep. With them the text may be empty.
-  async send(text, { replyTo = null, attachments = [], to = this.state.open.name } = {}) {
+  // `attachments`: see Files.keep. With them the text may be empty. `inThread`: the timeline stays where it is.
+  async send(text, { replyTo = null, attachments = [], inThread = false, to = this.state.open.name } = {}) {
     this.#writes.send(to, text, replyTo, attachments);
     this.#typedAt = -Infinity;
-    if (to === this.state.open?.name) await this.#timeline.showNewest();
+    this.clearUnreadMark(to);
+    if (to === this.state.open?.name && !inThread) await this.#timeline.showNewest();
   }
 
   async retry(key) {
@@ -417,6 +496,10 @@ class Client {
     this.#connector.connection?.ask('TYPING', { conversation: this.state.open.name }, {}, () => {});
   }
 
+  draft(name) {
+    return this.#drafts.get(name);
+  }
+
   setDraft(name, text) {
     this.#drafts.set(name, text);
   }
@@ -435,10 +518,15 @@ class Client {
     this.#store.change({ invitedTo: this.state.invitedTo.filter(name => name !== room) });
   }
 
+  // Shown at once, and again when it is confirmed: preferences that were read meanwhile may lack it.
   async setPreference(name, value) {
-    const { [name]: _, ...others } = this.state.preferences;
-    this.#store.change({ preferences: value == null ? others : { ...others, [name]: value } });
+    const show = () => {
+      const { [name]: _, ...others } = this.state.preferences;
+      this.#store.change({ preferences: value == null ? others : { ...others, [name]: value } });
+    };
+    show();
     await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined });
+    show();
   }
 
   // Sets `name`, `face` or both; an empty text removes it.

@@ -2,7 +2,7 @@
 /** @import { Store } from './store.js' */
 import { changeConversation } from './state.js';
 
-// What was begun and not sent, for each conversation of the account. All tabs have the same.
+// What was begun and not sent, for each conversation and thread of the account. All tabs have the same.
 export class Drafts {
   #storage;
   #store;
@@ -41,7 +41,6 @@ export class Drafts {
   }
 
   #show(name, draft) {
-    const next = changeConversation(this.#store.state, name, each => ({ ...each, draft }));
-    this.#store.set(next.open?.name === name ? { ...next, open: { ...next.open, draft } } : next);
+    this.#store.set(changeConversation(this.#store.state, name, each => ({ ...each, draft })));
   }
 }

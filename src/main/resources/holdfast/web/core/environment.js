@@ -1,3 +1,4 @@
+import { Attention } from './attention.js';
 import { blobStore } from './files.js';
 
 // What the client needs from its browser, in one place, so that tests can replace the clock, the network and the storage.
@@ -23,6 +24,7 @@ export function browserEnvironment() {
     client: `web page, ${browserName(navigator.userAgent)}`,
     isOnline: () => navigator.onLine,
     isVisible: () => document.visibilityState === 'visible',
+    attention: new Attention(),
     onWake(callback) {
       document.addEventListener('visibilitychange', () => document.visibilityState === 'visible' && callback());
       addEventListener('pageshow', event => event.persisted && callback());

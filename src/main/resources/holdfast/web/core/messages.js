@@ -3,6 +3,7 @@
 // The messages of the open conversation: pure functions on an ascending list, whose own unsent messages stand at the end.
 
 export const MESSAGES_MAX = 300;
+const REPLIERS_MAX = 8;
 
 // The value of a key that others chose: it may be 'constructor'.
 export const own = (object, key) => (Object.hasOwn(object, key) ? object[key] : undefined);
@@ -20,6 +21,14 @@ export function fromServer(message) {
     edited: message.edited ?? null,
     deleted: message.deleted === true,
     replyTo: message.reply_to ?? null,
+    root: message.root ?? null,
+    /** @type {{ replies: number, repliers: string[], lastSeq: number }} Of a root that has replies; the latest replier is first. */
+    thread: message.thread
+      ? { replies: message.thread.replies, repliers: message.thread.repliers, lastSeq: message.thread.last_seq }
+      : null,
+    /** @type {string[]} */
+    notifies: message.notifies ?? [],
+    notifiesAll: message.all === true,
     reactions: message.reactions ?? {},
     /** @type {FileInfo[]} */
     files: message.files ?? [],
@@ -41,6 +50,10 @@ export function fromOutbox(record, me) {
     edited: null,
     deleted: false,
     replyTo: record.payload.reply_to ?? null,
+    root: null,
+    thread: null,
+    notifies: [],
+    notifiesAll: false,
     reactions: {},
     files: record.payload.files ?? [],
     senderDeleted: false,
@@ -48,6 +61,22 @@ export function fromOutbox(record, me) {
     status: record.error ? (record.error.code === 'FORGOTTEN' ? 'unknown' : 'refused') : 'sending',
     error: record.error ?? null,
   };
+}
+
+// Whether a room's message notifies the account. The server that took the message has decided that.
+/** @param {Message} message */
+export const isFor = ({ sender, deleted, notifies, notifiesAll }, me) =>
+  sender !== me && !deleted && (notifiesAll || notifies.includes(me));
+
+// Counts a reply in its root's summary, unless it is counted already.
+/** @param {Message[]} messages */
+export function withReplyCounted(messages, { root, seq, sender }) {
+  return change(messages, root, ({ thread }) => {
+    if (seq <= thread?.lastSeq) return {};
+    const others = thread?.repliers.filter(name => name !== sender) ?? [];
+    const repliers = [sender, ...others].slice(0, REPLIERS_MAX);
+    return { thread: { replies: (thread?.replies ?? 0) + 1, repliers, lastSeq: seq } };
+  });
 }
 
 /** @param {Message[]} messages */

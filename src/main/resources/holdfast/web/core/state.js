@@ -1,5 +1,6 @@
 /** @import { Message } from './messages.js' */
-import { change, cut, fromServer, merge, react, sentOnes } from './messages.js';
+/** @import { Mention } from './mentions.js' */
+import { change, cut, fromServer, isFor, merge, MESSAGES_MAX, react, sentOnes, withReplyCounted } from './messages.js';
 
 // What the page shows: pure functions from a state and something that has happened to the next state. Every event may come
 // twice (after a change of the server, or while a page of history is under way), and the second time changes nothing.
@@ -38,6 +39,8 @@ export const INITIAL = {
   uploads: {},
   /** @type {Open} */
   open: null,
+  /** @type {{ items: Mention[], more: boolean, isLoaded: boolean, error: object }} */
+  mentions: { items: [], more: false, isLoaded: false, error: null },
   /** @type {Record<string, boolean>} */
   presence: {},
   /** @type {Record<string, number>} */
@@ -56,7 +59,7 @@ Object.freeze(INITIAL);
 /** @typedef {ReturnType<typeof opened>} Open */
 
 // `visit` tells apart the times that a conversation was opened.
-export function opened(name, draft, visit) {
+export function opened(name, visit) {
   return {
     name,
     visit,
@@ -76,11 +79,65 @@ export function opened(name, draft, visit) {
     typing: [],
     /** @type {Message[]} */
     pins: null,
-    draft,
+    /** @type {OpenThread} */
+    thread: null,
     // The reader went back to older messages: new ones must not push them out.
     isReadingBack: false,
     isGoingToEnd: false,
   };
+}
+
+/** @typedef {ReturnType<typeof openedThread>} OpenThread */
+
+export function openedThread(root, visit) {
+  return {
+    root,
+    visit,
+    status: 'loading',
+    error: null,
+    /** @type {Message[]} The root, unless the user has hidden it, and the newest replies that a server has confirmed. */
+    messages: [],
+    hasOlder: false,
+    isLoading: true,
+    isMuted: false,
+  };
+}
+
+/** @param {OpenThread} thread */
+export const oldestReply = ({ root, messages }) => messages.find(message => message.seq !== root);
+
+// Whether a message is a reply in the thread. Only servers tell `root`, so one's own reply is recognized by what it answers.
+/** @param {OpenThread} thread @param {Message} message */
+export const belongsTo = (thread, { root, replyTo }) =>
+  (root ?? replyTo) === thread.root || (replyTo !== null && thread.messages.some(each => each.seq === replyTo));
+
+// Adds a message to the open thread if it belongs there. A long thread drops its oldest reply for it.
+/** @param {State} state @param {Message} message @returns {State} */
+export function withReply(state, name, message) {
+  const thread = state.open?.name === name && state.open.thread;
+  if (!thread || !belongsTo(thread, message)) return state;
+  if (thread.hasOlder && message.seq < oldestReply(thread)?.seq) return state;
+  const known = thread.messages.find(each => each.seq === message.seq);
+  // A server's copy has more than one's own.
+  if (known?.root) return state;
+  const all = merge(thread.messages, [message]);
+  const isFull = !known && all.length > MESSAGES_MAX;
+  const next = {
+    ...thread,
+    messages: isFull ? all.filter(each => each !== oldestReply(thread)) : all,
+    hasOlder: thread.hasOlder || isFull,
+  };
+  return { ...state, open: { ...state.open, thread: next } };
+}
+
+// The `seq` from which the user has marked a conversation as unread, or null.
+export const markedUnread = (preferences, name) => Number(preferences[`unread.${name}`]) || null;
+
+// The number of unread messages, including those that the user has marked.
+/** @param {Conversation} conversation */
+export function unreadIn({ name, unread, lastSeq }, preferences) {
+  const from = markedUnread(preferences, name);
+  return from ? Math.max(unread, lastSeq - from + 1) : unread;
 }
 
 /** @param {State} state */
@@ -151,20 +208,9 @@ function withoutConversation(state, name) {
   return { ...state, conversations: state.conversations.filter(each => each.name !== name) };
 }
 
-// The server's rule for a mention: "@name", not behind a Latin letter or digit, with or without dots and dashes at its end.
-export function mentions(text, me) {
-  for (const [, name] of (text ?? '').matchAll(/(?<![a-z0-9])@([a-z0-9][a-z0-9_.-]*)/gi)) {
-    const folded = name.toLowerCase();
-    let end = folded.length;
-    while ('_.-'.includes(folded[end - 1])) end--;
-    if (folded === me || folded.slice(0, end) === me) return true;
-  }
-  return false;
-}
-
 // ---- events
 
-// `isWatched`: somebody may be looking at the page. Returns the same state if nothing has changed.
+// `isWatched`: a person is at the page. Returns the same state if nothing has changed.
 /** @param {State} state @returns {State} */
 export function onEvent(state, type, event, isWatched) {
   switch (type) {
@@ -175,7 +221,7 @@ export function onEvent(state, type, event, isWatched) {
     case 'MESSAGE_DELETED':
       return onDeleted(state, event);
     case 'REACTION':
-      return inMessages(state, event.conversation, messages =>
+      return inAllMessages(state, event.conversation, messages =>
         change(messages, event.seq, message => ({ reactions: react(message.reactions, event) })),
       );
     case 'READ':
@@ -213,7 +259,7 @@ function onMessage(state, event, isWatched) {
   let next = state;
   if (known && seq > known.lastSeq) {
     const text = event.deleted ? null : event.text.slice(0, LAST_TEXT_MAX);
-    const isMention = !isOwn && !event.deleted && name.startsWith('#') && (event.all || mentions(event.text, state.me));
+    const isMention = name.startsWith('#') && isFor(fromServer(event), state.me);
     const fresh = {
       ...known,
       lastSeq: seq,
@@ -226,7 +272,9 @@ function onMessage(state, event, isWatched) {
   } else if (known && isOwn) {
     next = readUpTo(state, name, seq);
   }
-  return next.open?.name === name ? { ...next, open: received(next.open, event, isOwn, known, isWatched) } : next;
+  if (next.open?.name !== name) return next;
+  next = withReply({ ...next, open: received(next.open, event, isOwn, known, isWatched) }, name, fromServer(event));
+  return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
 
 /** @param {Open} open @param {Conversation} conversation @returns {Open} */
@@ -239,7 +287,7 @@ function received(open, event, isOwn, conversation, isWatched) {
   if (isNewer && (open.hasNewer || isFull)) return { ...open, hasNewer: true, typing };
   if (!isNewer && event.seq < sent[0]?.seq) return { ...open, typing };
   const known = sent.find(message => message.seq === event.seq);
-  const message = { ...fromServer(event), reactions: known?.reactions ?? {} };
+  const message = { ...fromServer(event), reactions: known?.reactions ?? {}, thread: known?.thread ?? null };
   const { messages, isCut } = cut(merge(open.messages, [message]), true);
   const isAway = !isWatched && !isOwn && isNewer && (conversation?.unread ?? 0) === 0;
   return {
@@ -258,9 +306,17 @@ export function inMessages(state, name, edit) {
   return { ...state, open: { ...state.open, messages: edit(state.open.messages) } };
 }
 
+// Changes messages both in the timeline and in the open thread.
+/** @param {State} state @param {(messages: Message[]) => Message[]} edit @returns {State} */
+export function inAllMessages(state, name, edit) {
+  const next = inMessages(state, name, edit);
+  const thread = next.open?.name === name && next.open.thread;
+  return thread ? { ...next, open: { ...next.open, thread: { ...thread, messages: edit(thread.messages) } } } : next;
+}
+
 /** @param {State} state */
 function onEdited(state, { conversation, seq, text, edited }) {
-  const next = inMessages(state, conversation, messages => change(messages, seq, () => ({ text, edited })));
+  const next = inAllMessages(state, conversation, messages => change(messages, seq, () => ({ text, edited })));
   return changeConversation(next, conversation, each =>
     each.last?.seq === seq ? { ...each, last: { ...each.last, text: text.slice(0, LAST_TEXT_MAX) } } : each,
   );
@@ -269,7 +325,7 @@ function onEdited(state, { conversation, seq, text, edited }) {
 /** @param {State} state */
 function onDeleted(state, { conversation, seqs }) {
   const gone = { text: null, deleted: true, reactions: {}, files: [] };
-  const next = inMessages(state, conversation, messages =>
+  const next = inAllMessages(state, conversation, messages =>
     messages.map(message => (seqs.includes(message.seq) ? { ...message, ...gone } : message)),
   );
   return changeConversation(next, conversation, each =>

@@ -45,12 +45,12 @@ export class Sync {
 
   async load({ announcements = [] }) {
     this.#store.set(announced(this.#store.state, announcements));
-    const preferences = this.read('PREFERENCES', {}, (state, answer) => ({
-      ...state,
-      preferences: answer.preferences,
-    }));
-    await Promise.all([preferences, this.#refreshConversations()]);
+    await Promise.all([this.loadPreferences(), this.#refreshConversations()]);
     await this.#learnPresence();
+  }
+
+  loadPreferences() {
+    return this.read('PREFERENCES', {}, (state, { preferences }) => ({ ...state, preferences }));
   }
 
   async loadMoreConversations() {
@@ -91,7 +91,7 @@ export class Sync {
     if (type === 'TYPING') return this.#onTyping(event);
     this.#journals.forEach(journal => journal.push([type, event]));
     const { me } = this.#store.state;
-    this.#store.set(onEvent(this.#store.state, type, event, this.#env.isVisible()));
+    this.#store.set(onEvent(this.#store.state, type, event, this.#env.attention.isPresent));
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#store.change({ notice: { text: `${event.by} invites you to ${event.room}.` } });
     }

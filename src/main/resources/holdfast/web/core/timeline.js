@@ -1,7 +1,7 @@
 /** @import { Open } from './state.js' */
 /** @import { Store } from './store.js' */
 import { cut, fromServer, merge, sentOnes } from './messages.js';
-import { conversationOf, opened } from './state.js';
+import { conversationOf, inAllMessages, markedUnread, opened } from './state.js';
 
 const PAGE = 50;
 const PAGE_MAX = 200;
@@ -27,13 +27,13 @@ export class Timeline {
   }
 
   // Begins at the message `seq`, else at the first unread one or the end.
-  async open(name, seq, draft) {
+  async open(name, seq) {
     const open = this.#open;
     if (open?.name === name && open.status === 'ready' && (!seq || open.messages.some(message => message.seq === seq)))
       return;
     const visit = ++this.#visits;
-    this.#store.change({ open: { ...opened(name, draft, visit), messages: this.#unsentOf(name) } });
-    await this.#load(seq ?? null);
+    this.#store.change({ open: { ...opened(name, visit), messages: this.#unsentOf(name) } });
+    await this.#load(seq ?? null, markedUnread(this.#store.state.preferences, name));
   }
 
   close() {
@@ -79,10 +79,15 @@ export class Timeline {
     if (open.hasNewer) await this.#page(open, { limit: PAGE }, toEnd);
   }
 
+  // Moves the line "New since …" to a message.
+  showUnreadFrom(seq) {
+    this.#change(this.#open.visit, { firstUnread: seq, unreadSince: null });
+  }
+
   hide(name, seq) {
-    const open = this.#open;
-    if (open?.name !== name) return;
-    this.#change(open.visit, { messages: open.messages.filter(message => message.seq !== seq) });
+    this.#store.set(
+      inAllMessages(this.#store.state, name, messages => messages.filter(message => message.seq !== seq)),
+    );
   }
 
   get #open() {
@@ -98,11 +103,15 @@ export class Timeline {
     if (open?.visit === visit) this.#store.change({ open: { ...open, ...changes } });
   }
 
-  async #load(seq) {
+  // `marked`: where the user has marked the conversation as unread.
+  async #load(seq, marked = null) {
     const { name, visit } = this.#open;
-    const conversation = conversationOf(this.#store.state, name);
-    const unread = conversation?.unread ?? 0;
-    const middle = seq ?? (unread > UNREAD_SHOWN_MAX ? conversation.readSeq + 1 : null);
+    const { lastSeq = 0, readSeq = 0 } = conversationOf(this.#store.state, name) ?? {};
+    const isMarked = marked !== null && marked <= readSeq;
+    const firstUnread = isMarked ? marked : readSeq + 1;
+    const unread = Math.max(0, lastSeq - firstUnread + 1);
+    const middle = seq ?? (unread > UNREAD_SHOWN_MAX ? firstUnread : null);
+    if (isMarked) this.showUnreadFrom(marked);
     this.#change(visit, { isLoading: true });
     try {
       if (middle === null) await this.#history(this.#open, { limit: Math.min(PAGE_MAX, PAGE + unread) }, toEnd);

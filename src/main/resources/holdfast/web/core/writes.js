@@ -1,7 +1,7 @@
 import { namesOf } from './files.js';
 import { fromOutbox, fromServer, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, inMessages } from './state.js';
+import { conversationOf, inMessages, withReply } from './state.js';
 
 const UNSENT_MAX = 500;
 const SEARCH_PAGE = 200;
@@ -162,6 +162,7 @@ export class Writes {
     if (isShown && (!open.hasNewer || open.isGoingToEnd)) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
+    this.#store.set(withReply(this.#store.state, conversation, message));
     this.show();
   }
 

@@ -1,23 +1,34 @@
 // Addresses behind the '#': what is shown, so that links, the back key and reloading work.
-//   #/  #/town  #/@bob  #/town/123  #/town/about  #/town/pins  #/join/CODE  #/ticket/TICKET  #/search/WORDS
+//   #/  #/town  #/@bob  #/town/123  #/town/about  #/town/pins  #/town/thread/120  #/town/thread/120/123
+//   #/-/mentions  #/join/CODE  #/ticket/TICKET  #/search/WORDS
 
 import { useEffect, useState } from '/lib/preact.js';
-import { focusMessageBox, hasMouse } from './viewport.js';
+import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
 
 const PANELS = ['about', 'pins']; // What can be shown beside a conversation.
 
-/** Returns { page: 'list' | 'conversation' | 'join' | 'ticket' | 'search', … }. */
+/** Returns { page: 'list' | 'conversation' | 'join' | 'ticket' | 'search' | 'mentions', … }. */
 export function parseAddress(hash) {
-  const [first = '', second = ''] = hash
+  const [first = '', second = '', root = '', reply = ''] = hash
     .replace(/^#?\/?/, '')
     .split('/')
     .map(decode);
   if (first === '') return { page: 'list' };
+  if (first === '-' && second === 'mentions') return { page: 'mentions' };
+  const name = first.startsWith('@') ? first : '#' + first;
+  if (second === 'thread' && isSeq(root))
+    return {
+      page: 'conversation',
+      name,
+      seq: null,
+      panel: 'thread',
+      root: Number(root),
+      reply: isSeq(reply) ? Number(reply) : null,
+    };
   const panel = PANELS.includes(second) ? second : null;
   if (first === 'join' && second !== '' && !isSeq(second) && !panel) return { page: 'join', code: second };
   if (first === 'ticket' && second.startsWith('t1.')) return { page: 'ticket', ticket: second };
   if (first === 'search') return { page: 'search', query: second };
-  const name = first.startsWith('@') ? first : '#' + first;
   return { page: 'conversation', name, seq: isSeq(second) ? Number(second) : null, panel };
 }
 
@@ -35,6 +46,9 @@ const encode = name => encodeURIComponent(name.replace(/^#/, '')).replace('%40',
 
 /** The address of a conversation, or of a message or a panel in it. */
 export const conversationAddress = (name, part = null) => `#/${encode(name)}${part ? '/' + part : ''}`;
+export const threadAddress = (name, root, reply = null) =>
+  conversationAddress(name, `thread/${root}${reply ? '/' + reply : ''}`);
+export const MENTIONS_ADDRESS = '#/-/mentions';
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
 /** Whether this page's address leads other devices to themselves instead of here. */
 export const isOnlyHere = () => /^(localhost|.*\.localhost|127\..*|\[::1\])$/.test(location.hostname);
@@ -42,7 +56,7 @@ export const joinLink = code => `${location.origin}/#/join/${code}`;
 export const ticketLink = ticket => `${location.origin}/#/ticket/${ticket}`;
 
 export function go(address, { replace = false } = {}) {
-  if (location.hash === address && hasMouse()) focusMessageBox();
+  if (location.hash === address && hasMouse()) focusMessageBox(parseAddress(address).root ? REPLY_BOX : undefined);
   else if (!replace) location.hash = address;
   else {
     history.replaceState(null, '', address);
@@ -63,6 +77,11 @@ export function useAddress() {
 // As in chat.css: list and conversation side by side, and a panel beside them.
 export const WIDE = matchMedia('(min-width: 48rem)');
 const ROOM_FOR_PANEL = matchMedia('(min-width: 72rem)');
+const ROOM_FOR_THREAD = matchMedia('(min-width: 62rem)');
+
+/** Whether a panel hides all of the conversation in this window. */
+export const hidesConversation = panel =>
+  panel === 'thread' ? !ROOM_FOR_THREAD.matches : Boolean(panel) && !WIDE.matches;
 
 /** Shows or hides a panel. Where it covers the conversation, the back key closes it. */
 export const togglePanel = (name, panel, shown) =>

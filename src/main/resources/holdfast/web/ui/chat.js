@@ -1,4 +1,4 @@
-// The list of conversations and, beside it, a conversation or a search.
+// The list of conversations and, beside it, a conversation, a search or the mentions.
 
 import { deviceStorage } from '../core/storage.js';
 import { html, useEffect } from '/lib/preact.js';
@@ -8,6 +8,8 @@ import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
 import { askInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
+import { useParser } from './markdown.js';
+import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
 import { Search } from './search.js';
@@ -34,10 +36,11 @@ export function Chat({ address }) {
   );
   const first = useChat(state => state.conversations[0]?.name);
   usePush();
+  useParser(); // Now, while the page's server is known to be up.
 
   useEffect(() => {
     if (page === 'join') askInvitation(code);
-    if (page === 'list') client.close();
+    if (page === 'list' || page === 'mentions') client.close();
     if (page !== 'conversation') return;
     deviceStorage.set(LAST_OPEN, name);
     const { open } = client.state;
@@ -69,12 +72,13 @@ export function Chat({ address }) {
 
   return html`
     <div class="app ${page === 'list' ? 'shows-list' : 'shows-main'}">
-      <${Sidebar} current=${page === 'conversation' ? name : null} isAlone=${page === 'list'} />
+      <${Sidebar} current=${page === 'conversation' ? name : null} isAlone=${page === 'list'} showsMentions=${page === 'mentions'} />
       <div class="main">
         <${Announcement} />
         <${Offer} />
         ${page === 'conversation' && html`<${Conversation} key=${name} name=${name} address=${address} />`}
         ${page === 'search' && html`<${Search} query=${address.query} />`}
+        ${page === 'mentions' && html`<${Mentions} />`}
         ${page === 'list' && html`<${Welcome} />`}
       </div>
     </div>`;

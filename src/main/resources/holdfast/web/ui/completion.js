@@ -2,7 +2,8 @@
 
 import { html } from '/lib/preact.js';
 import { client, isRoom, realName } from './client.js';
-import { findEmoji } from './emoji.js';
+import { skinTone } from './emoji.js';
+import { emojiNamed, inTone } from './emoji-data.js';
 import { Name } from './parts.js';
 import { folded } from './text.js';
 
@@ -17,7 +18,7 @@ function people() {
     ...(open?.members ?? []).map(one => one.username),
     ...conversations.filter(one => !isRoom(one.name)).map(one => one.name.slice(1)),
   ];
-  return [...new Set(known), ...(open && isRoom(open.name) ? ['all'] : [])].filter(
+  return [...new Set(known), ...(open && isRoom(open.name) ? ['all', 'channel'] : [])].filter(
     name => name !== me && !name.endsWith('[bot]'),
   );
 }
@@ -38,10 +39,12 @@ export function complete(before) {
   const begins = names => names.filter(name => name.startsWith(small) && name !== small).slice(0, CHOICES_MAX);
   const items =
     sign === ':'
-      ? findEmoji(small, CHOICES_MAX).map(([emoji, name]) => ({
-          label: `${emoji} ${name.replace(/_/g, ' ')}`,
-          text: emoji,
-        }))
+      ? emojiNamed(small)
+          .slice(0, CHOICES_MAX)
+          .map(entry => ({
+            label: `${inTone(entry, skinTone())} :${entry.names.find(name => name.includes(small))}:`,
+            text: inTone(entry, skinTone()),
+          }))
       : sign === '@'
         ? matching(small).map(name => ({
             label: html`<${Name} of=${name} otherwise=${'@' + name} />`,
@@ -61,7 +64,7 @@ const choicesAt = (items, at, replaced) => ({
   onKey(event, set, insert) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (step) set(choicesAt(items, (at + step + items.length) % items.length, replaced));
-    else if ((event.key === 'Enter' && !event.isComposing) || event.key === 'Tab') insert(items[at].text, replaced);
+    else if (event.key === 'Enter' || event.key === 'Tab') insert(items[at].text, replaced);
     else if (event.key === 'Escape') set(null);
     else return false;
     event.preventDefault();

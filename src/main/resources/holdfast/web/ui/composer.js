@@ -1,28 +1,65 @@
 // The box to write in.
 
 /** @import { Message } from '../core/messages.js' */
-import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, senderName, title } from './client.js';
 import { Completion, complete } from './completion.js';
 import { EmojiPicker } from './emoji.js';
+import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { AttachButton, Tray, useAttached } from './files.js';
 import { closeDialog, closePopup, openDialog, openPopup } from './layers.js';
 import { fit, sends } from './message.js';
 import { Icon, IconButton } from './parts.js';
 import { plain } from './text.js';
+import { focusMessageBox } from './viewport.js';
 
 const DRAFT_MS = 250; // A pause in typing after which a draft is kept.
 const LENGTH_MAX = 8192; // Characters of a message.
 const COMMAND = /^\/(?!me\s)[a-z]+(?=\s|$)/i; // Of the console, IRC or Slack.
 const LENGTH_SHOWN = 7500; // From here on the box tells how many are left.
 
-/** @param {{ name: string, draft: string, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props */
-export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
+/**
+ * Holds which message of a list is being answered or edited. `box` is the id of the list's message box.
+ *
+ * @param {Message[]} messages
+ */
+export function useWriting(messages, box) {
+  const [replyTo, setReplyTo] = useState(null);
+  const [editing, setEditing] = useState(null);
+  // Memoized, so that a new object does not make every message render again.
+  const actions = useMemo(
+    () => ({
+      reply: message => {
+        setReplyTo(message);
+        focusMessageBox(box);
+      },
+      edit: message => setEditing(message.seq),
+      endEdit: () => {
+        setEditing(null);
+        focusMessageBox(box);
+      },
+    }),
+    [],
+  );
+  const editLast = () => {
+    const last = messages.findLast(one => one.seq && one.sender === client.state.me && !one.deleted);
+    if (last) setEditing(last.seq);
+  };
+  return { replyTo, endReply: () => setReplyTo(null), editing, editLast, actions };
+}
+
+/**
+ * With `root`, it writes replies in that thread, and has a draft and attachments of its own.
+ *
+ * @param {{ id: string, name: string, root?: number, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
+ */
+export function Composer({ id, name, root = null, typing, replyTo, endReply, editLast }) {
   const box = useRef();
-  const [text, setText] = useState(draft);
-  const keep = useDraft(name);
+  const place = root ? `${name}/${root}` : name;
+  const [text, setText] = useState(() => client.draft(place));
+  const keep = useDraft(place);
   const [choices, setChoices] = useState(null);
-  const attached = useAttached(name);
+  const attached = useAttached(place, box);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   useLayoutEffect(() => fit(box.current), [text]);
@@ -33,8 +70,11 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
     if (value) client.typing();
   };
   const onInput = ({ target }) => {
-    write(target.value);
-    setChoices(complete(target.value.slice(0, target.selectionStart)));
+    const { value } = target;
+    const suggest = () => setChoices(complete(value.slice(0, target.selectionStart)));
+    write(value);
+    suggest();
+    if (hasEmojiName(value)) loadEmoji().then(() => target.value === value && target.matches(':focus') && suggest());
   };
   /** Puts text in place of the last characters before the cursor. */
   const insert = (words, replaced = 0) => {
@@ -53,8 +93,8 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
     else sendText();
   };
   const sendText = () => {
-    const words = text.trimEnd();
-    const options = { replyTo: replyTo?.seq, to: name };
+    const words = withEmoji(text.trimEnd());
+    const options = { replyTo: replyTo?.seq ?? root, to: name, inThread: root !== null };
     if (attached.items.length === 0) client.send(words, options);
     else
       attached
@@ -70,7 +110,10 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
     else if (event.key === 'ArrowUp' && text === '') {
       event.preventDefault();
       editLast();
-    } else if (event.key === 'Escape' && replyTo) endReply();
+    } else if (event.key === 'Escape' && replyTo) {
+      event.preventDefault();
+      endReply();
+    }
   };
   const pickEmoji = event =>
     openPopup(event.currentTarget, html`<${EmojiPicker} choose=${emoji => { closePopup(); insert(emoji); }} />`, {
@@ -89,8 +132,8 @@ export function Composer({ name, draft, typing, replyTo, endReply, editLast }) {
         <${Tray} attached=${attached} />
         <div class="composer-row">
           <${AttachButton} add=${attached.add} />
-          <textarea ref=${box} id="message-box" aria-label="Message" rows="1" dir="auto"
-            placeholder=${isRoom(name) ? `Write to ${name}` : `Write to ${title(name)}`} value=${text}
+          <textarea ref=${box} id=${id} aria-label=${root ? 'Reply' : 'Message'} rows="1" dir="auto"
+            placeholder=${root ? 'Reply…' : `Write to ${title(name)}`} value=${text}
             aria-autocomplete="list" aria-controls=${choices ? 'choices' : null}
             aria-activedescendant=${choices ? `choice-${choices.at}` : null}
             onInput=${onInput} onKeyDown=${onKeyDown} onBlur=${() => setChoices(null)} />

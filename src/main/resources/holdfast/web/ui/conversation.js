@@ -1,16 +1,17 @@
 // A conversation: its head, its messages, the box to write in, and a panel beside them.
 
-import { html, useEffect, useMemo, useState } from '/lib/preact.js';
+import { html, useEffect } from '/lib/preact.js';
 import { client, isRoom, sentence, title, useChat } from './client.js';
 import { About } from './about.js';
 import { go } from './address.js';
-import { Composer } from './composer.js';
+import { Composer, useWriting } from './composer.js';
 import { Head } from './head.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
 import { attempt } from './message.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
+import { ThreadPanel } from './thread.js';
 import { focusMessageBox, hasMouse } from './viewport.js';
 
 export function Conversation({ name, address }) {
@@ -18,45 +19,27 @@ export function Conversation({ name, address }) {
   const open = useChat(state => (state.open?.name === name ? state.open : null));
   const peerReadSeq = useChat(state => state.conversations.find(one => one.name === name)?.peerReadSeq ?? 0);
   const ignored = useChat(state => state.preferences.ignore ?? '');
-  const [replyTo, setReplyTo] = useState(null);
-  const [editing, setEditing] = useState(null);
+  const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], 'message-box');
   const isReady = open?.status === 'ready';
+  const hasThread = panel === 'thread' && isReady;
 
   useEffect(() => {
-    if (isReady && hasMouse()) focusMessageBox();
-  }, [isReady]);
-
-  // Memoized, so that a new object does not make every message render again.
-  const actions = useMemo(
-    () => ({
-      reply: message => {
-        setReplyTo(message);
-        focusMessageBox();
-      },
-      edit: message => setEditing(message.seq),
-      endEdit: () => {
-        setEditing(null);
-        focusMessageBox();
-      },
-    }),
-    [],
-  );
-  const editLast = () => {
-    const last = open.messages.findLast(one => one.seq && one.sender === client.state.me && !one.deleted);
-    if (last) setEditing(last.seq);
-  };
+    if (isReady && !hasThread && hasMouse()) focusMessageBox();
+  }, [isReady, hasThread]);
 
   return html`
-    <main class="conversation ${panel ? 'with-panel' : ''}">
+    <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
       ${open?.status === 'refused' ? html`<${Refused} name=${name} error=${open.error} />` : html`
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           editing=${editing} actions=${actions} />`}
         <div class="phone-only"><${ConnectionStatus} /></div>
-        ${open && html`<${Composer} name=${name} draft=${open.draft ?? ''} typing=${open.typing} replyTo=${replyTo}
-          endReply=${() => setReplyTo(null)} editLast=${editLast} />`}`}
+        ${open && html`<${Composer} id="message-box" name=${name} typing=${open.typing} replyTo=${replyTo}
+          endReply=${endReply} editLast=${editLast} />`}`}
     </main>
-    ${panel && isReady && (panel === 'pins' ? html`<${Pins} open=${open} />` : html`<${About} open=${open} />`)}`;
+    ${isReady && panel === 'pins' && html`<${Pins} open=${open} />`}
+    ${isReady && panel === 'about' && html`<${About} open=${open} />`}
+    ${hasThread && html`<${ThreadPanel} key=${address.root} open=${open} address=${address} ignored=${ignored} />`}`;
 }
 
 /** Says why a conversation cannot be shown, and what to do. */

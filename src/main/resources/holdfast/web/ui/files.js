@@ -5,6 +5,7 @@
 import { isPicture, prepare } from '../core/pictures.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
+import { hidesConversation } from './address.js';
 import { openDialog, openMenu, toast } from './layers.js';
 import { Icon, IconButton } from './parts.js';
 import { hasMouse } from './viewport.js';
@@ -133,7 +134,7 @@ for (const type of ['dragover', 'drop']) addEventListener(type, event => hasFile
 const attachedTo = new Map(); // By account and conversation: files wait with the draft while another conversation is open.
 
 /** What the user has pasted, dropped or chosen. `take()` resolves with what is to be sent, and empties the list. */
-export function useAttached(name) {
+export function useAttached(name, box) {
   const place = `${client.state.me} ${name}`;
   const [items, setItems] = useState(attachedTo.get(place) ?? []); // { file, ready: a promise, prepared: its value }
   const [wantsOriginals, setWantsOriginals] = useState(false);
@@ -166,14 +167,21 @@ export function useAttached(name) {
     if (files.length > room) toast(`A message can have ${FILES_MAX} files at most.`);
     const refusals = [];
     [...files].slice(0, room).forEach(file => addOne(file, refusals));
-    document.getElementById('message-box')?.focus();
+    box.current.focus();
   };
   useEffect(() => {
-    const onDrop = event => hasFiles(event) && !document.querySelector('dialog[open]') && add(event.dataTransfer.files);
+    // Of two message boxes, a thread's takes what lands in its panel, and everything while the other is hidden.
+    const isMine = ({ target }) => {
+      const isForThread =
+        target.closest?.('.thread') || (document.querySelector('.thread') && hidesConversation('thread'));
+      return Boolean(isForThread) === Boolean(box.current.closest('.thread'));
+    };
+    const onDrop = event =>
+      isMine(event) && hasFiles(event) && !document.querySelector('dialog[open]') && add(event.dataTransfer.files);
     // Office programs copy a picture of the text along with it.
     const onPaste = event => {
       const { files, types } = event.clipboardData;
-      if (files.length === 0 || (types.includes('text/plain') && types.includes('text/html'))) return;
+      if (!isMine(event) || files.length === 0 || (types.includes('text/plain') && types.includes('text/html'))) return;
       event.preventDefault();
       add(files);
     };

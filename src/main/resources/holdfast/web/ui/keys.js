@@ -1,5 +1,6 @@
 // Keys that work everywhere. Single letters are left to screen readers.
 
+import { unreadIn } from '../core/state.js';
 import { client, isRoom } from './client.js';
 import { conversationAddress, go, parseAddress } from './address.js';
 import { openSwitcher } from './open.js';
@@ -7,12 +8,17 @@ import { focusMessageBox } from './viewport.js';
 
 /** Goes to the next or previous unread conversation, or to the neighbour in the list if all is read. */
 function step(direction) {
-  const { conversations } = client.state;
+  const { conversations, preferences } = client.state;
   const listed = [...conversations.filter(one => isRoom(one.name)), ...conversations.filter(one => !isRoom(one.name))];
   const at = listed.findIndex(one => one.name === parseAddress(location.hash).name);
   const ahead = listed.map((_, i) => listed[(at + direction * (i + 1) + 2 * listed.length) % listed.length]);
-  const next = ahead.find(one => one.unread > 0) ?? ahead[0];
+  const next = ahead.find(one => unreadIn(one, preferences) > 0) ?? ahead[0];
   if (next) go(conversationAddress(next.name));
+}
+
+/** Hides the keys that an input method handles from all of the page's listeners. Safari marks them only by the code 229. */
+export function leaveKeysToInputMethods() {
+  addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);
 }
 
 export function handleKey(event) {

@@ -50,7 +50,7 @@ export function closeDialog() {
 }
 
 /**
- * Shows content beside an element. It closes on Escape, Tab and a click elsewhere, and follows the element when the page scrolls or a keyboard opens.
+ * Shows content beside an element. It closes on Escape, on Tab out of it and on a click elsewhere, and follows the element when the page scrolls or a keyboard opens.
  * onToggle(isOpen) is called when it has opened and when it has closed.
  */
 export const openPopup = (anchor, content, { label, onToggle = null }) =>
@@ -150,17 +150,27 @@ function Popup({ anchor, content, label, onToggle }) {
     };
   }, []);
   const onKeyDown = event => {
-    if (event.key === 'Escape' || event.key === 'Tab') {
+    const isMenu = element.current.firstElementChild.matches('[role=menu]');
+    const isLeaving = event.key === 'Tab' && (isMenu || !hasTabStop(element.current, event.shiftKey));
+    if (event.key === 'Escape' || isLeaving) {
       event.preventDefault();
       event.stopPropagation();
       closePopup();
       anchor.focus();
-    } else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
+    } else if (isMenu && (event.key === 'ArrowDown' || event.key === 'ArrowUp')) {
       event.preventDefault();
       moveFocus(element.current, event.key === 'ArrowDown' ? 1 : -1);
     }
   };
   return html`<div ref=${element} class="popup" role="dialog" aria-label=${label}>${content}</div>`;
+}
+
+/** Whether Tab, or Shift+Tab, leads to another control within the element. */
+function hasTabStop(element, isBackwards) {
+  const controls = [...element.querySelectorAll('input, select, button')];
+  const at = controls.indexOf(document.activeElement);
+  const ahead = isBackwards ? controls.slice(0, Math.max(at, 0)) : controls.slice(at + 1);
+  return ahead.some(control => control.getAttribute('tabindex') !== '-1');
 }
 
 /** Moves the focus to the next or previous button in an element, around its ends. */

@@ -1,9 +1,9 @@
-// The messages of a conversation: where they are scrolled to, what is loaded, what counts as read.
+// The messages of a conversation or a thread: where they are scrolled to, what is loaded, what counts as read.
 
 /** @import { Open } from '../core/state.js' */
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
-import { conversationAddress, go } from './address.js';
+import { conversationAddress, go, hidesConversation } from './address.js';
 import { count, Icon } from './parts.js';
 import { Message } from './message.js';
 import { day, sameDay, since } from './time.js';
@@ -16,23 +16,30 @@ const SHOWN = ['messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', '
 
 const conversationOf = name => client.state.conversations.find(one => one.name === name);
 
-/** @extends {Component<{ open: Open, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>} */
+/**
+ * With `root`, it shows that thread: `open` then has the thread's messages, the root first.
+ *
+ * @extends {Component<{ open: Open, root?: number, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>}
+ */
 export class Log extends Component {
   componentDidMount() {
     this.place();
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
-    addEventListener('focus', this.look);
-    document.addEventListener('visibilitychange', this.look);
+    let { mentions } = client.state;
+    const onChange = () => {
+      if (mentions !== client.state.mentions) this.look();
+      mentions = client.state.mentions;
+    };
+    this.subscriptions = [client.attention.subscribe(this.look), client.subscribe(onChange)];
     this.look();
   }
 
   componentWillUnmount() {
     this.observer.disconnect();
     clearTimeout(this.timer);
-    removeEventListener('focus', this.look);
-    document.removeEventListener('visibilitychange', this.look);
+    this.subscriptions.forEach(unsubscribe => unsubscribe());
   }
 
   shouldComponentUpdate(next) {
@@ -58,11 +65,14 @@ export class Log extends Component {
     const { open, address } = this.props;
     const before = previous.open.messages;
     if (before === open.messages && previous.address === address) return;
-    const wrote = open.messages.at(-1)?.status === 'sending' && open.messages.at(-1).key !== before.at(-1)?.key;
+    const last = open.messages.at(-1);
+    const isForPanel = address.panel === 'thread' && last?.replyTo;
+    const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !isForPanel;
     if (previous.address !== address && address.seq) this.place();
     else if (wrote || (this.atEnd && !previous.open.hasNewer)) this.scrollToEnd();
     else if (anchor) this.restore(anchor);
-    if (!previous.open.hasNewer) this.announce(before);
+    // A reply is in both lists, and is announced once.
+    if (!previous.open.hasNewer && (!this.props.root || hidesConversation('thread'))) this.announce(before);
     this.look();
   }
 
@@ -93,7 +103,7 @@ export class Log extends Component {
   }
 
   toNewest = async () => {
-    await client.showNewest();
+    if (!this.props.root) await client.showNewest();
     if (this.box) this.scrollToEnd();
   };
 
@@ -113,28 +123,37 @@ export class Log extends Component {
     this.timer ??= setTimeout(() => {
       this.timer = null;
       this.loadNearby();
-      if (document.visibilityState === 'visible' && document.hasFocus()) this.markRead();
+      if (client.attention.isPresent && !hidesConversation(this.props.address.panel)) this.markRead();
     }, SEEN_DELAY_MS);
   };
 
   loadNearby() {
-    const { open } = this.props;
+    const { open, root } = this.props;
     const { scrollTop, scrollHeight, clientHeight } = this.box;
     if (open.isLoading) return;
-    if (open.hasOlder && scrollTop < 2 * clientHeight) client.loadOlder();
+    if (open.hasOlder && scrollTop < 2 * clientHeight) root ? client.loadOlderReplies() : client.loadOlder();
     else if (open.hasNewer && scrollHeight - scrollTop - clientHeight < 2 * clientHeight) client.loadNewer();
   }
 
-  /** A message is read when it was on the screen together with all earlier unread ones, or when the end was reached. */
+  /**
+   * A message is read when it was on the screen together with all earlier unread ones, or when the conversation's end was
+   * reached. A mention loses its mark only when it was on the screen itself.
+   */
   markRead() {
+    const { open, root } = this.props;
     const top = this.box.scrollTop;
     const end = top + this.box.clientHeight + 1;
-    const seen = [...this.list.children].filter(
-      row => row.dataset.seq && row.offsetTop + row.offsetHeight > top && row.offsetTop + row.offsetHeight <= end,
-    );
-    const readSeq = conversationOf(this.props.open.name)?.readSeq ?? 0;
-    const last = Number(seen.at(-1)?.dataset.seq ?? 0);
-    if (last > readSeq && (this.atEnd || Number(seen[0].dataset.seq) <= readSeq + 1)) client.markRead(last);
+    const seen = [...this.list.children]
+      .filter(
+        row => row.dataset.seq && row.offsetTop + row.offsetHeight > top && row.offsetTop + row.offsetHeight <= end,
+      )
+      .map(row => Number(row.dataset.seq));
+    client.markSeen(seen);
+    const readSeq = conversationOf(open.name)?.readSeq ?? 0;
+    let last = readSeq;
+    if (root) while (seen.includes(last + 1)) last++;
+    else if (this.atEnd || seen[0] <= readSeq + 1) last = seen.at(-1);
+    if (last > readSeq) client.markRead(last);
   }
 
   /** Has screen readers say what others wrote just now: only sender and text. */
@@ -170,40 +189,41 @@ export class Log extends Component {
   };
 
   render(props) {
-    const { open } = props;
+    const { open, root } = props;
     return html`
       <div class="log-frame at-end">
-        <div class="log" role="log" aria-label="Messages" aria-live="off" aria-busy=${open.status === 'loading'} tabindex="-1" ref=${box => { this.box = box; }}
+        <div class="log" role="log" aria-label=${root ? 'Thread' : 'Messages'} aria-live="off" aria-busy=${open.status === 'loading'} tabindex="-1" ref=${box => { this.box = box; }}
           onScroll=${this.onScroll} onClick=${this.onClick} onKeyDown=${this.onKeyDown}>
           <div class="log-list" ref=${list => { this.list = list; }}>
-            ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
+            ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? null : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
               html`<${Beginning} key="beginning" open=${open} />`}
             ${rows(props)}
           </div>
         </div>
-        <${ToNewest} name=${open.name} run=${this.toNewest} />
+        <${ToNewest} name=${root ? null : open.name} run=${this.toNewest} />
         <div class="visually-hidden" aria-live="polite" ref=${speaker => { this.speaker = speaker; }}></div>
       </div>`;
   }
 }
 
 /** The messages with days, the line of the unread ones, and what each message needs to know of others. */
-function rows({ open, address, peerReadSeq, ignored, editing, actions }) {
+function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
   const { me } = client.state;
   const messages = open.messages.filter(message => !ignored.split(' ').includes(message.sender));
   const bySeq = new Map(messages.map(message => [message.seq, message]));
   const lastRead = messages.findLast(message => message.seq && message.sender === me && message.seq <= peerReadSeq);
   return messages.flatMap((message, i) => {
     const before = messages[i - 1];
-    const isNewDay = !before || !sameDay(before.time, message.time);
+    const isNewDay = before ? !sameDay(before.time, message.time) : !root || !sameDay(Date.now(), message.time);
     const isFirstUnread =
       open.firstUnread !== null && message.seq >= open.firstUnread && !(before?.seq >= open.firstUnread);
     const grouped =
       !isNewDay &&
       !isFirstUnread &&
-      before.sender === message.sender &&
+      before?.sender === message.sender &&
+      before.seq !== root &&
       message.time - before.time < GROUP_MS &&
-      !message.replyTo;
+      (!message.replyTo || message.replyTo === root);
     return [
       isNewDay && html`<h2 key=${'day' + message.time} class="day"><span>${day(message.time)}</span></h2>`,
       isFirstUnread &&
@@ -213,7 +233,9 @@ function rows({ open, address, peerReadSeq, ignored, editing, actions }) {
           grouped=${grouped} original=${bySeq.get(message.replyTo)} isRead=${message === lastRead}
           isTarget=${message.seq !== null && message.seq === address.seq}
           isEditing=${message.seq !== null && message.seq === editing}
-          isLast=${i === messages.length - 1} actions=${actions} />`,
+          isLast=${i === messages.length - 1} root=${root} actions=${actions} />`,
+      message.seq === root &&
+        html`<p key="replies" class="reply-count">${message.thread ? count(message.thread.replies, 'reply', 'replies') : 'No replies yet'}</p>`,
     ];
   });
 }

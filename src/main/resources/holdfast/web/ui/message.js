@@ -2,15 +2,17 @@
 
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
-import { own } from '../core/messages.js';
+import { isFor, own } from '../core/messages.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, sentence } from './client.js';
-import { conversationAddress } from './address.js';
+import { conversationAddress, go, threadAddress } from './address.js';
 import { EmojiPicker, QUICK } from './emoji.js';
+import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { Attachments } from './files.js';
 import { closeDialog, closePopup, isPopupOpen, openDialog, openMenu, openPopup, toast } from './layers.js';
-import { Avatar, Icon, IconButton, Name } from './parts.js';
-import { action, formatted, isLong, isOnlyEmoji, mentions, plain } from './text.js';
+import { hasBlocks, useParser } from './markdown.js';
+import { Avatar, count, Icon, IconButton, Name } from './parts.js';
+import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
 import { hasMouse } from './viewport.js';
 
@@ -47,16 +49,18 @@ function MessageRow({
   isTarget,
   isEditing,
   isLast,
+  root,
   actions,
 }) {
   const [isUnderMouse, setUnderMouse] = useState(false);
   const [hasFocus, setFocus] = useState(false); // It, or something in it.
   const [hasPopup, setPopup] = useState(false); // Its menu or its emoji are open, and have the focus.
+  const hasParser = useParser();
   const [isUnfolded, setUnfolded] = useState(false);
   const { seq, sender, text, time, edited, status } = message;
   const own = sender === me;
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
-  const mentionsMe = !own && mentions(text, me);
+  const mentionsMe = !root && isFor(message, me); // In a thread, nearly every reply would be marked.
   const names = [
     'message',
     grouped && 'grouped',
@@ -80,19 +84,20 @@ function MessageRow({
         ${!grouped && html`
           <p class="message-head"><span class="sender"><${Name} of=${sender} /></span>
             ${about(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
-        ${message.replyTo && html`<${Quote} conversation=${conversation} seq=${message.replyTo} original=${original} />`}
+        ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
         ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`
           : text === null ? html`<p class="text deleted">This message was deleted</p>`
-          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${text}`} message=${message} me=${me} />`}
+          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${message} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
         <${Reactions} message=${message} me=${me} />
+        ${message.thread && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
         <${Failure} message=${message} conversation=${conversation} />
         ${isRead && html`<p class="read-mark"><${Icon} name="check" size=${12} />Read</p>`}
       </div>
       ${(isUnderMouse || hasFocus || hasPopup) && !isEditing && seq && text !== null && html`
         <${Toolbar} message=${message} conversation=${conversation} role=${role} own=${own} me=${me} actions=${actions}
-          onPopup=${setPopup} />`}
+          inThread=${Boolean(root)} onPopup=${setPopup} />`}
     </article>`;
 }
 
@@ -121,11 +126,12 @@ class Text extends Component {
     return false;
   }
 
-  render({ message: { key, sender, text, edited, status, files }, me }) {
+  render({ message, me }) {
+    const { key, sender, text, edited, status, files } = message;
     const deed = action(text);
     return html`
       <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${deed ? 'deed' : ''}" dir="auto" translate="yes">
-        ${deed ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(deed, me)] : formatted(text, me)}
+        ${deed ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(deed, me, message)] : formatted(text, me, message)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${() => client.discard(key)}>Discard</button></small>`}
@@ -152,7 +158,7 @@ function askToRemove({ seq, sender, text }) {
 }
 
 /** @param {{ message: MessageData, [other: string]: any }} props */
-function Toolbar({ message, conversation, role, own, me, actions, onPopup }) {
+function Toolbar({ message, conversation, role, own, me, actions, inThread, onPopup }) {
   const { seq, text } = message;
   const link = `${location.origin}/${conversationAddress(conversation, seq)}`;
   const copy = what => attempt(navigator.clipboard.writeText(what));
@@ -164,6 +170,7 @@ function Toolbar({ message, conversation, role, own, me, actions, onPopup }) {
       [
         { label: 'Copy text', icon: 'copy', run: () => copy(text) },
         { label: 'Copy link', icon: 'link', run: () => copy(link) },
+        { label: 'Mark as unread', icon: 'unread', run: () => attempt(client.markUnread(seq)) },
         {
           label: 'Save for me',
           icon: 'pin',
@@ -208,10 +215,29 @@ function Toolbar({ message, conversation, role, own, me, actions, onPopup }) {
       ${QUICK.map(emoji => html`<button key=${emoji} type="button" class="icon-button quick" aria-label="React with ${emoji}"
         onClick=${() => react(emoji)}>${emoji}</button>`)}
       <${IconButton} icon="smile" label="React" onClick=${pick} />
+      ${!inThread && html`<${IconButton} icon="thread" label="Reply in thread"
+        onClick=${() => go(threadAddress(conversation, message.root ?? seq))} />`}
       <${IconButton} icon="reply" label="Reply" onClick=${() => actions.reply(message)} />
       ${own && html`<${IconButton} icon="edit" label="Edit" onClick=${() => actions.edit(message)} />`}
       <${IconButton} icon="more" label="More" aria-haspopup="menu" onClick=${more} />
     </div>`;
+}
+
+const REPLIERS_SHOWN = 3;
+
+/**
+ * The link from a thread's first message to its replies.
+ *
+ * @param {{ conversation: string, message: MessageData }} props
+ */
+function Replies({ conversation, message: { seq, thread } }) {
+  const shown = thread.repliers.slice(0, REPLIERS_SHOWN);
+  const names = shown.map(senderName).join(', ') + (thread.repliers.length > shown.length ? ' and others' : '');
+  return html`
+    <a class="replies" href=${threadAddress(conversation, seq)}>
+      ${shown.map(name => html`<${Avatar} key=${name} name=${name} small />`)}
+      <b>${count(thread.replies, 'reply', 'replies')}</b> <span>from ${names}</span>
+    </a>`;
 }
 
 /** @param {{ message: MessageData, me: string }} props */
@@ -267,9 +293,12 @@ function useOriginal(conversation, seq, original) {
   return original ?? found;
 }
 
-function Quote({ conversation, seq, original }) {
+/** Shows what a reply answers, and leads to it in its thread. */
+function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
   const message = useOriginal(conversation, seq, original);
-  const address = conversationAddress(conversation, seq);
+  const address = root
+    ? threadAddress(conversation, root, seq === root ? null : seq)
+    : conversationAddress(conversation, seq);
   const again = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
   return html`
     <a class="quote" href=${address} onClick=${again}>
@@ -292,13 +321,17 @@ function EditBox({ message, end }) {
     const text = box.current.value.trimEnd();
     if (text && text !== message.text) {
       try {
-        await client.edit(message.seq, text);
+        await client.edit(message.seq, withEmoji(text));
       } catch (error) {
         toast(sentence(error));
         return;
       }
     }
     end();
+  };
+  const onInput = ({ target }) => {
+    fit(target);
+    if (hasEmojiName(target.value)) loadEmoji();
   };
   const onKeyDown = event => {
     if (event.key === 'Escape') {
@@ -308,7 +341,7 @@ function EditBox({ message, end }) {
   };
   return html`
     <form class="edit-box" onSubmit=${save}>
-      <textarea ref=${box} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${event => fit(event.target)}
+      <textarea ref=${box} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${onInput}
         onKeyDown=${onKeyDown} defaultValue=${message.text} />
       <div class="buttons"><button class="button primary">Save</button><button type="button" class="button quiet"
         onClick=${end}>Cancel</button></div>
@@ -324,10 +357,6 @@ export function fit(box) {
   box.style.height = `${box.scrollHeight + box.offsetHeight - box.clientHeight}px`;
 }
 
-/** Whether a key sends: Enter, but not with Shift, not while an input method composes, and not on touch screens. */
+/** Whether a key sends: Enter, but not with Shift, and not on touch screens. */
 export const sends = event =>
-  event.key === 'Enter' &&
-  !event.shiftKey &&
-  !event.isComposing &&
-  event.keyCode !== 229 &&
-  !matchMedia('(hover: none) and (pointer: coarse)').matches;
+  event.key === 'Enter' && !event.shiftKey && !matchMedia('(hover: none) and (pointer: coarse)').matches;

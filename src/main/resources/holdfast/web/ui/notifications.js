@@ -1,22 +1,38 @@
-// Notifications of the system, for direct messages and mentions in conversations that nobody looks at. The page shows them while
+// Notifications of the system, for direct messages, mentions and replies in conversations that nobody looks at. The page shows them while
 // it is open. Otherwise the servers push them to the service worker.
 
 import { deviceStorage } from '../core/storage.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, realName, senderName, sentence, useChat, wantsAll } from './client.js';
 import { conversationAddress } from './address.js';
+import { activeWorker } from './service-worker.js';
 import { plain } from './text.js';
 
 const WANTED = 'notifications'; // Storage key: 'on' when the user asked for them on this device.
 const TEXT_MAX = 160; // Characters.
 const TOLD_MS = 5000; // Other tabs learn of a message within this time.
 const NOTIFIED = 'notified'; // A cache; see worker.js.
-const WORKER_PATIENCE_MS = 20_000;
 
 export const canNotify = () => 'Notification' in globalThis;
 // The permission comes last: asking for it goes to another process of the browser.
 export const notifies = () =>
   canNotify() && deviceStorage.get(WANTED) === 'on' && Notification.permission === 'granted';
+
+/**
+ * Whether a page can show notifications without a service worker. Chrome on Android cannot. The probe shows nothing:
+ * where the constructor works, it refuses `renotify` without a `tag`.
+ */
+function hasConstructor() {
+  try {
+    if ('renotify' in Notification.prototype) new Notification('', /** @type {object} */ ({ renotify: true })).close();
+    return true;
+  } catch (error) {
+    return !/illegal constructor/i.test(error.message);
+  }
+}
+
+/** Whether this device can show notifications, at least while the page is open. */
+const canShow = async () => canNotify() && (hasConstructor() || (await activeWorker()) !== null);
 
 /** Switches them on or off; returns whether they are on. Asks for permission, so call it on a click. */
 export async function setNotifications(on) {
@@ -34,11 +50,19 @@ export const needsHomeScreen = () => navigator.maxTouchPoints > 1 && navigator['
 const UNTRUSTED =
   'This browser does not trust the certificate of the page. Whoever runs the servers can give it a public name and certificate.';
 
-/** @type {Promise<string | null>} */
+/** @type {Promise<string | null>} Resolves to the reason why push does not work, if any. */
 let lastSync = Promise.resolve(null);
 
-/** Why this device gets no push notifications although it wants them. */
-export const pushFault = () => lastSync;
+/**
+ * Returns when this device is notified, once they are on, and the reason if that is not always.
+ *
+ * @returns {Promise<{ when: 'always' | 'open' | 'never', why: string | null }>}
+ */
+export async function reach() {
+  const why = await lastSync;
+  if (!(await canShow())) return { when: 'never', why: UNTRUSTED };
+  return { when: why ? 'open' : 'always', why };
+}
 
 /** Brings the browser's push subscription and that of the login session in line with the user's choice. */
 export function syncPush() {
@@ -57,12 +81,7 @@ async function subscribe() {
   if (!me || !notifies()) return unsubscribe();
   if (isGuest) return 'Guests get none when it is closed. Choose a password to keep your name.';
   if (!navigator.serviceWorker) return isSecureContext ? 'This browser has no push notifications.' : UNTRUSTED;
-  const worker = await Promise.race([
-    navigator.serviceWorker.ready,
-    new Promise(end => {
-      setTimeout(end, WORKER_PATIENCE_MS);
-    }),
-  ]);
+  const worker = await activeWorker();
   if (!worker) return UNTRUSTED;
   if (!worker.pushManager) return 'This browser has no push notifications.';
   const { key, endpoint } = await client.request('PUSH');
@@ -103,9 +122,11 @@ export function Offer() {
   const isDue = useChat(({ conversations, me }) =>
     conversations.some(({ name, mentions, last }) => mentions > 0 || (!isRoom(name) && last && last.sender !== me)),
   );
-  const [isOpen, setOpen] = useState(
-    () => canNotify() && Notification.permission === 'default' && deviceStorage.get(WANTED) === null,
-  );
+  const [isOpen, setOpen] = useState(false);
+  useEffect(() => {
+    if (canNotify() && Notification.permission === 'default' && deviceStorage.get(WANTED) === null)
+      canShow().then(setOpen);
+  }, []);
   const wasDue = useRef(false);
   wasDue.current ||= isDue;
   if (!wasDue.current || !isOpen || deviceStorage.get(WANTED) !== null) return null;
@@ -128,7 +149,7 @@ let held = null;
 
 /** Lets other tabs know, by a lock, which conversation somebody looks at in this one. */
 function tellTabs() {
-  const name = document.visibilityState === 'visible' && document.hasFocus() ? (client.state.open?.name ?? null) : null;
+  const name = client.attention.isPresent ? (client.state.open?.name ?? null) : null;
   if (name === held) return;
   held = name;
   if (name) closeNotifications(name).catch(() => {});
@@ -193,11 +214,12 @@ async function notify(conversation) {
     icon: '/icon.png',
     data: { address: '/' + conversationAddress(name, last.seq) },
   };
-  const worker = await navigator.serviceWorker?.getRegistration();
+  const worker = await (hasConstructor() ? navigator.serviceWorker?.getRegistration() : activeWorker());
   if (worker?.active) {
     worker.showNotification(heading, options);
     return;
   }
+  if (!hasConstructor()) return;
   const shown = new Notification(heading, options);
   shown.onclick = () => {
     window.focus();
@@ -231,12 +253,10 @@ export function followMessages() {
   const stop = client.subscribe(look);
   const onWorker = ({ data }) => data.address && location.assign(data.address);
   navigator.serviceWorker?.addEventListener('message', onWorker);
-  addEventListener('focus', tellTabs);
-  addEventListener('blur', tellTabs);
+  const stopAttention = client.attention.subscribe(tellTabs);
   return () => {
     stop();
     navigator.serviceWorker?.removeEventListener('message', onWorker);
-    removeEventListener('focus', tellTabs);
-    removeEventListener('blur', tellTabs);
+    stopAttention();
   };
 }

@@ -5,6 +5,7 @@ import { senderName, useProfile } from './client.js';
 
 // Drawn on 20 by 20, as lines.
 const ICONS = {
+  at: 'M13 10a3 3 0 1 0-6 0 3 3 0 0 0 6 0Zm0-3v4a2 2 0 0 0 4 0v-1a7 7 0 1 0-2.8 5.6',
   back: 'M12 4.5 6.5 10l5.5 5.5',
   bell: 'M5.5 8a4.5 4.5 0 0 1 9 0c0 4 1.5 5.5 1.5 5.5H4S5.5 12 5.5 8ZM8.5 16.2a1.7 1.7 0 0 0 3 0',
   camera: 'M3 6.5h3l1.2-2h5.6l1.2 2h3v9H3zM10 13.2a2.6 2.6 0 1 0 0-5.2 2.6 2.6 0 0 0 0 5.2Z',
@@ -21,6 +22,7 @@ const ICONS = {
   link: 'M8.5 11.5a3 3 0 0 0 4.3 0l2.3-2.3a3 3 0 0 0-4.3-4.3l-.8.8M11.5 8.5a3 3 0 0 0-4.3 0l-2.3 2.3a3 3 0 0 0 4.3 4.3l.8-.8',
   lock: 'M5 9h10v7H5zM7 9V6.5a3 3 0 0 1 6 0V9',
   more: 'M4.5 10h.01M10 10h.01M15.5 10h.01',
+  muted: 'M5.5 8a4.5 4.5 0 0 1 9 0c0 4 1.5 5.5 1.5 5.5H4S5.5 12 5.5 8ZM8.5 16.2a1.7 1.7 0 0 0 3 0M3.5 3l13 14',
   people:
     'M7.5 9.5a2.7 2.7 0 1 0 0-5.4 2.7 2.7 0 0 0 0 5.4ZM2.5 16c0-2.8 2.2-4.3 5-4.3s5 1.5 5 4.3M13 4.4a2.7 2.7 0 0 1 0 4.8M14.5 12c1.8.6 3 1.9 3 4',
   pin: 'M7 3.5h6l-.7 5 2.2 3h-9l2.2-3-.7-5ZM10 11.5v5.5',
@@ -30,6 +32,8 @@ const ICONS = {
   send: 'M10 16V4.5M5 9.5l5-5 5 5',
   smile:
     'M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM7.2 11.5c.6 1.2 1.6 1.8 2.8 1.8s2.2-.6 2.8-1.8M7.8 8.2h.01M12.2 8.2h.01',
+  thread: 'M3.5 4h13v9.5H9l-3.5 3v-3h-2zM6.8 7.3h6.4M6.8 10.2h4',
+  unread: 'M11 4.5H3.5v12h12V9M15.5 6.5a2 2 0 1 0 0-4 2 2 0 0 0 0 4Z',
   trash: 'M4 6h12M8 6V4h4v2M5.5 6l.7 10.5h7.6L14.5 6',
 };
 
@@ -41,7 +45,7 @@ export const Icon = ({
     d=${ICONS[name]} /></svg>`;
 
 /** '1 member', '2 members'. */
-export const count = (number, thing) => `${number} ${thing}${number === 1 ? '' : 's'}`;
+export const count = (number, thing, things = `${thing}s`) => `${number} ${number === 1 ? thing : things}`;
 
 /** A button that shows only an icon; its label is its name and its tip. */
 export const IconButton = ({

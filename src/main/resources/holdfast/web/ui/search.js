@@ -1,23 +1,28 @@
-// Searching in all messages that one may see: #/search/WORDS. "in:#town" limits it to a conversation.
+// Searching in all messages that one may see: #/search/WORDS. Servers understand "from:anna" and "in:#town" among the words.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, sentence, title } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
+import { useRequest } from './panel.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { marked } from './text.js';
 import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
 const TYPED_MS = 300; // A pause in typing begins the search.
-const PLACE = /(?:^|\s)in:([@#][a-z0-9_.-]+)(?:\s|$)/i;
+const FILTER = /(?<!\S)(?:from|in):\S*/gi;
+const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([a-z0-9_.-]{0,32})$/i;
+const SUGGESTIONS_MAX = 6;
 
-/** @typedef {{ messages: any[], next?: string, error?: Error, busy?: boolean }} Found */
+/** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} Found */
 
 export function Search({ query }) {
   const [text, setText] = useState(query);
   const [{ messages, next, error, busy }, setFound] = useState(/** @type {Found} */ ({ messages: null }));
-  const place = PLACE.exec(query)?.[1].toLowerCase();
-  const words = query.replace(PLACE, ' ').trim();
+  const filters = (query.match(FILTER) ?? []).filter(filter => !/:[@#]?$/.test(filter));
+  const words = query.replace(FILTER, ' ').trim();
+  const isAsked = words !== '' || filters.some(filter => /^from/i.test(filter));
+  const begun = BEGUN_FILTER.exec(text);
   // Beginnings of words count, or a search while one types would find nothing at most letters.
   const asked = /["“”„‟«»]/.test(words) ? words : words.replace(/[\p{L}\p{N}](?=\s|$)/gu, '$&*');
   const box = useRef();
@@ -44,8 +49,7 @@ export function Search({ query }) {
       let page;
       do {
         page = await client.request('SEARCH', {
-          query: asked,
-          ...(place && { conversation: place }),
+          query: [asked, ...filters].join(' ').trim(),
           ...(before && { before }),
         });
         if (mine !== round.current) return;
@@ -58,10 +62,15 @@ export function Search({ query }) {
     }
   };
   useEffect(() => {
-    if (words) load(null);
+    round.current++;
+    if (isAsked) load(null);
     else setFound({ messages: null });
-  }, [words, place]);
+  }, [words, filters.join()]);
 
+  const completeFilter = name => {
+    setText(`${text.slice(0, begun.index)}${begun[1]}:${name} `);
+    box.current.focus();
+  };
   const submit = event => {
     event.preventDefault();
     go(searchAddress(text), { replace: true });
@@ -78,9 +87,11 @@ export function Search({ query }) {
         </form>
       </header>
       <div class="results" aria-live="polite" aria-busy=${busy}>
-        ${error && html`<p class="notice bad">${sentence(error)}</p>`}
-        ${!words && html`<div class="empty"><h2>Find what was written</h2>
-          <p>All words must be in a message. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase; <code>in:#room</code> searches one room.</p></div>`}
+        ${begun && html`<${Suggestions} isPerson=${begun[1].toLowerCase() === 'from'} word=${begun[2].toLowerCase()} choose=${completeFilter} />`}
+        ${error && !(begun && error.code?.startsWith('NO_SUCH')) && html`<p class="notice bad">${sentence(error)}</p>`}
+        ${!isAsked && html`<div class="empty"><h2>Find what was written</h2>
+          <p>All words must be in a message. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
+          <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.</p></div>`}
         ${messages?.length === 0 && !busy && html`<div class="empty"><h2>Nothing found</h2>
           <p>Try fewer words.</p></div>`}
         <ul class="cards">
@@ -98,4 +109,17 @@ export function Search({ query }) {
         ${next && html`<button type="button" class="button" onClick=${() => load(messages, next)}>Older results</button>`}
       </div>
     </main>`;
+}
+
+/** Offers the accounts or conversations that begin with what was typed after `from:` or `in:`. */
+function Suggestions({ isPerson, word, choose }) {
+  const [found] = useRequest('USERS', { pattern: `${isPerson ? word : ''}*`, limit: SUGGESTIONS_MAX });
+  const names = isPerson
+    ? (found?.users ?? []).map(user => user.username)
+    : client.state.conversations.map(one => one.name);
+  const shown = names.filter(name => name.replace(/^[@#]/, '').startsWith(word)).slice(0, SUGGESTIONS_MAX);
+  return html`
+    <div class="buttons filters" role="group" aria-label="Suggestions">
+      ${shown.map(name => html`<button key=${name} type="button" class="button" onClick=${() => choose(name)}>${name}</button>`)}
+    </div>`;
 }

@@ -5,15 +5,7 @@ import { client, sentence, useChat } from './client.js';
 import { Switch } from './about.js';
 import { closeDialog, toast } from './layers.js';
 import { attempt } from './message.js';
-import {
-  canNotify,
-  needsHomeScreen,
-  notifies,
-  pushFault,
-  setNotifications,
-  showsText,
-  syncPush,
-} from './notifications.js';
+import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsText, syncPush } from './notifications.js';
 import { useRequest } from './panel.js';
 import { Phone } from './phone.js';
 import { Profile } from './profile.js';
@@ -80,13 +72,22 @@ function Appearance() {
     </fieldset>`;
 }
 
+const REACH = {
+  always: 'You get notifications even when this page is closed.',
+  open: 'You get notifications only while this page is open.',
+  never: 'This device cannot show notifications.',
+};
+
 function Notifications() {
   const [on, setOn] = useState(notifies());
   const [refused, setRefused] = useState(false);
-  const [fault, setFault] = useState(null);
+  const [reached, setReached] = useState(null);
   const hasText = useChat(state => showsText(state.preferences));
   useEffect(() => {
-    pushFault().then(setFault);
+    let isCurrent = true;
+    setReached(null);
+    if (on) reach().then(result => isCurrent && setReached(result));
+    return () => (isCurrent = false);
   }, [on]);
   const change = async wanted => {
     const result = await setNotifications(wanted);
@@ -98,13 +99,13 @@ function Notifications() {
     <section>
       <h3>Notifications</h3>
       ${canNotify() ? html`<${Switch} label="On this device"
-        hint="For direct messages and mentions, even when this page is closed. A conversation can be muted in its panel." checked=${on}
+        hint="For direct messages, mentions and replies. A conversation can be muted in its panel." checked=${on}
         change=${change} />`
         : html`<p class="hint">${needsHomeScreen()
           ? 'Add this page to your home screen first: tap Share, then Add to Home Screen. Open it from there and sign in.'
           : 'This browser has no notifications for this page. It may not trust its certificate.'}</p>`}
-      ${on && fault && html`<p class="notice warn" role="status">You get notifications only while this page is open. ${fault}</p>`}
-      ${on && html`<${Switch} label="Show the message text" hint="Otherwise they show only who wrote, on all your devices." checked=${hasText}
+      ${on && reached && html`<p class=${reached.why ? 'notice warn' : 'hint'} role="status">${REACH[reached.when]} ${reached.why}</p>`}
+      ${on && reached?.when !== 'never' && html`<${Switch} label="Show the message text" hint="Otherwise they show only who wrote, on all your devices." checked=${hasText}
         change=${wanted => attempt(client.setPreference('notify.text', wanted ? undefined : 'off'))} />`}
       ${refused && html`<p class="notice warn" role="alert">The browser does not allow it. Its settings for this page can.</p>`}
     </section>`;

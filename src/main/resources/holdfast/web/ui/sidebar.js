@@ -1,13 +1,15 @@
 // The list of conversations, with the account and the connection below.
 
 import { own } from '../core/messages.js';
+import { unreadIn } from '../core/state.js';
 import { html, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, senderName, title, useChat, useProfile } from './client.js';
-import { conversationAddress } from './address.js';
+import { conversationAddress, MENTIONS_ADDRESS } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, Icon, IconButton, Name, Sign } from './parts.js';
 import { Logo } from './logo.js';
+import { unreadMentions } from './mentions.js';
 import { Saved } from './pins.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
@@ -25,7 +27,7 @@ function useOrder(conversations, isHeld) {
   return shown;
 }
 
-export function Sidebar({ current, isAlone }) {
+export function Sidebar({ current, isAlone, showsMentions }) {
   const [isPointedAt, setPointedAt] = useState(false);
   // Without a mouse nobody knows where the finger will be: the order stays as long as the list is open.
   const conversations = useOrder(
@@ -49,6 +51,7 @@ export function Sidebar({ current, isAlone }) {
         onPointerLeave=${() => setPointedAt(false)}>
         ${conversations.length === 0 &&
           html`<p class="hint phone-only">Join a room, or write to one person. Who joins a room can read all that was written there before.</p>`}
+        <${MentionsRow} isCurrent=${showsMentions} />
         ${invitedTo.map(name => html`
           <a key=${name} class="row invited" href=${conversationAddress(name)}><span class="sign"><${Icon} name="hash" size=${16} /></span>
             <span class="row-name">${name.slice(1)}</span><span class="count urgent">Invitation</span></a>`)}
@@ -70,6 +73,16 @@ export function Sidebar({ current, isAlone }) {
     </div>`;
 }
 
+function MentionsRow({ isCurrent }) {
+  const unread = useChat(unreadMentions);
+  return html`
+    <a class="row shortcut ${isCurrent ? 'current' : ''} ${unread > 0 ? 'unread' : ''}" href=${MENTIONS_ADDRESS}
+      aria-current=${isCurrent ? 'page' : null} aria-label="Mentions and replies${unread > 0 ? `, ${unread} unread` : ''}">
+      <span class="sign"><${Icon} name="at" size=${16} /></span><span>Mentions and replies</span>
+      ${unread > 0 && html`<span class="count urgent">${short(unread)}</span>`}
+    </a>`;
+}
+
 function Section({ name, conversations, current, me }) {
   const id = `list-${name.toLowerCase()}`;
   return html`
@@ -81,7 +94,8 @@ function Section({ name, conversations, current, me }) {
 }
 
 function Row({ conversation, isCurrent, me }) {
-  const { name, unread, mentions, last, draft } = conversation;
+  const { name, mentions, last, draft } = conversation;
+  const unread = useChat(state => unreadIn(conversation, state.preferences));
   const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
@@ -110,7 +124,8 @@ function Row({ conversation, isCurrent, me }) {
   return html`
     <li class=${states}>
       <${Sign} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
-      <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}>
+      <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
+        onClick=${() => isCurrent && client.clearUnreadMark(name)}>
         ${isRoom(name) ? shown : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && brief(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : 'Nothing written yet'}</span>

@@ -68,7 +68,7 @@ export function Switcher() {
     if (step) {
       event.preventDefault();
       setAt((at + step + items.length) % items.length);
-    } else if (event.key === 'Enter' && !event.isComposing) {
+    } else if (event.key === 'Enter') {
       event.preventDefault();
       open(items[at]);
     }

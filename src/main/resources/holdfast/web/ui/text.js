@@ -1,15 +1,19 @@
-// The text of messages as elements: links, code, mentions, rooms, *bold*, _italic_, ~struck~. Text never becomes markup.
+// The text of messages as elements: quotes, lists, links, code, mentions, rooms, *bold*, _italic_, ~struck~. Text never becomes
+// markup. Styles follow Slack, not CommonMark, where *one star* is italic.
 
 import { html } from '/lib/preact.js';
 import { conversationAddress } from './address.js';
+import { BLOCKS, canParse, parse } from './markdown.js';
 
 const FENCE = /```(?:[\w+-]*\n)?([\s\S]+?)\n?```/g;
 // A block of code stands on lines of its own: the ends of the lines around it are not shown.
 const BLOCK = new RegExp(`\\n?${FENCE.source}\\n?`, 'g');
-// `code`, or a sign around words of one line: it begins a word and ends one, so that 2*3*4, snake_case and *.js stay as they are.
+const DIRECTION_MARKS = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+// `code`, [label](address), or a sign around words of one line: it begins a word and ends one, so that 2*3*4, snake_case and *.js stay as they are.
 const STYLED = new RegExp(
   [
     '`(?<code>[^`\\n]+)`',
+    '\\[(?<label>[^[\\]\\n]{1,200})\\]\\((?<address>(?:https?://|mailto:)(?:[^\\s()<>]|\\([^\\s()<>]*\\)){1,2000})\\)',
     '(?<=^|[\\s([{"\'“„‘«*_~])(?<sign>(?<!\\*)\\*\\*?|(?<!_)_|(?<!~)~~?)(?!\\s|\\k<sign>)' +
       '(?=\\S{0,8}[\\p{L}\\p{N}\\p{Extended_Pictographic}])' +
       '(?<inner>(?:`[^`\\n]+`|(?!\\k<sign>)[^`\\n]|(?<=[\\p{L}\\p{N}])\\k<sign>(?=[\\p{L}\\p{N}]))+)' +
@@ -77,14 +81,14 @@ function split(text, pattern, made, rest) {
   return parts;
 }
 
-const withWords = me => text =>
+const withWords = mention => text =>
   split(
     text,
     WORD,
     ([word]) => {
       const bare = trimmed(word);
       const after = word.slice(bare.length);
-      if (bare.startsWith('@')) return [mention(bare, me), after];
+      if (bare.startsWith('@')) return mention(word, bare);
       if (bare.startsWith('#'))
         return [html`<a class="mention" dir="ltr" href=${conversationAddress(bare.toLowerCase())}>${bare}</a>`, after];
       return [link(bare), after];
@@ -103,13 +107,23 @@ function trimmed(word) {
   return word.slice(0, end);
 }
 
-const ALL = /^@(all|here)$/i; // Everybody in the room.
+const ALL = /^@(all|here|channel|everyone)$/i; // Everybody in the room.
 
-const mention = (name, me) =>
-  ALL.test(name)
-    ? html`<span class="mention me">${name}</span>`
-    : html`
-  <a class="mention ${name.slice(1).toLowerCase() === me ? 'me' : ''}" dir="ltr" href=${conversationAddress(name.toLowerCase())}>${name}</a>`;
+/** Draws a name as a mention only if the message has notified it. `bare` is the word without final punctuation. */
+const mentionsOf =
+  ({ notifies = [], notifiesAll = false }, me) =>
+  (word, bare) => {
+    const shown = [word, bare].find(each => notifies.includes(each.slice(1).toLowerCase()));
+    if (!shown)
+      return notifiesAll && ALL.test(bare)
+        ? [html`<span class="mention me">${bare}</span>`, word.slice(bare.length)]
+        : word;
+    const name = shown.toLowerCase();
+    return [
+      html`<a class="mention ${name.slice(1) === me ? 'me' : ''}" dir="ltr" href=${conversationAddress(name)}>${shown}</a>`,
+      word.slice(shown.length),
+    ];
+  };
 
 function link(address) {
   const shown = address.replace(/^mailto:/, '');
@@ -119,27 +133,66 @@ function link(address) {
     shown.slice(0, MAX_LINK_LABEL)}${rest && html`<span class="link-rest">${rest}</span>`}</a>`;
 }
 
-const withStyles = me => text =>
+/** Returns where an address really leads: the host in ASCII, or the mailbox. Null if the address is invalid. */
+function destination(address) {
+  try {
+    const { host, pathname, protocol } = new URL(address);
+    return protocol === 'mailto:' ? pathname : host;
+  } catch {
+    return null;
+  }
+}
+
+/** Any label can stand for any address, so the destination always follows it. */
+function labelledLink(label, address) {
+  const words = plain(label).replace(DIRECTION_MARKS, '');
+  return html`<a href=${address} target="_blank" rel="noopener noreferrer" title=${address}><bdi>${words}</bdi> <bdi
+    class="link-host" dir="ltr" translate="no">(${destination(address)})</bdi></a>`;
+}
+
+const withStyles = mention => text =>
   split(
     text,
     STYLED,
-    ({ groups: { code, sign, inner } }) => {
+    ({ 0: whole, groups: { code, label, address, sign, inner } }) => {
       if (code) return html`<code>${code}</code>`;
-      const styled = withStyles(me)(inner);
+      if (label) return destination(address) ? labelledLink(label, address) : whole;
+      const styled = withStyles(mention)(inner);
       if (sign === '_') return html`<em>${styled}</em>`;
       return sign[0] === '*' ? html`<strong>${styled}</strong>` : html`<s>${styled}</s>`;
     },
-    withWords(me),
+    withWords(mention),
   );
 
-/** Returns a message's text as elements. */
-export const formatted = (text, me) =>
-  split(text, BLOCK, match => html`<pre tabindex="0"><code>${match[1]}</code></pre>`, withStyles(me));
+/** Returns the parser's tokens as elements. Items keep the numbers that were typed. */
+function blocks(tokens, inline) {
+  const isText = token => token && token.type !== 'blockquote' && token.type !== 'list';
+  return tokens.map((token, at) => {
+    if (isText(token)) return inline(isText(tokens[at + 1]) ? token.raw : token.raw.trimEnd());
+    if (token.type === 'blockquote') return html`<blockquote>${blocks(token.tokens, inline)}</blockquote>`;
+    const number = item => (token.ordered ? parseInt(item.raw) : null);
+    const items = token.items.map(item => html`<li value=${number(item)}>${blocks(item.tokens, inline)}</li>`);
+    return token.ordered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`;
+  });
+}
+
+const withBlocks = inline => text =>
+  canParse(text) ? split(text, BLOCKS, ([lines]) => blocks(parse(lines), inline), inline) : inline(text);
+
+/** Returns a message's text as elements. `notified` has the message's `notifies` and `notifiesAll`. */
+export const formatted = (text, me, notified = {}) =>
+  split(
+    text,
+    BLOCK,
+    match => html`<pre tabindex="0"><code>${match[1]}</code></pre>`,
+    withBlocks(withStyles(mentionsOf(notified, me))),
+  );
 
 /** Returns a message's text without the signs that style it, for places that show one line. */
 export const plain = text =>
   text.replace(FENCE, '$1').replace(STYLED, (...match) => {
-    const { code, inner } = match.at(-1);
+    const { code, label, address, inner } = match.at(-1);
+    if (label) return destination(address) ? `${plain(label)} (${destination(address)})` : match[0];
     return code ?? plain(inner);
   });
 
@@ -158,10 +211,3 @@ export const isOnlyEmoji = text => text.length < 40 && ONLY_EMOJI.test(text);
 
 /** Returns 'waves' for '/me waves', else null. */
 export const action = text => (text?.startsWith('/me ') && text.slice(4).trim() ? text.slice(4) : null);
-
-/** Whether a text mentions the account: '@cat' anywhere, or 'cat: …' at the beginning. */
-export function mentions(text, me) {
-  if (!text || !me) return false;
-  const name = me.replace(/[.]/g, '\\.');
-  return new RegExp(`^${name}[:,](\\s|$)|(?<![\\w.-])@${name}(?![\\w-]|\\.\\w)`, 'i').test(text);
-}

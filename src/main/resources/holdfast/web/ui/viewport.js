@@ -5,7 +5,10 @@ const KEYBOARD_MIN = 120; // Less than this is a toolbar of the browser, px.
 /** On touch screens a focused text field brings up the keyboard, so the focus is not moved there unasked. */
 export const hasMouse = () => matchMedia('(hover: hover)').matches;
 
-export const focusMessageBox = () => document.getElementById('message-box')?.focus();
+/** The id of the message box in a thread's panel. */
+export const REPLY_BOX = 'reply-box';
+
+export const focusMessageBox = (id = 'message-box') => document.getElementById(id)?.focus();
 
 /** Keeps the message box above the keyboard on iOS, where the keyboard covers the page instead of making it smaller. */
 export function followKeyboard() {

@@ -1,0 +1,71 @@
+package holdfast.gateway.web;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Builds the emoji picker's list from JEmoji's data, which is more than ten times as large.
+///
+/// The list has Unicode's groups in Unicode's order. `ui/emoji-data.js` describes an entry.
+final class EmojiList {
+  private static final String SOURCE = "/jemoji/emojis.json";
+
+  private static final Pattern TONES_AND_SELECTORS =
+      Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\x{FE0F}]");
+
+  /// All skin tones but the lightest, from which the page derives them.
+  private static final Pattern DARKER_TONES = Pattern.compile("[\\x{1F3FC}-\\x{1F3FF}]");
+
+  private EmojiList() {}
+
+  /// Returns the list as JSON.
+  static byte[] json() throws IOException {
+    ArrayNode list = JsonMapper.shared().createArrayNode();
+    Map<String, ArrayNode> groups = new HashMap<>();
+    Map<String, ObjectNode> entries = new HashMap<>();
+    try (InputStream source = EmojiList.class.getResourceAsStream(SOURCE);
+        MappingIterator<JsonNode> all =
+            JsonMapper.shared().readerFor(JsonNode.class).readValues(source)) {
+      while (all.hasNext()) {
+        JsonNode item = all.next();
+        String emoji = item.path("emoji").asString();
+        if (!item.path("qualification").asString().equals("fully-qualified")) {
+          continue;
+        }
+        String base = TONES_AND_SELECTORS.matcher(emoji).replaceAll("");
+        if (!item.path("hasFitzpatrick").asBoolean()) {
+          ArrayNode group =
+              groups.computeIfAbsent(
+                  item.path("group").asString(),
+                  name -> list.addObject().put("name", name).putArray("emoji"));
+          entries.put(base, describe(item, group.addObject()));
+        } else if (entries.containsKey(base) && !DARKER_TONES.matcher(emoji).find()) {
+          entries.get(base).put("light", emoji);
+        }
+      }
+    }
+    return JsonMapper.shared().writeValueAsBytes(list);
+  }
+
+  private static ObjectNode describe(JsonNode item, ObjectNode entry) {
+    Set<String> names = new LinkedHashSet<>();
+    item.path("slackAliases").forEach(alias -> names.add(alias.asString().replace(":", "")));
+    item.path("githubAliases").forEach(alias -> names.add(alias.asString().replace(":", "")));
+    entry.put("emoji", item.path("emoji").asString());
+    entry.put("label", item.path("description").asString());
+    names.forEach(entry.putArray("names")::add);
+    return entry.put(
+        "keywords",
+        item.path("keywords").valueStream().map(JsonNode::asString).collect(Collectors.joining(" ")));
+  }
+}

@@ -1,0 +1,47 @@
+// Detects whether a person is at the page. A window that is merely open and in front proves nothing.
+
+const IDLE_MS = 90_000;
+const INPUT_EVENTS = ['keydown', 'input', 'pointerdown', 'pointermove', 'click', 'wheel', 'touchmove'];
+
+export class Attention {
+  // Wall-clock time, because the monotonic clock stops while a laptop sleeps. Opening the page counts as input.
+  #inputAt = Date.now();
+  #listeners = new Set();
+
+  constructor() {
+    INPUT_EVENTS.forEach(type => addEventListener(type, this.#onInput, { capture: true, passive: true }));
+    addEventListener('focus', this.#onFocus);
+    addEventListener('blur', this.#notify);
+    document.addEventListener('visibilitychange', this.#notify);
+  }
+
+  // Whether the page is visible, has the focus, and has had input recently.
+  get isPresent() {
+    return !this.#isIdle && document.visibilityState === 'visible' && document.hasFocus();
+  }
+
+  // Calls the listener when `isPresent` may have changed, except by the passing of time. Returns how to unsubscribe.
+  subscribe(listener) {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  get #isIdle() {
+    return Math.abs(Date.now() - this.#inputAt) > IDLE_MS;
+  }
+
+  #onInput = event => {
+    // Browsers also report a move when the content scrolls under a resting mouse.
+    if (event.type === 'pointermove' && !event.movementX && !event.movementY) return;
+    const wasIdle = this.#isIdle;
+    this.#inputAt = Date.now();
+    if (wasIdle) this.#notify();
+  };
+
+  #onFocus = () => {
+    this.#inputAt = Date.now();
+    this.#notify();
+  };
+
+  #notify = () => this.#listeners.forEach(listener => listener());
+}

@@ -1,0 +1,135 @@
+/** @import { Message } from './messages.js' */
+/** @import { Store } from './store.js' */
+/** @import { Timers } from './timers.js' */
+import { fromServer, isFor } from './messages.js';
+
+const PAGE = 50;
+const LISTED_MAX = 1_000;
+const SEQS_MAX = 64; // In one MARK_SEEN.
+const REFRESH_PAUSE_MS = 200;
+
+/** @typedef {{ conversation: string, message: Message, isUnread: boolean }} Mention */
+
+const keyOf = (conversation, seq) => `${conversation}/${seq}`;
+
+// The messages that notified this account, across rooms. The servers own the list: it is read again when it may have changed.
+export class Mentions {
+  #store;
+  #timers;
+  #read;
+  #write;
+  #wanted = PAGE;
+  #round = 0;
+  // Seen on this page, but not yet confirmed by a server.
+  #seen = new Set();
+
+  /** @param {Store} store @param {Timers} timers */
+  constructor(store, timers, read, write) {
+    this.#store = store;
+    this.#timers = timers;
+    this.#read = read;
+    this.#write = write;
+  }
+
+  clear() {
+    this.#wanted = PAGE;
+    this.#round++;
+    this.#seen.clear();
+  }
+
+  refresh() {
+    this.#timers.once('mentions', REFRESH_PAUSE_MS, () => this.#load());
+  }
+
+  // No event reports what another device has seen.
+  refreshIfUnread() {
+    if (this.#items.some(item => item.isUnread)) this.refresh();
+  }
+
+  loadMore() {
+    this.#wanted = Math.min(LISTED_MAX, this.#wanted + PAGE);
+    return this.#load();
+  }
+
+  onEvent(type, event) {
+    const { me } = this.#store.state;
+    if (type === 'MESSAGE' && isFor(fromServer(event), me)) this.refresh();
+    if (type === 'READ' && event.username === me) this.refreshIfUnread();
+    if (type === 'ROOM' && event.username === me) this.refresh();
+    if (type === 'MESSAGE_EDITED' || type === 'MESSAGE_DELETED') {
+      if (this.#among(event.conversation, event.seqs ?? [event.seq]).length > 0) this.refresh();
+    }
+  }
+
+  // Removes the unread marks of those messages that have one.
+  async markSeen(conversation, seqs) {
+    const seen = this.#among(conversation, seqs).filter(item => item.isUnread);
+    if (seen.length === 0) return;
+    const keys = seen.map(item => keyOf(conversation, item.message.seq));
+    keys.forEach(key => this.#seen.add(key));
+    this.#show({ items: this.#items.map(item => (seen.includes(item) ? { ...item, isUnread: false } : item)) });
+    try {
+      for (let from = 0; from < seen.length; from += SEQS_MAX) {
+        const part = seen.slice(from, from + SEQS_MAX);
+        await this.#write('MARK_SEEN', { conversation, seqs: part.map(item => item.message.seq) });
+      }
+    } finally {
+      keys.forEach(key => this.#seen.delete(key));
+    }
+  }
+
+  async markAllSeen() {
+    const seqs = this.#items.map(item => item.message.seq);
+    const rooms = new Set(this.#items.map(item => item.conversation));
+    await Promise.all([...rooms].map(room => this.markSeen(room, seqs)));
+  }
+
+  get #items() {
+    return this.#store.state.mentions.items;
+  }
+
+  #among(conversation, seqs) {
+    return this.#items.filter(item => item.conversation === conversation && seqs.includes(item.message.seq));
+  }
+
+  async #load() {
+    const round = ++this.#round;
+    // A write may be confirmed while an older answer is under way.
+    const seenBefore = new Set(this.#seen);
+    try {
+      const newest = await this.#list(this.#wanted, false);
+      // Unread ones beyond that are listed, too: the user may come across them in their rooms.
+      const isComplete = newest.found.filter(item => item.unread).length >= newest.unread;
+      const older = isComplete ? [] : (await this.#list(LISTED_MAX, true)).found;
+      if (round === this.#round) this.#showLoaded([...newest.found, ...older], newest.more, seenBefore);
+    } catch ({ code, message }) {
+      if (round === this.#round) this.#show({ isLoaded: true, error: { code, message } });
+    }
+  }
+
+  async #list(wanted, onlyUnread) {
+    const found = [];
+    let page = { next: undefined, more: true, unread: 0, messages: [] };
+    while (page.more && found.length < wanted) {
+      page = await this.#read('MENTIONS', { unread: onlyUnread, before: page.next, limit: PAGE });
+      found.push(...page.messages);
+    }
+    return { found, more: page.more && found.length < LISTED_MAX, unread: page.unread };
+  }
+
+  #showLoaded(found, more, seenBefore) {
+    const ignored = (this.#store.state.preferences.ignore ?? '').split(' ');
+    const shown = found.filter(item => !ignored.includes(item.sender));
+    const distinct = new Map(shown.map(item => [keyOf(item.conversation, item.seq), item]));
+    const items = [...distinct].map(([key, item]) => ({
+      conversation: item.conversation,
+      message: fromServer(item),
+      isUnread: item.unread === true && !seenBefore.has(key) && !this.#seen.has(key),
+    }));
+    this.#show({ items, more, isLoaded: true, error: null });
+  }
+
+  #show(changes) {
+    this.#store.change({ mentions: { ...this.#store.state.mentions, ...changes } });
+  }
+}

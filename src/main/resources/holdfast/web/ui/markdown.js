@@ -1,0 +1,47 @@
+// Finds Markdown's quotes and lists with the `marked` parser. Only its tokens are used, never its HTML.
+
+import { useEffect, useState } from '/lib/preact.js';
+
+const NESTING_MAX = 4; // Markers at the start of one line. The parser recurses for each.
+
+// `>_<`, `>5` and `>>>` are no quotes. Unlike in CommonMark, a line without a marker or indentation ends the block:
+// in a chat, the line below a quote is the answer.
+const QUOTE = /(?:>(?=[ \p{L}\n]|$).*(?:\n|$))+/u;
+const ITEM = /(?:[-*]|\d{1,3}[.)]) +\S.*(?:\n|$)/u;
+const LIST = new RegExp(`${ITEM.source}(?:${ITEM.source}| {2,}\\S.*(?:\\n|$))*`, 'u');
+const TOO_DEEP = new RegExp(`^(?:[ \\t]*(?:>|[-*+][ \\t]|\\d+[.)][ \\t])){${NESTING_MAX + 1}}`, 'm');
+const DIFF = /^\+/m; // In a diff, `-` marks a removed line.
+
+/** Matches the consecutive lines of a quote or a list. */
+export const BLOCKS = new RegExp(`(?<![^\\n])(?:${QUOTE.source}|${LIST.source})`, 'gu');
+
+const UNUSED_RULES = ['code', 'def', 'fences', 'heading', 'hr', 'html', 'lheading', 'table'];
+
+let lex = null;
+let loading = null;
+
+/** Loads the parser. It is not among the page's first files, so that a slow line shows the page sooner. */
+export async function loadParser() {
+  const { Lexer, Marked } = await import('/lib/marked.js');
+  const tokenizer = Object.fromEntries(UNUSED_RULES.map(rule => [rule, () => undefined]));
+  const { defaults } = new Marked({ gfm: false, tokenizer });
+  lex = lines => new Lexer(defaults).blockTokens(lines);
+}
+
+/** Starts to load the parser, and renders the component again when it is there. Returns whether it is. */
+export function useParser() {
+  const [isLoaded, setLoaded] = useState(lex !== null);
+  useEffect(() => {
+    if (!isLoaded) (loading ??= loadParser().catch(() => {})).then(() => setLoaded(lex !== null));
+  }, []);
+  return isLoaded;
+}
+
+/** Whether a text may have blocks, so that it looks different once the parser is loaded. */
+export const hasBlocks = text => text.search(BLOCKS) >= 0;
+
+/** Whether `parse` can be used for the blocks of a text. If not, the text is shown as it was typed. */
+export const canParse = text => lex !== null && hasBlocks(text) && !TOO_DEEP.test(text) && !DIFF.test(text);
+
+/** Returns marked's tokens for a match of BLOCKS. */
+export const parse = lines => lex(lines.trimEnd());

@@ -1,0 +1,53 @@
+// The list of mentions and replies to this account, across rooms.
+
+/** @import { Mention } from '../core/mentions.js' */
+/** @import { State } from '../core/state.js' */
+import { html, useEffect } from '/lib/preact.js';
+import { client, sentence, useChat } from './client.js';
+import { conversationAddress, threadAddress } from './address.js';
+import { attempt } from './message.js';
+import { Avatar, Icon, Name } from './parts.js';
+import { plain } from './text.js';
+import { moment } from './time.js';
+
+/** @param {State} state */
+export const unreadMentions = state => state.mentions.items.filter(item => item.isUnread).length;
+
+export function Mentions() {
+  const { items, more, isLoaded, error } = useChat(state => state.mentions);
+  const unread = useChat(unreadMentions);
+  useEffect(() => client.refreshMentions(), []);
+  return html`
+    <main class="mentions">
+      <header class="head">
+        <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
+        <div class="head-text"><h1>Mentions</h1></div>
+        ${unread > 0 && html`<button type="button" class="button quiet"
+          onClick=${() => attempt(client.markAllSeen())}>Mark all as read</button>`}
+      </header>
+      <div class="results" aria-busy=${!isLoaded}>
+        ${error && html`<p class="notice bad" role="alert">${sentence(error)}</p>`}
+        ${!isLoaded && html`<p class="loading">Loading…</p>`}
+        ${isLoaded && !error && items.length === 0 && html`<div class="empty"><h2>Nothing yet</h2>
+          <p>Messages in your rooms that mention you or reply to you are collected here.</p></div>`}
+        <ul class="cards">
+          ${items.map(item => html`<${Item} key=${`${item.conversation}/${item.message.seq}`} ...${item} />`)}
+        </ul>
+        ${more && html`<button type="button" class="button" onClick=${() => client.loadMoreMentions()}>Show older ones</button>`}
+      </div>
+    </main>`;
+}
+
+/** @param {Mention} props */
+function Item({ conversation, message: { seq, root, sender, text, time }, isUnread }) {
+  const address = root ? threadAddress(conversation, root, seq) : conversationAddress(conversation, seq);
+  return html`
+    <li>
+      <a class="card result ${isUnread ? 'unread' : ''}" href=${address}>
+        <${Avatar} name=${sender} />
+        <span><span class="message-head">${isUnread && html`<span class="count urgent">New</span>`} <span class="sender"><${Name}
+          of=${sender} /></span> <time>${root ? 'replied in' : 'in'} ${conversation} ${moment(time)}</time></span>
+        <span class="text excerpt" dir="auto">${text === null ? 'Deleted message' : plain(text)}</span></span>
+      </a>
+    </li>`;
+}

@@ -1,0 +1,70 @@
+// The panel of a thread: its first message, the replies, and a message box of its own.
+
+/** @import { Open } from '../core/state.js' */
+import { belongsTo } from '../core/state.js';
+import { html, useEffect, useMemo, useRef } from '/lib/preact.js';
+import { client, isRoom, sentence, title } from './client.js';
+import { togglePanel } from './address.js';
+import { Composer, useWriting } from './composer.js';
+import { Log } from './log.js';
+import { attempt } from './message.js';
+import { IconButton } from './parts.js';
+import { ConnectionStatus } from './status.js';
+import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
+
+/** @param {{ open: Open, address: any, ignored: string }} props */
+export function ThreadPanel({ open, address, ignored }) {
+  const { name, room, visit } = open;
+  const { root, reply } = address;
+  const thread = open.thread?.root === root ? open.thread : null;
+  const isReady = thread?.status === 'ready';
+  const heading = useRef();
+
+  useEffect(() => {
+    if (!reply || !thread?.messages.some(message => message.seq === reply) || !isReady) client.openThread(root, reply);
+  }, [visit, reply]);
+  useEffect(() => {
+    if (hasMouse()) focusMessageBox(REPLY_BOX);
+    else heading.current.focus();
+    return () => client.closeThread(root);
+  }, []);
+
+  // Unsent replies are among the conversation's messages.
+  const messages = useMemo(
+    () =>
+      isReady ? [...thread.messages, ...open.messages.filter(one => one.seq === null && belongsTo(thread, one))] : [],
+    [thread, open.messages],
+  );
+  const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX);
+  const target = useMemo(() => ({ seq: reply }), [reply]);
+  const { hasOlder = false, isLoading = true } = thread ?? {};
+  const shown = {
+    ...open,
+    messages,
+    hasOlder,
+    isLoading,
+    hasNewer: false,
+    firstUnread: null,
+    status: isReady ? 'ready' : 'loading',
+  };
+
+  const close = () => togglePanel(name, 'thread', 'thread');
+  const onKeyDown = event => event.key === 'Escape' && !event.defaultPrevented && close();
+  return html`
+    <aside class="panel thread" aria-labelledby="panel-heading" onKeyDown=${onKeyDown}>
+      <header class="panel-head">
+        <h2 id="panel-heading" ref=${heading} tabindex="-1">Thread <small>${isRoom(name) ? 'in' : 'with'} ${title(name)}</small></h2>
+        ${isReady && room && html`<${IconButton} icon=${thread.isMuted ? 'muted' : 'bell'} label="Mute this thread"
+          aria-pressed=${thread.isMuted} onClick=${() => attempt(client.muteThread(!thread.isMuted))} />`}
+        <${IconButton} icon="close" label="Close" onClick=${close} />
+      </header>
+      ${thread?.isMuted && html`<p class="hint thread-note" role="status">Muted: only mentions notify you.</p>`}
+      ${thread?.status === 'refused' ? html`
+        <div class="empty"><p role="alert">${sentence(thread.error)}</p>
+          <button type="button" class="button" onClick=${() => client.openThread(root, reply)}>Try again</button></div>` : html`
+        <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
+          actions=${actions} />`}
+      <div class="phone-only"><${ConnectionStatus} /></div>
+      <${Composer} id=${REPLY_BOX} name=${name} root=${root} typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
+    </aside>`;
+}
