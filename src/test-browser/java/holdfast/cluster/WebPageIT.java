@@ -550,7 +550,8 @@ final class WebPageIT {
       bob.say("@alice too");
       alice
           .page()
-          .waitForFunction("() => document.querySelector('li .count')?.textContent.trim() === '@2'");
+          .waitForFunction(
+              "() => document.querySelector('li .count')?.textContent.trim() === '@2'");
       assertThat(rooms).hasText(new String[] {"tower", "town"});
       alice.page().mouse().move(700, 300);
       assertThat(rooms).hasText(new String[] {"town", "tower"});

@@ -77,7 +77,10 @@ final class WebPageTeamIT {
   private void markdownAndEmojiArrive() {
     List<String> fetched = new ArrayList<>();
     bob.page().onRequest(request -> fetched.add(request.url()));
-    send(alice, "Message", "> *ship* it\n- [the plan](https://example.org/a)\n- <b>x</b>\n:tada: @bob, not @eve or `@bob`");
+    send(
+        alice,
+        "Message",
+        "> *ship* it\n- [the plan](https://example.org/a)\n- <b>x</b>\n:tada: @bob, not @eve or `@bob`");
     Locator text = bob.log().locator(".text");
     assertThat(text.locator("blockquote strong")).hasText("ship");
     assertThat(text.locator("li")).hasText(new String[] {"the plan (example.org)", "<b>x</b>"});
@@ -113,7 +116,8 @@ final class WebPageTeamIT {
     bob.textbox("Message").press("ArrowUp");
     Locator box = bob.textbox("Edited text");
     box.fill("second");
-    box.evaluate("box => box.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', isComposing: true, bubbles: true }))");
+    box.evaluate(
+        "box => box.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', isComposing: true, bubbles: true }))");
     box.press("Enter");
     assertThat(alice.log()).containsText("second edited");
   }
@@ -205,7 +209,6 @@ final class WebPageTeamIT {
         .hasText(new Pattern[] {Pattern.compile("the key"), Pattern.compile("the plan")});
   }
 
-
   private static void send(ChatPage chat, String box, String text) {
     chat.textbox(box).fill(text);
     chat.button("Send").last().click();
@@ -219,6 +222,7 @@ final class WebPageTeamIT {
 
   private static Locator link(ChatPage chat, String start) {
     return chat.page()
-        .getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(Pattern.compile("^" + start)));
+        .getByRole(
+            AriaRole.LINK, new Page.GetByRoleOptions().setName(Pattern.compile("^" + start)));
   }
 }

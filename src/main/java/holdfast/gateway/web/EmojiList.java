@@ -66,6 +66,9 @@ final class EmojiList {
     names.forEach(entry.putArray("names")::add);
     return entry.put(
         "keywords",
-        item.path("keywords").valueStream().map(JsonNode::asString).collect(Collectors.joining(" ")));
+        item.path("keywords")
+            .valueStream()
+            .map(JsonNode::asString)
+            .collect(Collectors.joining(" ")));
   }
 }

@@ -33,8 +33,11 @@ final class WebFiles implements AutoCloseable {
 
   /// Files of libraries, by their paths in the page.
   private static final Map<String, String> LIBRARIES =
-      Map.of("/lib/preact.js", "META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
- "/lib/marked.js", "META-INF/resources/webjars/marked/18.1.3/lib/marked.esm.js");
+      Map.of(
+          "/lib/preact.js",
+          "META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
+          "/lib/marked.js",
+          "META-INF/resources/webjars/marked/18.1.3/lib/marked.esm.js");
 
   private static final Map<String, String> TYPES =
       Map.of(

@@ -4,13 +4,17 @@ import { html, useEffect } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { useAddress } from './address.js';
 import { Chat } from './chat.js';
+import { loadDeferredViews } from './deferred.js';
 import { Layers, toast } from './layers.js';
+import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
 
 export function App() {
   const phase = useChat(state => state.phase);
   const notice = useChat(state => state.notice);
   const address = useAddress();
+  useEffect(loadDeferredViews, []);
+  useParser();
   useEffect(() => {
     if (!notice) return;
     toast(notice.text);

@@ -6,13 +6,12 @@ import { client, isRoom, title, useChat } from './client.js';
 import { conversationAddress, go, WIDE } from './address.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
+import { Search } from './deferred.js';
 import { askInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
-import { useParser } from './markdown.js';
 import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
-import { Search } from './search.js';
 import { Sidebar } from './sidebar.js';
 
 const LAST_OPEN = 'last-open'; // Storage key: the conversation to begin with.
@@ -36,7 +35,6 @@ export function Chat({ address }) {
   );
   const first = useChat(state => state.conversations[0]?.name);
   usePush();
-  useParser(); // Now, while the page's server is known to be up.
 
   useEffect(() => {
     if (page === 'join') askInvitation(code);

@@ -2,16 +2,15 @@
 
 import { html, useEffect } from '/lib/preact.js';
 import { client, isRoom, sentence, title, useChat } from './client.js';
-import { About } from './about.js';
 import { go } from './address.js';
 import { Composer, useWriting } from './composer.js';
+import { About, ThreadPanel } from './deferred.js';
 import { Head } from './head.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
 import { attempt } from './message.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
-import { ThreadPanel } from './thread.js';
 import { focusMessageBox, hasMouse } from './viewport.js';
 
 export function Conversation({ name, address }) {

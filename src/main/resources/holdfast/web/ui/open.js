@@ -1,10 +1,10 @@
 // Opens the dialogs.
 
 import { html } from '/lib/preact.js';
+import { Settings } from './deferred.js';
 import { openDialog } from './layers.js';
 import { People } from './people.js';
 import { Rooms } from './rooms.js';
-import { Settings } from './settings.js';
 import { Switcher } from './switcher.js';
 
 export const openSwitcher = () => openDialog('Go to', html`<${Switcher} />`);

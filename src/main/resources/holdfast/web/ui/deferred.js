@@ -1,0 +1,43 @@
+// Views that the first screen does not need. They load right after it is shown, not on demand: by then the page's server may
+// be dead.
+
+import { h, html, useEffect, useState } from '/lib/preact.js';
+
+const loaders = [];
+
+/**
+ * Returns a component that stands for the one that `load` resolves with.
+ *
+ * @template T
+ * @param {() => Promise<T>} load
+ * @returns {T}
+ */
+function deferred(load) {
+  let View = null;
+  let loading = null;
+  const start = () =>
+    (loading ??= load().then(
+      loaded => (View = loaded),
+      () => (View = Missing),
+    ));
+  loaders.push(start);
+  return /** @type {T} */ (
+    function Deferred(props) {
+      const [isLoaded, setLoaded] = useState(View !== null);
+      useEffect(() => {
+        if (!isLoaded) start().then(() => setLoaded(true));
+      }, []);
+      return View && h(View, props);
+    }
+  );
+}
+
+const Missing = () =>
+  html`<section class="empty"><p role="alert">This part of the page did not load. Reload the page.</p></section>`;
+
+export const About = deferred(async () => (await import('./about.js')).About);
+export const Search = deferred(async () => (await import('./search.js')).Search);
+export const Settings = deferred(async () => (await import('./settings.js')).Settings);
+export const ThreadPanel = deferred(async () => (await import('./thread.js')).ThreadPanel);
+
+export const loadDeferredViews = () => loaders.forEach(start => start());
