@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -47,6 +49,8 @@ public final class Flood {
     PAGES(100),
     /// Heads of HTTP requests that never end.
     HEADS(5_000),
+    /// Heads with a hundred headers, on connections that were opened before.
+    HEADERS(16_000),
     /// HTTP requests whose answers are not read.
     FILES(1_000),
     /// WebSocket messages that never end.
@@ -69,16 +73,19 @@ public final class Flood {
   private static final int NOISE_LINE_BYTES = 80;
   private static final int PAGES_EACH = 100;
   private static final int HEAD_BYTES = 16_000;
+  private static final int HEADERS = 100;
   private static final int FRAGMENT_BYTES = 1_000;
   private static final AtomicLong NUMBER = new AtomicLong();
 
   private final Kind kind;
   private final InetSocketAddress server;
+  private final CountDownLatch connected;
   private final byte[] hello = clientHello();
 
   private Flood(Kind kind, InetSocketAddress server) {
     this.kind = kind;
     this.server = server;
+    connected = new CountDownLatch(kind.connections);
   }
 
   /// Arguments: kind, host, port.
@@ -162,14 +169,28 @@ public final class Flood {
         out.write("x".repeat(HEAD_BYTES).getBytes(UTF_8));
         awaitEnd(socket);
       }
+      case HEADERS -> sendHeaders(socket);
       case FILES -> {
-        byte[] request = "GET /lib/preact.js HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8);
+        byte[] request =
+            "GET /lib/preact-core.js HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8);
         while (true) {
           out.write(request);
         }
       }
       case FRAGMENTS -> sendFragments(out);
     }
+  }
+
+  private void sendHeaders(Socket socket) throws IOException {
+    connected.countDown();
+    try {
+      connected.await();
+    } catch (InterruptedException e) {
+      throw new InterruptedIOException();
+    }
+    String header = "X: " + "x".repeat(HEAD_BYTES / HEADERS - 5) + "\r\n";
+    socket.getOutputStream().write(("GET / HTTP/1.1\r\n" + header.repeat(HEADERS)).getBytes(UTF_8));
+    awaitEnd(socket);
   }
 
   private static byte[] manyFields() {

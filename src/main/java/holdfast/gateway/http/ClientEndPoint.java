@@ -12,7 +12,9 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
@@ -57,6 +59,13 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private final ConnectionBudget.Account account;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final AtomicBoolean hasBegunTls = new AtomicBoolean();
+
+  /// Whether this connection counts in `ClosingConnections`, or has.
+  private final AtomicBoolean isClosing = new AtomicBoolean();
+
+  /// Tasks of Jetty that wait. The executors refer only to this queue: under a flood their own
+  /// queues are long, and would keep thousands of closed connections in memory.
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
   /// Tasks of Jetty that wait or run.
   private final AtomicInteger tasks = new AtomicInteger();
@@ -167,7 +176,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   @Override
   public void onOpen() {
     super.onOpen();
-    account.onEvict(() -> connector.handlers().execute(onEvicted));
+    account.onEvict(this::evict);
     countMemory();
   }
 
@@ -259,15 +268,15 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// Runs a task of Jetty for this connection, and counts the memory that it leaves behind.
   void execute(Runnable task) {
     tasks.incrementAndGet();
-    (account.isTrusted() ? connector.handlers() : connector.getServer().getThreadPool())
-        .execute(() -> {
-          try {
-            task.run();
-          } finally {
-            tasks.decrementAndGet();
-            countMemory();
-          }
-        });
+    waiting.add(() -> {
+      try {
+        task.run();
+      } finally {
+        tasks.decrementAndGet();
+        countMemory();
+      }
+    });
+    connector.runNext(waiting, account.isTrusted() || !isOpen());
   }
 
   @Override
@@ -384,10 +393,36 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     CompletableFuture<Void> _ = closed.thenRun(action);
   }
 
+  private void evict() {
+    if (!account.isTrusted()) {
+      beginClosing();
+    }
+    connector.handlers().execute(onEvicted);
+  }
+
+  private void beginClosing() {
+    if (!isClosing.getAndSet(true)) {
+      connector.closing().add();
+    }
+  }
+
   @Override
   public void onClose(Throwable cause) {
+    beginClosing();
     account.close();
     closed.complete(null);
     super.onClose(cause);
+    connector.handlers().execute(this::runWaitingTasks);
+  }
+
+  /// Runs the last tasks ahead of their turn, after which nothing refers to this connection.
+  private void runWaitingTasks() {
+    try {
+      for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
+        task.run();
+      }
+    } finally {
+      connector.closing().remove();
+    }
   }
 }

@@ -8,6 +8,8 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -72,6 +74,7 @@ final class JettyConnector extends AbstractConnector {
   private final WebSocketComponents webSockets;
   private final Selectors selectors;
   private final Semaphore handOvers = new Semaphore(HAND_OVERS_MAX);
+  private final ClosingConnections closing = new ClosingConnections();
   private final Set<ClientEndPoint> connections = ConcurrentHashMap.newKeySet();
 
   private JettyConnector(Server server, HttpServer.Settings settings) {
@@ -190,6 +193,27 @@ final class JettyConnector extends AbstractConnector {
   /// Runs handlers, and all work for trusted connections.
   Executor handlers() {
     return handlers;
+  }
+
+  /// Runs the first of a connection's tasks in its turn, if there still is one.
+  ///
+  /// @param isUrgent the task must not wait behind those of strangers
+  void runNext(Queue<Runnable> tasks, boolean isUrgent) {
+    Runnable next = () -> Optional.ofNullable(tasks.poll()).ifPresent(Runnable::run);
+    if (isUrgent || settings.threads() == HttpServer.Threads.DEDICATED) {
+      handlers.execute(next);
+      return;
+    }
+    getServer()
+        .getThreadPool()
+        .execute(() -> {
+          closing.awaitFew();
+          next.run();
+        });
+  }
+
+  ClosingConnections closing() {
+    return closing;
   }
 
   WebSocketComponents webSockets() {
