@@ -31,6 +31,9 @@ public sealed interface ClientRequest {
   /// Accounts that one PROFILES names.
   int PROFILES_MAX = 200;
 
+  /// Accounts that one CREATE_GROUP names.
+  int GROUP_MAX = 20;
+
   /// Files of one message.
   int FILES_MAX = 10;
 
@@ -77,7 +80,8 @@ public sealed interface ClientRequest {
   /// A read about rooms.
   sealed interface RoomRead extends Read {}
 
-  /// A request by an operator. All but ADMIN are FORBIDDEN before the proof.
+  /// A request by an operator. All but ADMIN are FORBIDDEN before the proof, except that
+  /// administrators may make those that are [UserAdmin.Delegated].
   sealed interface Operator extends Open permits Admin, ServerAdmin, UserAdmin {}
 
   /// `silenceMaxMs`: the client sends something more often than that, and is gone if it does not.
@@ -443,6 +447,30 @@ public sealed interface ClientRequest {
     public CreateRoom {
       room = Rules.room("room", room);
       Rules.topic(topic);
+    }
+  }
+
+  /// Creates a private room that has the caller and `usernames` as members.
+  record CreateGroup(RequestHeader header, String room, String title, List<String> usernames)
+      implements RoomWrite {
+    public CreateGroup {
+      room = Rules.room("room", room);
+      title = Rules.title(title);
+      usernames = Rules.group(usernames);
+    }
+  }
+
+  /// Sets a room's title, who may post in it (members, moderators or nobody), or both.
+  record SetRoom(
+      RequestHeader header, String room, Optional<String> title, Optional<String> posting)
+      implements RoomWrite {
+    public SetRoom {
+      room = Rules.room("room", room);
+      if (title.isEmpty() && posting.isEmpty()) {
+        throw new InvalidRequestException("give `title`, `posting` or both");
+      }
+      title = title.map(Rules::title);
+      posting.ifPresent(Rules::posting);
     }
   }
 

@@ -4,7 +4,9 @@ import static holdfast.util.As.Form.FLAT;
 import static holdfast.util.As.Form.NULLABLE;
 import static holdfast.util.As.Form.UNLESS_ZERO;
 
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What an OK carries. An absent Optional is written as `null` where the protocol lists the field,
 /// and left out where it says so.
@@ -168,12 +172,13 @@ public sealed interface OkPayload {
       long lastSeen,
       boolean reset,
       Optional<List<Announcement>> announcements,
-      @As(UNLESS_ZERO) boolean guest)
+      @As(UNLESS_ZERO) boolean guest,
+      @As(UNLESS_ZERO) boolean administrator)
       implements OkPayload {
     /// An account's login without announcements.
     public LoggedIn(
         String username, String token, String cursor, Unread unread, long lastSeen, boolean reset) {
-      this(username, token, cursor, unread, lastSeen, reset, Optional.empty(), false);
+      this(username, token, cursor, unread, lastSeen, reset, Optional.empty(), false, false);
     }
   }
 
@@ -201,11 +206,30 @@ public sealed interface OkPayload {
   record Push(String key, Optional<String> endpoint) implements OkPayload {}
 
   /// The last used first.
-  record Sessions(List<SessionInfo> sessions) implements OkPayload {
+  ///
+  /// @param resets every reset of the password by an administrator, newest first
+  record Sessions(List<SessionInfo> sessions, @As(UNLESS_ZERO) List<ActionInfo> resets)
+      implements OkPayload {
     public Sessions {
       sessions = List.copyOf(sessions);
     }
   }
+
+  /// A page of what operators and administrators have done, newest first.
+  ///
+  /// @param next to be given as `before` for the next page; absent at the end
+  record AdminActions(List<ActionInfo> actions, Optional<String> next) implements OkPayload {}
+
+  /// An action of an operator or administrator. See [AdminAction].
+  ///
+  /// @param by absent: an operator
+  record ActionInfo(
+      long time,
+      Optional<String> by,
+      String action,
+      Optional<String> username,
+      Optional<String> room,
+      Optional<String> detail) {}
 
   /// A sign-in of an account, which lasts over connections and servers until it ends.
   ///
@@ -255,7 +279,9 @@ public sealed interface OkPayload {
       @As(UNLESS_ZERO) boolean disabled,
       @As(UNLESS_ZERO) boolean oneTimePassword,
       @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean online) {}
+      @As(UNLESS_ZERO) boolean online,
+      @As(UNLESS_ZERO) boolean administrator,
+      Optional<String> name) {}
 
   /// `invited`: the rooms that the account is invited to.
   record Conversations(
@@ -276,7 +302,8 @@ public sealed interface OkPayload {
       long mentions,
       @As(NULLABLE) Optional<LastMessage> last,
       Optional<Long> peerReadSeq,
-      @As(name = "private", value = UNLESS_ZERO) boolean isPrivate) {
+      @As(name = "private", value = UNLESS_ZERO) boolean isPrivate,
+      @As(FLAT) RoomOptionsInfo options) {
     /// A conversation of which that is not known.
     public Conversation(
         String conversation,
@@ -285,7 +312,16 @@ public sealed interface OkPayload {
         long unread,
         long mentions,
         Optional<LastMessage> last) {
-      this(conversation, lastSeq, readSeq, unread, mentions, last, Optional.empty(), false);
+      this(
+          conversation,
+          lastSeq,
+          readSeq,
+          unread,
+          mentions,
+          last,
+          Optional.empty(),
+          false,
+          RoomOptionsInfo.NONE);
     }
   }
 
@@ -494,7 +530,31 @@ public sealed interface OkPayload {
       @As(name = "private") boolean isPrivate,
       long members,
       boolean member,
-      @As(UNLESS_ZERO) boolean invited) {}
+      @As(UNLESS_ZERO) boolean invited,
+      @As(FLAT) RoomOptionsInfo options) {
+    /// The title, who may post, and the topic, for clients that show one text per room.
+    public String description() {
+      Optional<String> state =
+          options.posting.map(who -> who.equals("nobody") ? "[archived]" : "[read-only]");
+      return Stream.of(options.title, state, Optional.of(topic).filter(text -> !text.isEmpty()))
+          .flatMap(Optional::stream)
+          .collect(Collectors.joining(" · "));
+    }
+  }
+
+  /// A room's title, and who may post in it. `posting` is absent if all members may.
+  record RoomOptionsInfo(Optional<String> title, Optional<String> posting) {
+    public static final RoomOptionsInfo NONE = of(RoomOptions.DEFAULT);
+
+    /// The options as clients see them.
+    public static RoomOptionsInfo of(RoomOptions options) {
+      return new RoomOptionsInfo(
+          Optional.of(options.title()).filter(title -> !title.isEmpty()),
+          Optional.of(options.posting())
+              .filter(posting -> posting != RoomOptions.Posting.MEMBERS)
+              .map(RoomOptions.Posting::text));
+    }
+  }
 
   record Members(List<MemberInfo> members, boolean more) implements OkPayload {}
 

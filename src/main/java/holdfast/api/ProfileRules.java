@@ -40,6 +40,11 @@ final class ProfileRules {
     if (Normalizer.normalize(text, Normalizer.Form.NFKC).contains("@")) {
       throw new InvalidRequestException("`name` cannot contain @");
     }
+    return visible(text);
+  }
+
+  /// Returns a name or title with single spaces, and without invisible characters.
+  static String visible(String text) {
     if (text.codePoints().allMatch(TextRules::isInvisible)) {
       return "";
     }

@@ -3,6 +3,7 @@ package holdfast.api;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.StoredFile;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +27,7 @@ final class Rules {
   /// A week: older announcements are not shown at a login.
   private static final long ANNOUNCED_SECONDS_MAX = 7 * 86_400;
 
+  private static final int TITLE_CHARACTERS_MAX = 80;
   private static final int TOPIC_CHARACTERS_MAX = 512;
   private static final int REASON_CHARACTERS_MAX = 512;
 
@@ -242,6 +244,19 @@ final class Rules {
     }
   }
 
+  static void posting(String posting) {
+    if (RoomOptions.Posting.of(posting).isEmpty()) {
+      throw invalid("`posting` must be members, moderators or nobody");
+    }
+  }
+
+  static List<String> group(List<String> usernames) {
+    if (usernames.isEmpty() || usernames.size() > ClientRequest.GROUP_MAX) {
+      throw invalid("`usernames` must have 1 to " + ClientRequest.GROUP_MAX + " names");
+    }
+    return usernames.stream().map(name -> account("usernames", name)).toList();
+  }
+
   static void registration(String registration) {
     if (Registration.of(registration).isEmpty()) {
       throw invalid("`registration` must be guests, open, invite or closed");
@@ -273,6 +288,11 @@ final class Rules {
     if (emoji.codePoints().allMatch(TextRules::isInvisible)) {
       throw invalid("`emoji` has only invisible characters");
     }
+  }
+
+  static String title(String title) {
+    TextRules.checkLine("title", title, 0, TITLE_CHARACTERS_MAX);
+    return ProfileRules.visible(title);
   }
 
   static void topic(String topic) {

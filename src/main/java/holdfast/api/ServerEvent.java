@@ -117,7 +117,7 @@ public sealed interface ServerEvent {
   /// moderator, member) and `topic`: what was set, with those two. `seq`: of the message that was
   /// pinned or unpinned. `banned`: kicked for good. `gone`: left, because the account is deleted;
   /// its name may be another's from then on. `reason`: for leaving, or for a kick. `guest`: `by` is
-  /// one.
+  /// one. `title` and `posting`: what was set, with the changes of these names.
   record Room(
       String room,
       String change,
@@ -125,6 +125,8 @@ public sealed interface ServerEvent {
       String by,
       Optional<String> role,
       Optional<String> topic,
+      Optional<String> title,
+      Optional<String> posting,
       Optional<Long> seq,
       @As(UNLESS_ZERO) boolean banned,
       @As(UNLESS_ZERO) boolean gone,
@@ -152,6 +154,8 @@ public sealed interface ServerEvent {
           by,
           role,
           topic,
+          Optional.empty(),
+          Optional.empty(),
           seq,
           banned,
           false,

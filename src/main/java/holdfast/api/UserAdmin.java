@@ -2,8 +2,10 @@ package holdfast.api;
 
 import static holdfast.util.As.Form.UNLESS_ZERO;
 
+import holdfast.chat.Command;
 import holdfast.chat.model.InviteCode;
 import holdfast.util.As;
+import holdfast.util.Since;
 import java.util.Optional;
 
 /// An operator's request about users and rooms.
@@ -11,36 +13,40 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// A write. Any server may be asked, and again with the same request_id.
   sealed interface Change extends UserAdmin {}
 
+  /// A request that administrators may make, too. All others are for operators only.
+  sealed interface Delegated extends UserAdmin {}
+
   /// `password` is good only for choosing another one.
   record ResetPassword(RequestHeader header, String username, @As(secret = true) String password)
-      implements Change {
+      implements Change, Delegated {
     public ResetPassword {
       username = Rules.account("username", username);
       Rules.newPassword("password", password);
     }
   }
 
-  record DisableAccount(RequestHeader header, String username) implements Change {
+  record DisableAccount(RequestHeader header, String username) implements Change, Delegated {
     public DisableAccount {
       username = Rules.account("username", username);
     }
   }
 
   /// `session`: its id as ACCOUNT_SESSIONS has it.
-  record EndAccountSession(RequestHeader header, String username, long session) implements Change {
+  record EndAccountSession(RequestHeader header, String username, long session)
+      implements Change, Delegated {
     public EndAccountSession {
       username = Rules.account("username", username);
       Rules.count("session", session);
     }
   }
 
-  record AccountSessions(RequestHeader header, String username) implements UserAdmin {
+  record AccountSessions(RequestHeader header, String username) implements Delegated {
     public AccountSessions {
       username = Rules.account("username", username);
     }
   }
 
-  record EnableAccount(RequestHeader header, String username) implements Change {
+  record EnableAccount(RequestHeader header, String username) implements Change, Delegated {
     public EnableAccount {
       username = Rules.account("username", username);
     }
@@ -48,7 +54,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
 
   /// `password` as for `ResetPassword`.
   record CreateAccount(RequestHeader header, String username, @As(secret = true) String password)
-      implements Change {
+      implements Change, Delegated {
     public CreateAccount {
       username = Rules.newAccount("username", username);
       Rules.newPassword("password", password);
@@ -56,7 +62,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// `registration`: guests, open, invite or closed.
-  record SetRegistration(RequestHeader header, String registration) implements Change {
+  record SetRegistration(RequestHeader header, String registration) implements Change, Delegated {
     public SetRegistration {
       Rules.registration(registration);
     }
@@ -72,7 +78,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       Optional<String> room,
       @As(absent = "1") long uses,
       @As(absent = "" + InviteCode.DAYS_DEFAULT) long days)
-      implements Change {
+      implements Change, Delegated {
     public IssueInviteCode {
       inviteCode = Rules.inviteCode(inviteCode);
       room = room.map(name -> Rules.room("room", name));
@@ -82,7 +88,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
 
   /// As `InviteCodes`, of all rooms and of none.
   record AllInviteCodes(RequestHeader header, Optional<String> after, @As(absent = "50") int limit)
-      implements UserAdmin {
+      implements Delegated {
     public AllInviteCodes {
       Rules.codeId("after", after);
       Rules.page(limit);
@@ -90,7 +96,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// Makes an account an owner of any room, also one that it is not in.
-  record GiveRoom(RequestHeader header, String room, String username) implements Change {
+  record GiveRoom(RequestHeader header, String room, String username) implements Change, Delegated {
     public GiveRoom {
       room = Rules.room("room", room);
       username = Rules.account("username", username);
@@ -99,24 +105,32 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
 
   /// `seconds`: for how long those who come later see it; 0: a week.
   record Announce(RequestHeader header, String text, @As(UNLESS_ZERO) long seconds)
-      implements Change {
+      implements Change, Delegated {
     public Announce {
       Rules.announcement(text);
       Rules.announced(seconds);
     }
   }
 
-  /// As `Users`, with what only operators may know.
+  /// As `Users`, with what only operators may know. `name`: a part of the account's name or real
+  /// name.
   record Accounts(
       RequestHeader header,
       @As(absent = "*") String pattern,
       Optional<String> after,
-      @As(absent = "50") int limit)
-      implements UserAdmin {
+      @As(absent = "50") int limit,
+      @Since(Command.VERSION_1_1) Optional<String> name)
+      implements Delegated {
     public Accounts {
       pattern = Rules.pattern(pattern, false);
-      after = after.map(name -> Rules.account("after", name));
+      after = after.map(last -> Rules.account("after", last));
       Rules.page(limit);
+      name.ifPresent(ProfileRules::sought);
+    }
+
+    /// Accounts with any real name, or none.
+    public Accounts(RequestHeader header, String pattern, Optional<String> after, int limit) {
+      this(header, pattern, after, limit, Optional.empty());
     }
   }
 
@@ -126,6 +140,24 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     public ExportAccount {
       username = Rules.account("username", username);
       after.ifPresent(token -> IndexToken.check("after", token));
+    }
+  }
+
+  /// Appoints an administrator, or dismisses one with `remove`.
+  record SetAdministrator(
+      RequestHeader header, String username, @As(absent = "false") boolean remove)
+      implements Change {
+    public SetAdministrator {
+      username = Rules.account("username", username);
+    }
+  }
+
+  /// What operators and administrators have done. `before`: the `next` of the previous page.
+  record AdminActions(RequestHeader header, Optional<String> before, @As(absent = "50") int limit)
+      implements Delegated {
+    public AdminActions {
+      before.ifPresent(SearchToken::parse);
+      Rules.page(limit);
     }
   }
 }

@@ -181,9 +181,9 @@ public sealed interface ChatEvent {
   /// Sent to `account`, which the change concerns, and to everyone who was a member before or after
   /// it. `by` made the change.
   ///
-  /// @param detail the new role's name, the new topic, the seq of the message, or for a member that
-  ///   left or was kicked, `REASON` and the reason, `BANNED`, if for good, or `GONE`, if the
-  ///   account is deleted; otherwise empty
+  /// @param detail the new role's name, the new topic, title or posting, the seq of the message, or
+  ///   for a member that left or was kicked, `REASON` and the reason, `BANNED`, if for good, or
+  ///   `GONE`, if the account is deleted; otherwise empty
   record RoomChanged(
       long id,
       int part,
@@ -226,6 +226,8 @@ public sealed interface ChatEvent {
     KICKED,
     ROLE,
     TOPIC,
+    TITLE,
+    POSTING,
     PINNED,
     UNPINNED,
     PRIVATE,

@@ -30,6 +30,7 @@ final class ChatRules {
   private final InviteRules invites;
   private final AccountRules accounts;
   private final WebhookRules webhooks;
+  private final AdministratorRules administrators;
 
   /// Whether the state has `SetReadOnly.PREFERENCE`. Cached, because every write needs it.
   private boolean isReadOnly;
@@ -42,6 +43,7 @@ final class ChatRules {
     this.invites = new InviteRules(state, rooms);
     this.webhooks = new WebhookRules(state, rooms, mentions);
     this.accounts = new AccountRules(state, limits, rooms, invites);
+    this.administrators = new AdministratorRules(state);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
 
@@ -64,7 +66,19 @@ final class ChatRules {
       if (state.account(actor).orElseThrow().isDisabled()) {
         return change.refused(Refusal.FORBIDDEN, Account.DISABLED);
       }
+      Optional<Outcome> refused = administrators.refusal(change, actor, write);
+      if (refused.isPresent()) {
+        return refused.get();
+      }
     }
+    Outcome outcome = apply(change, actor, write);
+    if (outcome instanceof Outcome.Done) {
+      administrators.record(change, write);
+    }
+    return outcome;
+  }
+
+  private Outcome apply(ChatChange change, long actor, Command.Write write) {
     return switch (write) {
       case Command.Register register -> accounts.register(change, register);
       case Command.EnterAsGuest enter -> accounts.enterAsGuest(change, enter);
@@ -77,6 +91,7 @@ final class ChatRules {
       case Command.ResetPassword reset -> accounts.resetPassword(change, reset);
       case Command.DisableAccount disable -> accounts.disable(change, disable);
       case Command.CreateAccount create -> accounts.create(change, create);
+      case Command.SetAdministrator set -> administrators.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> rooms.give(change, give);
@@ -97,13 +112,15 @@ final class ChatRules {
       case Command.MarkSeen mark -> markSeen(change, actor, mark);
       case Command.MuteThread mute -> muteThread(change, actor, mute);
       case Command.CreateRoom create -> rooms.create(change, actor, create);
+      case Command.CreateGroup create -> rooms.createGroup(change, actor, create);
+      case Command.SetRoom set -> rooms.setOptions(change, actor, set);
       case Command.JoinRoom join -> rooms.join(change, actor, join.room());
       case Command.LeaveRoom leave -> rooms.leave(change, actor, leave);
       case Command.Invite invite -> rooms.invite(change, actor, invite);
       case Command.Kick kick -> rooms.kick(change, actor, kick);
       case Command.Ban ban -> rooms.ban(change, actor, ban);
       case Command.Unban unban -> rooms.unban(change, actor, unban);
-      case Command.SetInviteCode set -> invites.set(change, actor, set);
+      case Command.SetInviteCode set -> invites.set(change, set.room() == 0 ? 0 : actor, set);
       case Command.UseInviteCode use -> invites.use(change, actor, use);
       case Command.SetRole set -> rooms.setRole(change, actor, set);
       case Command.Pin pin -> rooms.pin(change, actor, pin);
@@ -216,8 +233,18 @@ final class ChatRules {
   private Outcome react(ChatChange change, long actor, Command.React react) {
     return (react.remove()
             ? accessRefusal(change, actor, react.conversation())
-            : sendRefusal(change, actor, react.conversation()))
+            : reactionRefusal(change, actor, react.conversation()))
         .orElseGet(() -> messages.react(change, actor, react));
+  }
+
+  /// Members may react in a read-only room.
+  private Optional<Outcome> reactionRefusal(
+      ChatChange change, long actor, ConversationId conversation) {
+    return conversation.isRoom()
+        ? rooms
+            .accessRefusal(change, actor, conversation.roomId())
+            .or(() -> rooms.archiveRefusal(change, conversation.roomId()))
+        : sendRefusal(change, actor, conversation);
   }
 
   private Outcome markSeen(ChatChange change, long actor, Command.MarkSeen mark) {
@@ -297,7 +324,7 @@ final class ChatRules {
   private Optional<Outcome> sendRefusal(
       ChatChange change, long sender, ConversationId conversation) {
     if (conversation.isRoom()) {
-      return rooms.accessRefusal(change, sender, conversation.roomId());
+      return rooms.postingRefusal(change, sender, conversation.roomId());
     }
     if (!conversation.isDirectOf(sender)) {
       return Optional.of(betweenTwoOthers(change));

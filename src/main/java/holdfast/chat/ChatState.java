@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
@@ -16,6 +17,7 @@ import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
@@ -96,6 +98,17 @@ public interface ChatState {
   /// Records that an operator or an invitation has let the user in.
   void setInvited(long account);
 
+  boolean isAdministrator(long account);
+
+  /// Sets the mark, whether or not the account has it. Deleting the account removes it.
+  void setAdministrator(long account, boolean isAdministrator);
+
+  /// Records an action. Beyond `AdminAction.KEPT_MAX`, removes the oldest that is not permanent.
+  void addAdminAction(AdminAction action);
+
+  /// How often administrators have reset the account's password.
+  int resetsByAdministrators(long account);
+
   /// Adds an announcement of an operator.
   ///
   /// @param until when it need not be shown any more; 0: no such time
@@ -153,6 +166,11 @@ public interface ChatState {
 
   /// When the room was closed; 0: it is open.
   long closedAt(long room);
+
+  /// The room's title, and who may post in it. Called for every message.
+  RoomOptions roomOptions(long room);
+
+  void setRoomOptions(long room, RoomOptions options);
 
   void setTopic(long room, String topic);
 

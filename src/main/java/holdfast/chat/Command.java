@@ -9,6 +9,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.util.As;
 import holdfast.util.InEnvelope;
@@ -148,7 +149,8 @@ public sealed interface Command {
   record SetPassword(long time, RequestKey request, String passwordHash, Digest verified)
       implements Write {}
 
-  /// A write by an operator, whose request key has the account 0.
+  /// A write by an operator, whose request key has the account 0, or by an administrator, whose key
+  /// has their own account (`AdministratorRules`).
   sealed interface OperatorWrite extends Write {}
 
   /// Sets a one-time password and invalidates all tokens.
@@ -168,6 +170,12 @@ public sealed interface Command {
 
   /// Makes an account with a one-time password.
   record CreateAccount(long time, RequestKey request, String username, String passwordHash)
+      implements OperatorWrite {}
+
+  /// Appoints an administrator, or dismisses one with `remove`.
+  @Since(VERSION_1_1)
+  record SetAdministrator(
+      long time, RequestKey request, @As(name = "whom") long account, boolean remove)
       implements OperatorWrite {}
 
   record SetRegistration(long time, RequestKey request, Registration registration)
@@ -348,6 +356,25 @@ public sealed interface Command {
       String room,
       String topic,
       @As(name = "private") boolean isPrivate)
+      implements Write {}
+
+  /// Creates a private room that has `accounts` as members from the start, besides its creator.
+  @Since(VERSION_1_1)
+  record CreateGroup(long time, RequestKey request, String room, String title, List<Long> accounts)
+      implements Write {
+    public CreateGroup {
+      accounts = List.copyOf(accounts);
+    }
+  }
+
+  /// Sets a room's title, who may post in it, or both. An absent value stays as it is.
+  @Since(VERSION_1_1)
+  record SetRoom(
+      long time,
+      RequestKey request,
+      long room,
+      Optional<String> title,
+      Optional<RoomOptions.Posting> posting)
       implements Write {}
 
   record JoinRoom(long time, RequestKey request, long room) implements Write {}

@@ -82,6 +82,8 @@ public final class IdTranslation {
       case Command.MuteThread c -> muteThread(c, key);
       case Command.CreateRoom c ->
           Optional.of(new Command.CreateRoom(c.time(), key, c.room(), c.topic(), c.isPrivate()));
+      case Command.CreateGroup c -> createGroup(c, key);
+      case Command.SetRoom c -> setRoom(c, key);
       case Command.JoinRoom c ->
           ids.apply(c.room()).map(room -> new Command.JoinRoom(c.time(), key, room));
       case Command.LeaveRoom c ->
@@ -117,6 +119,9 @@ public final class IdTranslation {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->
           ids.apply(c.account()).map(whom -> new Command.DisableAccount(c.time(), key, whom, true));
+      case Command.SetAdministrator c when c.remove() ->
+          ids.apply(c.account())
+              .map(whom -> new Command.SetAdministrator(c.time(), key, whom, true));
       case Command.EndAccountSession c ->
           ids.apply(c.account())
               .map(whom -> new Command.EndAccountSession(c.time(), key, whom, c.session()));
@@ -126,6 +131,7 @@ public final class IdTranslation {
           both(c.room(), c.account())
               .map(of -> new Command.GiveRoom(c.time(), key, of.getFirst(), of.getLast()));
       case Command.DisableAccount _,
+          Command.SetAdministrator _,
           Command.ResetPassword _,
           Command.SetRegistration _,
           Command.SetReadOnly _,
@@ -226,6 +232,17 @@ public final class IdTranslation {
     return messageRef(ConversationId.room(pin.room()), pin.message())
         .map(at ->
             new Command.Pin(pin.time(), key, at.conversation.roomId(), at.message, pin.remove()));
+  }
+
+  private Optional<Command.Write> createGroup(Command.CreateGroup group, RequestKey key) {
+    return Optional.of(
+        new Command.CreateGroup(
+            group.time(), key, group.room(), group.title(), existing(group.accounts())));
+  }
+
+  private Optional<Command.Write> setRoom(Command.SetRoom set, RequestKey key) {
+    return ids.apply(set.room())
+        .map(room -> new Command.SetRoom(set.time(), key, room, set.title(), set.posting()));
   }
 
   private Optional<Command.Write> setPrivate(Command.SetPrivate set, RequestKey key) {

@@ -10,6 +10,8 @@ import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
+import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,35 @@ final class RoomRules {
     return change.done();
   }
 
+  /// Creates a private room and adds its members without an invitation. As with a direct message,
+  /// only a block prevents that.
+  Outcome createGroup(ChatChange change, long creator, Command.CreateGroup group) {
+    long room = change.id();
+    List<Long> others = group.accounts().stream().filter(id -> id != creator).distinct().toList();
+    for (long account : others) {
+      if (state.account(account).filter(found -> !found.isDeleted()).isEmpty()) {
+        return AccountRules.noSuchUser(change);
+      }
+      String name = state.account(account).orElseThrow().username();
+      if (state.isBlocked(account, creator)) {
+        return change.refused(Refusal.BLOCKED, name + " has blocked you");
+      }
+      if (isInTooMany(account)) {
+        return change.refused(Refusal.LIMIT, name + " is in too many rooms");
+      }
+    }
+    Outcome created =
+        create(
+            change,
+            creator,
+            new Command.CreateRoom(group.time(), group.request(), group.room(), "", true));
+    if (created instanceof Outcome.Done) {
+      others.forEach(account -> add(change, account, room, true));
+      setOptions(change, creator, room, new RoomOptions(group.title(), Posting.MEMBERS));
+    }
+    return created;
+  }
+
   private void open(ChatChange change, long creator, String name, String topic, boolean isPrivate) {
     long room = change.id();
     state.addRoom(new Room(room, name, topic, isPrivate, false));
@@ -69,6 +100,7 @@ final class RoomRules {
         !room.get().isPrivate()
             && state.member(id, account).isEmpty()
             && !state.isBanned(id, account)
+            && !state.roomOptions(id).isArchived()
             && state.memberCount(id) < limits.roomMembersMax();
     if (mayEnter) {
       // A command has one mark, and the room of an invite code may have taken it.
@@ -210,7 +242,7 @@ final class RoomRules {
   }
 
   /// Removes a member that leaves. If it was the last owner, another member becomes owner; if it
-  /// was the last member, the room is closed.
+  /// was the last member, the room is closed, unless it is archived.
   private void removeLeaver(ChatChange change, RoomMember leaver, String detail) {
     long room = leaver.room();
     long account = leaver.account();
@@ -218,7 +250,7 @@ final class RoomRules {
     state.removeMember(room, account);
     changed(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
-    if (state.memberCount(room) == 0) {
+    if (state.memberCount(room) == 0 && !state.roomOptions(room).isArchived()) {
       state.closeRoom(room, change.time());
       changed(change, room, RoomChange.CLOSED, account, account);
     }
@@ -436,6 +468,64 @@ final class RoomRules {
       changed(change, room, what, actor, actor);
     }
     return change.done();
+  }
+
+  Outcome setOptions(ChatChange change, long actor, Command.SetRoom set) {
+    long room = set.room();
+    Optional<Outcome> barred = accessRefusal(change, actor, room);
+    if (barred.isPresent()) {
+      return barred.get();
+    }
+    if (!hasRole(actor, room, RoomRole.OWNER)) {
+      return ownersOnly(change);
+    }
+    RoomOptions old = state.roomOptions(room);
+    RoomOptions wanted =
+        new RoomOptions(set.title().orElse(old.title()), set.posting().orElse(old.posting()));
+    // An archived room would outlive the guest, and keep its name for ever.
+    if (wanted.isArchived() && isGuest(actor)) {
+      return change.refused(
+          Refusal.FORBIDDEN, "guests cannot archive rooms; choose a password first");
+    }
+    setOptions(change, actor, room, wanted);
+    return change.done();
+  }
+
+  private void setOptions(ChatChange change, long actor, long room, RoomOptions wanted) {
+    RoomOptions old = state.roomOptions(room);
+    state.setRoomOptions(room, wanted);
+    if (!wanted.title().equals(old.title())) {
+      changed(change, room, RoomChange.TITLE, actor, actor, wanted.title());
+    }
+    if (wanted.posting() != old.posting()) {
+      changed(change, room, RoomChange.POSTING, actor, actor, wanted.posting().text());
+    }
+  }
+
+  /// Returns why `actor` may not send or edit messages in `room`, or empty.
+  Optional<Outcome> postingRefusal(ChatChange change, long actor, long room) {
+    Optional<Outcome> barred = accessRefusal(change, actor, room);
+    if (barred.isPresent()) {
+      return barred;
+    }
+    return switch (state.roomOptions(room).posting()) {
+      case MEMBERS -> Optional.empty();
+      case MODERATORS ->
+          hasRole(actor, room, RoomRole.MODERATOR)
+              ? Optional.empty()
+              : Optional.of(
+                  change.refused(
+                      Refusal.FORBIDDEN, "this room is read-only: only moderators can post"));
+      case NOBODY -> archiveRefusal(change, room);
+    };
+  }
+
+  /// Returns a refusal if the room is archived.
+  Optional<Outcome> archiveRefusal(ChatChange change, long room) {
+    return state.roomOptions(room).isArchived()
+        ? Optional.of(
+            change.refused(Refusal.FORBIDDEN, "this room is archived; an owner can reopen it"))
+        : Optional.empty();
   }
 
   Outcome pin(ChatChange change, long actor, Command.Pin pin) {

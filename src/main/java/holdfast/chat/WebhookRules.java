@@ -95,6 +95,10 @@ final class WebhookRules {
     if (webhook.isEmpty()) {
       return change.refused(Refusal.BAD_CREDENTIALS, Webhook.NOT_VALID);
     }
+    Optional<Outcome> archived = rooms.archiveRefusal(change, webhook.get().room());
+    if (archived.isPresent()) {
+      return archived.get();
+    }
     state.putWebhook(webhook.get().usedAt(change.time()));
     ConversationId room = ConversationId.room(webhook.get().room());
     Message message =

@@ -188,6 +188,7 @@ final class OpenCommand extends ConfiguredCommand {
     }
     whoMaySignUp(config, own)
         .ifPresent(who -> say("From now on " + who + ". To change that: `registration`"));
+    say("Sign up there, then run `user admin NAME` to manage people and rooms on the page.");
   }
 
   private static Optional<String> whoMaySignUp(ServerConfig config, Member own) throws IOException {

@@ -113,6 +113,9 @@ final class UserCommand extends ConfiguredCommand {
     if (account.disabled()) {
       return "disabled";
     }
+    if (account.administrator()) {
+      return "administrator";
+    }
     if (account.guest()) {
       return "guest";
     }
@@ -166,6 +169,27 @@ final class UserCommand extends ConfiguredCommand {
   int enable(@Parameters(paramLabel = "NAME") String name) throws Exception {
     UserAdmin.EnableAccount request = new UserAdmin.EnableAccount(header(), account(name));
     return change(request, request.username() + " is enabled");
+  }
+
+  @Command(
+      description = {
+        "Make an account an administrator.",
+        "Administrators manage people, invitations, rooms and announcements on the page. They "
+            + "cannot touch servers, backups or other administrators."
+      })
+  int admin(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--remove", description = "Make it an ordinary account again.")
+          boolean remove)
+      throws Exception {
+    UserAdmin.SetAdministrator request =
+        new UserAdmin.SetAdministrator(header(), account(name), remove);
+    return change(
+        request,
+        request.username()
+            + (remove
+                ? " is no longer an administrator"
+                : " is an administrator; after a reload, their page has Administration"));
   }
 
   @Command(description = "List where an account is signed in, or sign it out at one place.")

@@ -116,6 +116,14 @@ public final class ConsoleTexts {
                   + event.reason().map(": "::concat).orElse("");
           case "topic" ->
               event.by() + " set the topic of " + event.room() + ": " + event.topic().orElse("");
+          case "title" ->
+              event.by() + " set the title of " + event.room() + ": " + event.title().orElse("");
+          case "posting" ->
+              switch (event.posting().orElse("")) {
+                case "nobody" -> event.by() + " archived " + event.room();
+                case "moderators" -> event.by() + " made " + event.room() + " read-only";
+                default -> event.by() + " let all members post in " + event.room();
+              };
           case "private", "public" -> event.by() + " made " + event.room() + " " + event.change();
           case "pinned", "unpinned" ->
               "%s %s message %d of %s; /pins lists them"

@@ -34,7 +34,7 @@ public final class TextTable {
               room.room(),
               count(room.members(), "member"),
               (room.member() ? "joined" : "") + (room.isPrivate() ? " private" : ""),
-              room.topic()));
+              room.description()));
     }
     return listed(rows, rooms.more(), "No room found. /create #NAME creates one.");
   }

@@ -274,6 +274,12 @@ final class RequestDispatcher implements ChatService {
     switch (write) {
       case ClientRequest.Register register -> checkNewName(connection, register.username());
       case ClientRequest.CreateRoom _ -> limits.checkNames(connection.allowance());
+      case ClientRequest.CreateGroup group -> {
+        limits.checkNames(connection.allowance());
+        for (int i = 0; i < group.usernames().size(); i++) {
+          limits.onInvitation(login.account());
+        }
+      }
       case ClientRequest.Invite _ -> limits.onInvitation(login.account());
       case ClientRequest.Write _ -> {}
     }

@@ -127,6 +127,8 @@ public final class EventEncoder {
         Account.nameInUse(accountName.apply(c.by())),
         detail(c, RoomChange.ROLE).map(role -> role.toLowerCase(Locale.ROOT)),
         detail(c, RoomChange.TOPIC),
+        detail(c, RoomChange.TITLE),
+        detail(c, RoomChange.POSTING),
         detail(c, RoomChange.PINNED).or(() -> detail(c, RoomChange.UNPINNED)).map(Long::valueOf),
         c.change() == RoomChange.KICKED && c.detail().equals(RoomChanged.BANNED),
         c.change() == RoomChange.LEFT && c.detail().equals(RoomChanged.GONE),

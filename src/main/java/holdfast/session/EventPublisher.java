@@ -343,7 +343,8 @@ final class EventPublisher {
         Optional.ofNullable(byAccount.get(changed.account()))
             .ifPresent(account -> subscribers.leave(account, room));
       }
-      case ROLE, TOPIC, PINNED, UNPINNED -> toRoom(changed, room, changed.account());
+      case ROLE, TOPIC, TITLE, POSTING, PINNED, UNPINNED ->
+          toRoom(changed, room, changed.account());
       case PRIVATE, PUBLIC -> {
         learnRoom(room);
         toRoom(changed, room, changed.account());

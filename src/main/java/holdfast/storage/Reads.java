@@ -10,8 +10,10 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
+import holdfast.storage.chat.AdminReads;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ConversationReads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
@@ -533,6 +535,19 @@ public final class Reads {
     return indexed((main, rows) ->
         new MissedEventsScan(main, rows, rowsPerConversation)
             .scan(account, afterId, afterPart, upToId, limit, seen));
+  }
+
+  public boolean isAdministrator(long account) {
+    return read(main -> new ChatRows(main).isAdministrator(account));
+  }
+
+  /// Runs a query for operators and administrators.
+  public <T> T admin(Function<AdminReads, T> query) {
+    return read(main -> query.apply(new AdminReads(main)));
+  }
+
+  public RoomOptions roomOptions(long room) {
+    return read(main -> new ChatRows(main).roomOptions(room));
   }
 
   /// Runs a query about the files of messages.

@@ -115,7 +115,17 @@ public final class SampleRequests {
     requests.addAll(webhooks(header));
     requests.addAll(operatorsRequests(header));
     requests.addAll(threads(header));
+    requests.addAll(administration(header));
     return requests;
+  }
+
+  private static List<ClientRequest> administration(RequestHeader header) {
+    return List.of(
+        new ClientRequest.CreateGroup(header, "#anna-bob", "Anna, Bob", List.of("anna", "bob")),
+        new ClientRequest.SetRoom(header, "#r", Optional.of("Büro"), Optional.of("moderators")),
+        new UserAdmin.SetAdministrator(header, "bob", false),
+        new UserAdmin.Accounts(header, "*", none(), 50, Optional.of("mül")),
+        new UserAdmin.AdminActions(header, Optional.of(SearchToken.text(7)), 10));
   }
 
   private static List<ClientRequest> threads(RequestHeader header) {

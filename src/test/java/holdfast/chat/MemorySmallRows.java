@@ -1,12 +1,14 @@
 package holdfast.chat;
 
 import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room.RoomBan;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import holdfast.util.Check;
@@ -47,6 +49,9 @@ public abstract class MemorySmallRows implements ChatState {
 
   private final Map<Long, Profile> profiles = new HashMap<>();
   private final Map<Digest, Webhook> webhooks = new HashMap<>();
+  private final Map<Long, Boolean> administrators = new HashMap<>();
+  private final Map<Long, AdminAction> actions = new TreeMap<>();
+  private final Map<Long, RoomOptions> roomOptions = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NOTHING;
   private int commandVersion = 1;
@@ -66,6 +71,9 @@ public abstract class MemorySmallRows implements ChatState {
     copy.codes.putAll(codes);
     copy.profiles.putAll(profiles);
     copy.webhooks.putAll(webhooks);
+    copy.administrators.putAll(administrators);
+    copy.actions.putAll(actions);
+    copy.roomOptions.putAll(roomOptions);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -82,6 +90,9 @@ public abstract class MemorySmallRows implements ChatState {
         codes,
         profiles,
         webhooks,
+        administrators,
+        actions,
+        roomOptions,
         timelines,
         freeze,
         commandVersion);
@@ -129,6 +140,7 @@ public abstract class MemorySmallRows implements ChatState {
   }
 
   final void removeSmallRowsOf(long account) {
+    setAdministrator(account, false);
     removeAll(blocks, block -> block.account() == account);
     removeAll(profiles, owner -> owner == account);
     removeAll(preferences, preference -> preference.account() == account);
@@ -226,6 +238,50 @@ public abstract class MemorySmallRows implements ChatState {
   @Override
   public void removeFlag(long account, MessageFlag flag, long message) {
     removeAll(flags, new Flag(account, flag, message)::equals);
+  }
+
+  @Override
+  public boolean isAdministrator(long account) {
+    return administrators.containsKey(account);
+  }
+
+  @Override
+  public void setAdministrator(long account, boolean isAdministrator) {
+    if (isAdministrator) {
+      put(administrators, account, true);
+    } else {
+      removeAll(administrators, id -> id == account);
+    }
+  }
+
+  /// The record of actions, oldest first.
+  public List<AdminAction> adminActions() {
+    return List.copyOf(actions.values());
+  }
+
+  @Override
+  public void addAdminAction(AdminAction action) {
+    insert(actions, action.id(), action);
+    List<AdminAction> passing = actions.values().stream().filter(a -> !a.isPermanent()).toList();
+    if (passing.size() > AdminAction.KEPT_MAX) {
+      remove(actions, passing.getFirst().id());
+    }
+  }
+
+  @Override
+  public int resetsByAdministrators(long account) {
+    return (int)
+        actions.values().stream().filter(a -> a.isPermanent() && a.account() == account).count();
+  }
+
+  @Override
+  public RoomOptions roomOptions(long room) {
+    return roomOptions.getOrDefault(room, RoomOptions.DEFAULT);
+  }
+
+  @Override
+  public void setRoomOptions(long room, RoomOptions options) {
+    put(roomOptions, room, options);
   }
 
   @Override

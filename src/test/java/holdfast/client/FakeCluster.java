@@ -100,7 +100,8 @@ public final class FakeCluster implements AutoCloseable {
             NOON,
             reset,
             Optional.empty(),
-            login.guest()));
+            login.guest(),
+            false));
     if (login.cursor().isPresent() && !reset) {
       for (ServerEvent.Message missed : messages.subList(place(login), messages.size())) {
         peer.push(missed);

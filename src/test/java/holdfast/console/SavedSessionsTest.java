@@ -118,7 +118,8 @@ class SavedSessionsTest {
             new OkPayload.Sessions(
                 List.of(
                     new OkPayload.SessionInfo(7, "phone", 1, 2, false),
-                    new OkPayload.SessionInfo(8, "console", 1, 2, true))));
+                    new OkPayload.SessionInfo(8, "console", 1, 2, true)),
+                List.of()));
         return true;
       }
       if (request instanceof ClientRequest.EndSession) {

@@ -293,6 +293,16 @@ public final class ErrorTable {
       SET_TOPIC | carol | {'room':'#open','topic':'x'} | NOT_A_MEMBER
       SET_TOPIC | bob | {'room':'#open','topic':'x'} | FORBIDDEN
 
+      SET_ROOM | alice | {'room':'#open'} | BAD_REQUEST
+      SET_ROOM | alice | {'room':'#open','posting':'kings'} | BAD_REQUEST
+      SET_ROOM | alice | {'room':'#over','title':'x'} | NO_SUCH_ROOM
+      SET_ROOM | carol | {'room':'#open','title':'x'} | NOT_A_MEMBER
+      SET_ROOM | mona | {'room':'#open','title':'x'} | FORBIDDEN
+      CREATE_GROUP | alice | {'room':'#new','title':'x','usernames':[]} | BAD_REQUEST
+      CREATE_GROUP | alice | {'room':'#new','title':'x','usernames':['bob','gone']} | NO_SUCH_USER
+      CREATE_GROUP | alice | {'room':'#open','title':'x','usernames':['bob']} | ROOM_EXISTS
+      CREATE_GROUP | alice | {'room':'#new','title':'x','usernames':['bob','grim']} | BLOCKED
+      CREATE_GROUP | alice | {'room':'#new','title':'x','usernames':['bob','roomy']} | LIMIT
       SET_PRIVATE | alice | {'room':'#open'} | BAD_REQUEST
       SET_PRIVATE | alice | {'room':'#open','private':true} | BAD_REQUEST | 'request_id':'used'
       SET_PRIVATE | alice | {'room':'#no-such','private':true} | NO_SUCH_ROOM
@@ -487,6 +497,11 @@ public final class ErrorTable {
       GIVE_ROOM | operator | {'room':'#over','username':'bob'} | NO_SUCH_ROOM
       GIVE_ROOM | operator | {'room':'#secret','username':'no-such'} | NO_SUCH_USER
 
+      SET_ADMINISTRATOR | alice | {'username':'alice'} | FORBIDDEN
+      SET_ADMINISTRATOR | operator | {} | BAD_REQUEST
+      SET_ADMINISTRATOR | operator | {'username':'gone'} | NO_SUCH_USER
+      ADMIN_ACTIONS | alice | {} | FORBIDDEN
+      ADMIN_ACTIONS | operator | {'limit':0} | BAD_REQUEST
       ANNOUNCE | alice | {'text':'x'} | FORBIDDEN
       ANNOUNCE | operator | {'text':' '} | BAD_REQUEST
 

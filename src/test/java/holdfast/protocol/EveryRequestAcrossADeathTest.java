@@ -44,6 +44,8 @@ final class EveryRequestAcrossADeathTest {
           "ALL_INVITE_CODES",
           "ACCOUNTS",
           "GIVE_ROOM",
+          "SET_ADMINISTRATOR",
+          "ADMIN_ACTIONS",
           "EXPORT_ACCOUNT",
           "ADD_SERVER",
           "REMOVE_SERVER",

@@ -34,8 +34,9 @@ record RequestFixture(
   /// The events that the owner gets, one for each write.
   static final Map<String, Integer> HEARD_BY_OWNER =
       Map.ofEntries(
-          Map.entry("ROOM created", 1),
-          Map.entry("ROOM joined", 1),
+          Map.entry("ROOM created", 2),
+          Map.entry("ROOM joined", 2),
+          Map.entry("ROOM title", 2),
           Map.entry("ROOM left", 1),
           Map.entry("ROOM invited", 1),
           Map.entry("ROOM kicked", 1),
@@ -110,6 +111,12 @@ record RequestFixture(
         List.of(
             Ask.ofNobody("REGISTER", TestServers.credentials(newcomer), ""),
             Ask.of(owner, "CREATE_ROOM", in(toMake)),
+            Ask.of(
+                owner,
+                "CREATE_GROUP",
+                "{'room':'%s-g','title':'Two','usernames':['%s']}"
+                    .formatted(toMake, leaver.name())),
+            Ask.of(owner, "SET_ROOM", "{'room':'%s','title':'Büro'}".formatted(talk)),
             Ask.of(member, "JOIN_ROOM", in(toJoin)),
             Ask.of(member, "LEAVE_ROOM", in(toLeave)),
             // The member blocks the owner.

@@ -67,6 +67,7 @@ final class ProtocolPageTest {
           Map.entry("SAVED", Set.of(OkPayload.Found.class)),
           Map.entry("PINS", Set.of(OkPayload.Found.class)),
           Map.entry("ACCOUNTS", Set.of(OkPayload.Accounts.class)),
+          Map.entry("ADMIN_ACTIONS", Set.of(OkPayload.AdminActions.class)),
           Map.entry("SEND", Set.of(OkPayload.Sent.class)),
           Map.entry("USERS", Set.of(OkPayload.Users.class)),
           Map.entry("CONVERSATIONS", Set.of(OkPayload.Conversations.class)),

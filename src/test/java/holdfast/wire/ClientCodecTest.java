@@ -172,7 +172,9 @@ class ClientCodecTest {
         new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, false)), true),
         new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, true)), true),
         new OkPayload.Accounts(
-            List.of(new OkPayload.AccountState("bob", 4, 5, true, true, false, false)), false),
+            List.of(
+                new OkPayload.AccountState("bob", 4, 5, true, true, false, false, false, none())),
+            false),
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.empty()),
@@ -198,14 +200,21 @@ class ClientCodecTest {
             List.of(new OkPayload.FoundMessage("#r", EDITED)), Optional.of("s1.x"), true, true),
         new OkPayload.Found(List.of(), none(), false, false),
         new OkPayload.Rooms(
-            List.of(new OkPayload.RoomInfo("#r", "t", true, 2, true, false)), false),
+            List.of(
+                new OkPayload.RoomInfo(
+                    "#r", "t", true, 2, true, false, OkPayload.RoomOptionsInfo.NONE)),
+            false),
         new OkPayload.Rooms(
-            List.of(new OkPayload.RoomInfo("#r", "t", true, 2, false, true)), false),
+            List.of(
+                new OkPayload.RoomInfo(
+                    "#r", "t", true, 2, false, true, OkPayload.RoomOptionsInfo.NONE)),
+            false),
         new OkPayload.Members(List.of(new OkPayload.MemberInfo("bob", "owner", false)), false),
         new OkPayload.Sessions(
             List.of(
                 new OkPayload.SessionInfo(123_456_789, "console/0.1", 4, 5, true),
-                new OkPayload.SessionInfo(987_654_321, "", 4, 5, false))),
+                new OkPayload.SessionInfo(987_654_321, "", 4, 5, false)),
+            List.of()),
         new OkPayload.Bans(List.of(new OkPayload.BanInfo("bob", "alice", 5)), false),
         new OkPayload.Synced(Optional.of(START), true, false),
         new OkPayload.Synced(none(), false, true));
@@ -265,7 +274,28 @@ class ClientCodecTest {
             "cd",
             Optional.of("-5"),
             List.of(new OkPayload.TableRow(List.of("7"), Map.of("text", "'a'"))),
-            true));
+            true),
+        new OkPayload.AdminActions(
+            List.of(
+                new OkPayload.ActionInfo(
+                    5,
+                    Optional.of("anna"),
+                    "give_room",
+                    Optional.of("bob"),
+                    Optional.of("#r"),
+                    none())),
+            none()),
+        new OkPayload.Rooms(
+            List.of(
+                new OkPayload.RoomInfo(
+                    "#r",
+                    "",
+                    false,
+                    2,
+                    true,
+                    false,
+                    new OkPayload.RoomOptionsInfo(Optional.of("Büro"), Optional.of("nobody")))),
+            false));
   }
 
   @ParameterizedTest
@@ -351,11 +381,21 @@ class ClientCodecTest {
             true,
             Optional.of("guests")),
         new OkPayload.LoggedIn(
-            "anna", "h1.t", START, new OkPayload.Unread(0, 0), 5, false, Optional.empty(), true),
+            "anna",
+            "h1.t",
+            START,
+            new OkPayload.Unread(0, 0),
+            5,
+            false,
+            Optional.empty(),
+            true,
+            false),
         new OkPayload.Users(
             List.of(new OkPayload.User("anna", true, 5, false, true, none())), false),
         new OkPayload.Accounts(
-            List.of(new OkPayload.AccountState("anna", 4, 5, false, false, true, true)), false),
+            List.of(
+                new OkPayload.AccountState("anna", 4, 5, false, false, true, true, false, none())),
+            false),
         new OkPayload.Members(
             List.of(new OkPayload.MemberInfo("anna", "member", true, true)), false),
         new OkPayload.History(
@@ -410,6 +450,8 @@ class ClientCodecTest {
             "left",
             "anna",
             "anna",
+            none(),
+            none(),
             none(),
             none(),
             none(0),
@@ -540,6 +582,8 @@ class ClientCodecTest {
             "ISSUE_INVITE_CODE",
             "ACCOUNTS",
             "GIVE_ROOM",
+            "SET_ADMINISTRATOR",
+            "ADMIN_ACTIONS",
             "ANNOUNCE",
             "EXPORT_ACCOUNT",
             "TRANSFER_PRIMARY",

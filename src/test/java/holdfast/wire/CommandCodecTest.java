@@ -15,6 +15,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.log.LogEntry;
@@ -89,7 +90,11 @@ public class CommandCodecTest {
         new Command.Send(TIME, PLAIN, room, "@all", Optional.of(7L), false, List.of(), some),
         new Command.PostWebhook(TIME, PLAIN, DIGEST, "down", some),
         new Command.MarkSeen(TIME, PLAIN, room, List.of(7L, LARGE_ID)),
-        new Command.MuteThread(TIME, PLAIN, room, LARGE_ID, true));
+        new Command.MuteThread(TIME, PLAIN, room, LARGE_ID, true),
+        new Command.SetAdministrator(TIME, BY_OPERATOR, LARGE_ID, false),
+        new Command.CreateGroup(TIME, PLAIN, "#anna-bob", "Anna, Bob", List.of(3L, LARGE_ID)),
+        new Command.SetRoom(
+            TIME, PLAIN, 9, Optional.of("Büro"), Optional.of(RoomOptions.Posting.NOBODY)));
   }
 
   private static List<Command.Write> writesWithOptions() {

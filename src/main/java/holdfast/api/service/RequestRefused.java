@@ -60,6 +60,7 @@ public final class RequestRefused extends Exception {
           BAD_REQUEST,
           NOT_LOGGED_IN,
           PASSWORD_EXPIRED,
+          SIGN_IN_AGAIN,
           USERNAME_TAKEN,
           INVITE_CODE_NEEDED,
           ROOM_EXISTS,

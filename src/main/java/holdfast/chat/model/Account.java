@@ -31,6 +31,11 @@ public record Account(
   /// What the user of a disabled account is told.
   public static final String DISABLED = "this account is disabled; ask whoever runs the servers";
 
+  public static final String NO_ADMINISTRATOR = "only an administrator or an operator can do that";
+
+  public static final String IS_ADMINISTRATOR =
+      "that account is an administrator; only an operator can manage it";
+
   public static final String NO_PASSWORD =
       "this is a guest, who has no password; guests choose one by signing up";
 

@@ -292,7 +292,7 @@ final class Rooms {
               OkPayload.Rooms.class);
       for (OkPayload.RoomInfo room : found.map(OkPayload.Rooms::rooms).orElse(List.of())) {
         if ((!room.isPrivate() || room.member()) && wanted.fits(room)) {
-          reply.numeric(Numeric.LIST, room.room(), "" + room.members(), room.topic());
+          reply.numeric(Numeric.LIST, room.room(), "" + room.members(), room.description());
         }
       }
       after =

@@ -6,6 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Account;
 import holdfast.config.OperatorKey;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
@@ -20,6 +21,7 @@ import holdfast.service.login.PasswordHasher;
 import holdfast.service.request.AuditLog;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
+import holdfast.session.Login;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SqliteStore;
 import java.security.SecureRandom;
@@ -34,8 +36,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles operators' requests: authentication, transfer of the primary role and database check;
-/// the others go to classes of their own. Thread-safe; blocks the calling (virtual) thread.
+/// Handles the requests of operators and administrators: authorization, transfer of the primary
+/// role and database check; the others go to classes of their own. Thread-safe; blocks the calling
+/// (virtual) thread.
 public final class AdminHandler {
   /// Time for the target of a transfer to catch up.
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
@@ -45,6 +48,9 @@ public final class AdminHandler {
 
   /// Time for this server to apply the log up to the index to be checked.
   private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
+
+  /// Time after a sign-in within which an administrator may make changes.
+  private static final Duration SIGN_IN_AGE_MAX = Duration.ofMinutes(10);
 
   private static final Duration POLL = Duration.ofMillis(5);
   private static final int NONCE_BYTES = 32;
@@ -102,21 +108,55 @@ public final class AdminHandler {
     if (request instanceof ClientRequest.Admin admin) {
       return authenticate(connection, admin);
     }
-    if (!connection.operatorAuth().isProven()) {
+    if (connection.operatorAuth().isProven()) {
+      return AuditLog.logged(
+          connection,
+          "operator",
+          request,
+          () -> handle(connection, UserRequests.OPERATOR, request));
+    }
+    Login login = requireAdministrator(connection, request);
+    return AuditLog.logged(
+        connection,
+        "administrator " + login.username(),
+        request,
+        () -> handle(connection, login.account(), request));
+  }
+
+  /// Returns the login of an administrator who may make this request now, or refuses. The rules
+  /// check a change again when it is applied.
+  private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
+      throws RequestRefused, InterruptedException {
+    Optional<Login> login = connection.login();
+    if (login.isEmpty() || !(request instanceof UserAdmin.Delegated)) {
       throw new RequestRefused(
           ErrorCode.FORBIDDEN, "only for operators; authenticate with ADMIN first");
     }
-    return AuditLog.logged(connection, request, () -> handle(connection, request));
+    // This server may lag behind an appointment or a dismissal.
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    if (!store.reads().isAdministrator(login.get().account())) {
+      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.NO_ADMINISTRATOR);
+    }
+    if (request instanceof UserAdmin.Change
+        && views.time() - login.get().begin() > SIGN_IN_AGE_MAX.toMillis()) {
+      throw new RequestRefused(
+          ErrorCode.SIGN_IN_AGAIN,
+          "not done: this change needs a sign-in from the last %d minutes; LOGIN again, not with a token"
+              .formatted(SIGN_IN_AGE_MAX.toMinutes()));
+    }
+    return login.get();
   }
 
-  private OkPayload handle(ClientConnection connection, ClientRequest.Operator request)
+  /// @param by the administrator's account, or `UserRequests.OPERATOR`
+  private OkPayload handle(ClientConnection connection, long by, ClientRequest.Operator request)
       throws RequestRefused, InterruptedException {
     return switch (request) {
       case ClientRequest.Admin admin -> authenticate(connection, admin);
-      case UserAdmin.Change change -> users.change(connection, change);
+      case UserAdmin.Change change -> users.change(connection, by, change);
       case UserAdmin.ExportAccount export -> users.export(export);
-      case UserAdmin.AccountSessions sessions -> users.sessions(sessions);
-      case UserAdmin.AllInviteCodes codes -> users.inviteCodes(codes);
+      case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);
+      case UserAdmin.AllInviteCodes codes -> users.inviteCodes(by, codes);
+      case UserAdmin.AdminActions actions -> users.actions(by, actions);
       case UserAdmin.Accounts accounts -> users.accounts(accounts);
       case ServerAdmin.MemberRequest change -> changeMembers(change);
       case ServerAdmin.BackupFile piece ->

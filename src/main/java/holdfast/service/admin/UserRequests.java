@@ -1,14 +1,17 @@
 package holdfast.service.admin;
 
 import holdfast.api.ErrorCode;
+import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.RoomRoles;
+import holdfast.api.SearchToken;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Registration;
@@ -28,6 +31,7 @@ import holdfast.session.NameCache;
 import holdfast.session.PendingWrite;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
+import holdfast.storage.chat.AdminReads.AccountRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.Page;
@@ -46,8 +50,11 @@ final class UserRequests {
   /// Messages on one page of an export.
   private static final int PAGE_MESSAGES = 200;
 
-  /// Operators take turns with addresses when passwords are hashed.
-  private static final String OPERATOR = "operator";
+  /// Stands for an operator where a method takes `by`, the account of an administrator.
+  static final long OPERATOR = 0;
+
+  /// Operators and administrators take turns with addresses when passwords are hashed.
+  private static final String HASHING_ORIGIN = "operator";
 
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
@@ -77,13 +84,13 @@ final class UserRequests {
   }
 
   /// Logs the change and waits until it is applied here.
-  OkPayload change(ClientConnection connection, UserAdmin.Change request)
+  OkPayload change(ClientConnection connection, long by, UserAdmin.Change request)
       throws RequestRefused, InterruptedException {
     long begun = System.nanoTime();
     Optional<String> requestId = request.header().requestId();
     RequestKey key =
         new RequestKey(
-            0,
+            by,
             Optional.empty(),
             requestId.orElseGet(() -> "~" + UUID.randomUUID()),
             PayloadDigest.of(request),
@@ -113,7 +120,7 @@ final class UserRequests {
               WriteHandler.UNSTAMPED,
               key,
               account(reset.username()).id(),
-              hasher.hash(reset.password(), OPERATOR));
+              hasher.hash(reset.password(), HASHING_ORIGIN));
       case UserAdmin.DisableAccount disable ->
           new Command.DisableAccount(
               WriteHandler.UNSTAMPED, key, account(disable.username()).id(), true);
@@ -128,7 +135,10 @@ final class UserRequests {
               WriteHandler.UNSTAMPED,
               key,
               create.username(),
-              hasher.hash(create.password(), OPERATOR));
+              hasher.hash(create.password(), HASHING_ORIGIN));
+      case UserAdmin.SetAdministrator set ->
+          new Command.SetAdministrator(
+              WriteHandler.UNSTAMPED, key, account(set.username()).id(), set.remove());
       case UserAdmin.SetRegistration set ->
           new Command.SetRegistration(
               WriteHandler.UNSTAMPED, key, Registration.of(set.registration()).orElseThrow());
@@ -141,53 +151,94 @@ final class UserRequests {
               issue.uses() == 0
                   ? InviteCode.ended(issue.inviteCode())
                   : InviteCode.digest(issue.inviteCode()),
-              issue.room().isPresent() ? room(issue.room().get()) : 0,
+              roomOfCode(key.account(), issue.room()),
               issue.uses(),
               issue.days());
       case UserAdmin.GiveRoom give ->
           new Command.GiveRoom(
-              WriteHandler.UNSTAMPED, key, room(give.room()), account(give.username()).id());
+              WriteHandler.UNSTAMPED,
+              key,
+              room(key.account(), give.room()),
+              account(give.username()).id());
       case UserAdmin.Announce announce ->
           new Command.Announce(WriteHandler.UNSTAMPED, key, announce.text(), announce.seconds());
     };
   }
 
   /// The sessions of an account, including all that were logged before.
-  OkPayload sessions(UserAdmin.AccountSessions request)
+  OkPayload sessions(long by, UserAdmin.AccountSessions request)
       throws RequestRefused, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    return Queries.sessions(reads, account(request.username()).id(), 0);
+    long account = account(request.username()).id();
+    if (by != OPERATOR && reads.isAdministrator(account)) {
+      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
+    }
+    return messages.sessions(account, 0);
+  }
+
+  /// A page of the record of actions, including all that were logged before.
+  OkPayload actions(long by, UserAdmin.AdminActions request)
+      throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
+    Page<AdminAction> page = reads.admin(admin -> admin.actions(before, request.limit()));
+    return new OkPayload.AdminActions(
+        page.items().stream().map(action -> messages.action(action, by)).toList(),
+        page.more()
+            ? Optional.of(SearchToken.text(page.items().getLast().id()))
+            : Optional.empty());
   }
 
   /// A page of all accounts, including those that were made before.
   OkPayload accounts(UserAdmin.Accounts request) throws RequestRefused, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    Page<Account> page = reads.users(request.pattern(), request.after(), request.limit());
-    return new OkPayload.Accounts(
-        page.items().stream()
-            .map(account ->
-                new OkPayload.AccountState(
-                    account.username(),
-                    account.created(),
-                    account.lastSeen(),
-                    account.isDisabled(),
-                    account.isReset(),
-                    account.isGuest(),
-                    presence.isOnline(account.id())))
-            .toList(),
-        page.more());
+    String name = request.name().map(NameSyntax::sought).orElse("");
+    Page<AccountRow> page =
+        reads.admin(
+            admin -> admin.accounts(request.pattern(), name, request.after(), request.limit()));
+    return new OkPayload.Accounts(page.items().stream().map(this::state).toList(), page.more());
   }
 
-  /// A page of all invite codes, including those that were made before.
-  OkPayload inviteCodes(UserAdmin.AllInviteCodes request)
+  private OkPayload.AccountState state(AccountRow row) {
+    Account account = row.account();
+    return new OkPayload.AccountState(
+        account.username(),
+        account.created(),
+        account.lastSeen(),
+        account.isDisabled(),
+        account.isReset(),
+        account.isGuest(),
+        presence.isOnline(account.id()),
+        row.administrator(),
+        row.name());
+  }
+
+  /// A page of all invite codes, including those that were made before. Administrators see only
+  /// those for no room.
+  OkPayload inviteCodes(long by, UserAdmin.AllInviteCodes request)
       throws RequestRefused, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    return Queries.codes(reads.inviteCodes(OptionalLong.empty(), request.after(), request.limit()));
+    OptionalLong room = by == OPERATOR ? OptionalLong.empty() : OptionalLong.of(0);
+    return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
   }
 
-  private long room(String name) throws RequestRefused, InterruptedException {
+  /// The room of an invite code; 0: none. A code for a room would let an administrator in later.
+  private long roomOfCode(long by, Optional<String> name)
+      throws RequestRefused, InterruptedException {
+    if (name.isPresent() && by != OPERATOR) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only its owners make invite codes for a room: use SET_INVITE_CODE");
+    }
+    return name.isPresent() ? room(by, name.get()) : 0;
+  }
+
+  /// An administrator finds only those private rooms that they are in.
+  private long room(long by, String name) throws RequestRefused, InterruptedException {
     return consistency
-        .confirmed(() -> reads.roomNamed(name).map(Room::id), Optional::isEmpty)
+        .confirmed(() -> reads.roomNamed(name), Optional::isEmpty)
+        .filter(
+            room -> by == OPERATOR || !room.isPrivate() || reads.member(room.id(), by).isPresent())
+        .map(Room::id)
         .orElseThrow(() -> new RequestRefused(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
   }
 

@@ -6,6 +6,7 @@ import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AdminAction;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
@@ -19,11 +20,17 @@ import holdfast.storage.Reads;
 import holdfast.storage.chat.ConversationReads.Unread;
 import holdfast.storage.chat.MissedEvents;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Handles LOGIN. A login is a read, so it works without a primary, except that refusals must be
 /// confirmed. Thread-safe; blocks the calling (virtual) thread.
@@ -44,6 +51,12 @@ public final class LoginHandler {
   private static final long ANNOUNCED_MS_MAX = TimeUnit.DAYS.toMillis(7);
 
   private static final int ANNOUNCEMENTS_MAX = 10;
+
+  /// Password resets that the notice at a sign-in names. SESSIONS lists all.
+  private static final int RESETS_NAMED_MAX = 3;
+
+  private static final DateTimeFormatter RESET_TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd 'at' HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private final Reads reads;
   private final ReplicaExecutor replicaExecutor;
@@ -185,7 +198,7 @@ public final class LoginHandler {
     String token =
         request.token().isPresent()
             ? tokens.renewed(tokenKey(), request.token().get())
-            : token(account.id(), account.generation(), Login.NONE, false);
+            : token(account.id(), account.generation(), renewed(responder, account), false);
     LoginTokens.Claims claims = tokens.verify(tokenKey(), token).orElseThrow();
     Login login =
         new Login(
@@ -194,6 +207,11 @@ public final class LoginHandler {
             account.generation(),
             claims.session(),
             claims.begin());
+    List<OkPayload.Announcement> announcements =
+        new ArrayList<>(resumed.isPresent() ? List.of() : announcements(account, now));
+    if (request.password().isPresent()) {
+      resetNotice(account, resumed.isPresent()).ifPresent(announcements::add);
+    }
     OkPayload ok =
         new OkPayload.LoggedIn(
             account.username(),
@@ -202,22 +220,56 @@ public final class LoginHandler {
             new OkPayload.Unread(unread.messages(), unread.conversations()),
             account.lastSeen(),
             request.cursor().isPresent() && resumed.isEmpty(),
-            resumed.isPresent() ? Optional.empty() : announcements(account, now),
-            account.isGuest());
+            Optional.of(announcements).filter(found -> !found.isEmpty()),
+            account.isGuest(),
+            reads.isAdministrator(account.id()));
     return replicaExecutor.call((_, sessions) ->
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
 
+  /// The login that a sign-in renews, or `Login.NONE`. Giving the password again on a connection
+  /// keeps its login session, with its push subscription.
+  private static Login renewed(Responder responder, Account account) {
+    return responder
+        .connection()
+        .login()
+        .filter(own -> own.account() == account.id() && own.generation() == account.generation())
+        .orElse(Login.NONE);
+  }
+
+  /// Tells the owner that an administrator has reset the password. Every sign-in by password gets
+  /// the notice, so an earlier one by that administrator does not use it up. Clients that resume,
+  /// as IRC clients always do, get it only while it is recent.
+  private Optional<OkPayload.Announcement> resetNotice(Account account, boolean isResumed) {
+    List<AdminAction> resets = reads.admin(admin -> admin.resets(account.id()));
+    if (resets.isEmpty()
+        || (isResumed && views.time() - resets.getFirst().time() > ANNOUNCED_MS_MAX)) {
+      return Optional.empty();
+    }
+    String listed =
+        resets.stream()
+            .limit(RESETS_NAMED_MAX)
+            .map(reset ->
+                "by administrator %s on %s UTC"
+                    .formatted(
+                        reads.account(reset.by()).orElseThrow().username(),
+                        RESET_TIME.format(Instant.ofEpochMilli(reset.time()))))
+            .collect(Collectors.joining(", and before that "));
+    return Optional.of(
+        new OkPayload.Announcement(
+            "Your password was reset %s. If you did not ask for this, your conversations may have been read."
+                .formatted(listed),
+            resets.getFirst().time()));
+  }
+
   /// Returns what was announced since the account was last connected, up to the command `until`;
   /// later ones arrive as events, as for a client that resumes.
-  private Optional<List<OkPayload.Announcement>> announcements(Account account, long until) {
+  private List<OkPayload.Announcement> announcements(Account account, long until) {
     long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
-    List<OkPayload.Announcement> found =
-        reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()
-            .filter(announced -> announced.id() <= until)
-            .map(a -> new OkPayload.Announcement(a.text(), a.time()))
-            .toList();
-    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+    return reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()
+        .filter(announced -> announced.id() <= until)
+        .map(a -> new OkPayload.Announcement(a.text(), a.time()))
+        .toList();
   }
 
   private boolean isOfThisHistory(EventCursor.Position cursor) {

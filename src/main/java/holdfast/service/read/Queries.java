@@ -11,6 +11,7 @@ import holdfast.api.service.RequestRefused;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
@@ -41,6 +42,7 @@ import holdfast.storage.chat.ThreadReads.ThreadPage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -146,7 +148,14 @@ public final class Queries {
         last,
         row.peerReadSeq(),
         row.conversation().isRoom()
-            && reads.room(row.conversation().roomId()).map(Room::isPrivate).orElse(false));
+            && reads.room(row.conversation().roomId()).map(Room::isPrivate).orElse(false),
+        row.conversation().isRoom()
+            ? options(row.conversation().roomId())
+            : OkPayload.RoomOptionsInfo.NONE);
+  }
+
+  private OkPayload.RoomOptionsInfo options(long room) {
+    return OkPayload.RoomOptionsInfo.of(reads.roomOptions(room));
   }
 
   private String conversationName(ConversationId conversation, Login login) {
@@ -435,7 +444,8 @@ public final class Queries {
               row.room().isPrivate(),
               row.members(),
               row.member(),
-              row.invited());
+              row.invited(),
+              options(row.room().id()));
       bytes += budget.bytesOf(shown);
       if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
         return new OkPayload.Rooms(rooms, true);
@@ -536,14 +546,14 @@ public final class Queries {
       case ClientRequest.Profiles profiles -> profiles(profiles, login);
       case ClientRequest.Preferences preferences ->
           new OkPayload.Preferences(reads.preferences(login.account()));
-      case ClientRequest.Sessions _ -> sessions(reads, login.account(), login.session());
+      case ClientRequest.Sessions _ -> sessions(login.account(), login.session());
     };
   }
 
   /// Lists the login sessions of an account.
   ///
   /// @param current the session of the asking connection; 0: none
-  public static OkPayload.Sessions sessions(Reads reads, long account, long current) {
+  public OkPayload.Sessions sessions(long account, long current) {
     return new OkPayload.Sessions(
         reads.sessions(account).stream()
             .map(session ->
@@ -553,7 +563,28 @@ public final class Queries {
                     session.begin(),
                     session.lastSeen(),
                     session.id() == current))
+            .toList(),
+        reads.admin(admin -> admin.resets(account)).stream()
+            .map(reset -> action(reset, account))
             .toList());
+  }
+
+  /// An action as the account `viewer` sees it: without the name of another's private room.
+  ///
+  /// @param viewer 0: an operator
+  public OkPayload.ActionInfo action(AdminAction action, long viewer) {
+    return new OkPayload.ActionInfo(
+        action.time(),
+        Optional.of(action.by()).filter(id -> id != 0).map(nameCache::accountName),
+        action.kind().name().toLowerCase(Locale.ROOT),
+        Optional.of(action.account()).filter(id -> id != 0).map(nameCache::accountName),
+        Optional.of(action.room())
+            .filter(id -> id != 0)
+            .flatMap(reads::room)
+            .filter(room ->
+                viewer == 0 || !room.isPrivate() || reads.member(room.id(), viewer).isPresent())
+            .map(Room::name),
+        Optional.of(action.detail()).filter(detail -> !detail.isEmpty()));
   }
 
   /// Where the login session gets push notifications, if it does.

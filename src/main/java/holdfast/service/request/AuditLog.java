@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-  /// Lines about requests of those who have not proven to be operators, from one address.
-  private static final LineLimit STRANGERS = new LineLimit(5, 64);
+  /// Lines about forbidden requests from one address.
+  private static final LineLimit FORBIDDEN = new LineLimit(5, 64);
 
   /// Lines about one account's bans.
   private static final LineLimit MODERATORS = new LineLimit(60, 1_024);
@@ -35,25 +35,24 @@ public final class AuditLog {
     OkPayload run() throws RequestRefused, InterruptedException;
   }
 
-  /// Does an operator's request and logs it.
+  /// Does the request of an operator or administrator, whom `who` names, and logs it.
   public static OkPayload logged(
-      ClientConnection connection, ClientRequest.Operator request, Work work)
+      ClientConnection connection, String who, ClientRequest.Operator request, Work work)
       throws RequestRefused, InterruptedException {
     Optional<String> what = description(request);
     try {
       OkPayload reply = work.run();
-      what.ifPresent(text -> log.info("operator from {}: {}: done", connection.remote(), text));
+      what.ifPresent(text -> log.info("{} from {}: {}: done", who, connection.remote(), text));
       return reply;
     } catch (RequestRefused e) {
-      // An operator's own requests are never FORBIDDEN.
       Optional<String> end =
           e.code() == ErrorCode.FORBIDDEN
-              ? STRANGERS.next(connection.origin(), System.nanoTime())
+              ? FORBIDDEN.next(connection.origin(), System.nanoTime())
               : Optional.of("");
       if (!isRepeated(request, e.code()) && end.isPresent()) {
         log.info(
             "{} from {}: {}: {}, {}{}",
-            e.code() == ErrorCode.FORBIDDEN ? "stranger" : "operator",
+            who,
             connection.remote(),
             what.orElseGet(() -> RequestTypes.of(request)),
             e.code(),
@@ -80,6 +79,9 @@ public final class AuditLog {
       case UserAdmin.EndAccountSession r ->
           Optional.of("end session " + r.session() + " of " + r.username());
       case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
+      case UserAdmin.SetAdministrator r ->
+          Optional.of((r.remove() ? "dismiss" : "appoint") + " administrator " + r.username());
+      case UserAdmin.AdminActions _ -> Optional.empty();
       case UserAdmin.SetRegistration r -> Optional.of("set registration to " + r.registration());
       case UserAdmin.SetReadOnly r -> Optional.of(r.readOnly() ? "stop writes" : "resume writes");
       case UserAdmin.IssueInviteCode r ->

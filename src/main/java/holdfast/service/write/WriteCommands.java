@@ -14,6 +14,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.Webhook;
 import holdfast.service.files.FileService;
 import holdfast.service.request.Audiences;
@@ -21,6 +22,7 @@ import holdfast.service.request.NameResolver;
 import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -201,6 +203,8 @@ public final class WriteCommands {
     return switch (write) {
       case ClientRequest.CreateRoom create ->
           new Command.CreateRoom(UNSTAMPED, key, create.room(), create.topic(), create.isPrivate());
+      case ClientRequest.CreateGroup group -> createGroup(group, key);
+      case ClientRequest.SetRoom set -> setRoom(set, login, key);
       case ClientRequest.JoinRoom join ->
           new Command.JoinRoom(UNSTAMPED, key, names.room(join.room(), login));
       case ClientRequest.LeaveRoom leave ->
@@ -258,6 +262,22 @@ public final class WriteCommands {
               set.uses(),
               set.days());
     };
+  }
+
+  private Command.Write createGroup(ClientRequest.CreateGroup group, RequestKey key)
+      throws RequestRefused {
+    List<Long> accounts = new ArrayList<>();
+    for (String username : group.usernames()) {
+      accounts.add(names.account(username));
+    }
+    return new Command.CreateGroup(UNSTAMPED, key, group.room(), group.title(), accounts);
+  }
+
+  private Command.Write setRoom(ClientRequest.SetRoom set, Login login, RequestKey key)
+      throws RequestRefused {
+    long room = names.room(set.room(), login);
+    return new Command.SetRoom(
+        UNSTAMPED, key, room, set.title(), set.posting().flatMap(RoomOptions.Posting::of));
   }
 
   private Command.Write pin(String room, long seq, boolean remove, Login login, RequestKey key)

@@ -1,6 +1,7 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatState;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
@@ -92,6 +93,38 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
     main.query("DELETE FROM message_flag WHERE account = ? AND flag = ? AND message = ?")
         .with(account, MessageRows.codeOf(flag), message)
         .update();
+  }
+
+  @Override
+  public void setAdministrator(long account, boolean isAdministrator) {
+    main.query(
+            isAdministrator
+                ? "INSERT OR IGNORE INTO administrator(account) VALUES (?)"
+                : "DELETE FROM administrator WHERE account = ?")
+        .with(account)
+        .update();
+  }
+
+  @Override
+  public void addAdminAction(AdminAction action) {
+    main.query(
+            "INSERT INTO admin_action(id, time, by, account, room, kind, detail)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?)")
+        .with(action.id(), action.time(), action.by(), action.account(), action.room())
+        .set(6, action.kind().name())
+        .set(7, action.detail())
+        .update();
+    main.query(
+            "DELETE FROM admin_action WHERE id = (SELECT id FROM admin_action WHERE NOT "
+                + AdminReads.PERMANENT
+                + " ORDER BY id DESC LIMIT 1 OFFSET ?)")
+        .with(AdminAction.KEPT_MAX)
+        .update();
+  }
+
+  @Override
+  public int resetsByAdministrators(long account) {
+    return new AdminReads(main).resets(account).size();
   }
 
   @Override
@@ -313,6 +346,7 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
 
   /// Removes the rows of a deleted account. Other accounts' blocks of it stay.
   final void removeAllOf(long account) {
+    setAdministrator(account, false);
     main.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
     main.query("DELETE FROM block WHERE account = ?").with(account).update();
     main.query("DELETE FROM profile WHERE account = ?").with(account).update();

@@ -9,6 +9,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -87,6 +88,19 @@ public sealed class ChatRows permits AccountRelations {
         .set(1, username)
         .first(ChatRows::readAccount)
         .filter(found -> requireName(found.username(), username));
+  }
+
+  public boolean isAdministrator(long account) {
+    return main.query("SELECT count(*) FROM administrator WHERE account = ?").with(account).number()
+        > 0;
+  }
+
+  public RoomOptions roomOptions(long room) {
+    return main.query("SELECT title, posting FROM room_option WHERE room = ?")
+        .with(room)
+        .first(
+            row -> new RoomOptions(row.getString(1), RoomOptions.Posting.valueOf(row.getString(2))))
+        .orElse(RoomOptions.DEFAULT);
   }
 
   public Optional<Room> room(long id) {

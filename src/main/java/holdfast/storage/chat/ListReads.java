@@ -26,6 +26,9 @@ public final class ListReads {
   /// Selects announcements that have not ended.
   static final String ANNOUNCED_STILL = "(until = 0 OR until > (SELECT time FROM state))";
 
+  private static final String HAS_REAL_NAME =
+      "id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0)";
+
   /// The maximum number of invitations in one answer.
   private static final int INVITATIONS_MAX = 50;
 
@@ -107,6 +110,17 @@ public final class ListReads {
 
   /// See `Reads.users`.
   public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
+    return accounts("disabled = 0 AND " + HAS_REAL_NAME, pattern, folded, after, limit);
+  }
+
+  /// See `AdminReads.accounts`.
+  Page<Account> accounts(String pattern, String folded, Optional<String> after, int limit) {
+    return accounts("instr(username, ?6) > 0 OR " + HAS_REAL_NAME, pattern, folded, after, limit);
+  }
+
+  /// @param match the condition for accounts that match `folded`, which is parameter 6
+  private Page<Account> accounts(
+      String match, String pattern, String folded, Optional<String> after, int limit) {
     if (fitsNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
@@ -115,8 +129,9 @@ public final class ListReads {
             "SELECT "
                 + ChatRows.ACCOUNT_COLUMNS
                 + " FROM account WHERE username > ?1 AND username >= ?2 AND username < ?3"
-                + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR disabled = 0"
-                + " AND id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0))"
+                + " AND deleted = 0 AND username GLOB ?4 AND (?6 = '' OR "
+                + match
+                + ")"
                 + " AND password_hash <> '"
                 + Webhook.NO_PASSWORD
                 + "' ORDER BY username LIMIT ?5");

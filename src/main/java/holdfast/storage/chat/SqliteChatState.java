@@ -12,6 +12,7 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.storage.index.ConversationIndex;
@@ -51,6 +52,7 @@ public final class SqliteChatState extends AccountRelations {
   private final RowCache<String, Long> names;
   private final RowCache<Long, Boolean> blockers;
   private final RowCache<Long, Room> rooms;
+  private final RowCache<Long, RoomOptions> roomOptions;
   private final RowCache<MemberKey, RoomMember> members;
 
   private record MemberKey(long room, long account) {}
@@ -66,6 +68,7 @@ public final class SqliteChatState extends AccountRelations {
     names = new RowCache<>(NAMES_MAX, name -> super.accountNamed(name).map(Account::id));
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
     rooms = new RowCache<>(ROOMS_MAX, super::room);
+    roomOptions = new RowCache<>(ROOMS_MAX, room -> Optional.of(super.roomOptions(room)));
     members = new RowCache<>(MEMBERS_MAX, key -> super.member(key.room(), key.account()));
   }
 
@@ -265,6 +268,21 @@ public final class SqliteChatState extends AccountRelations {
         .with(room)
         .first(row -> row.getLong(1))
         .orElse(0L);
+  }
+
+  @Override
+  public RoomOptions roomOptions(long room) {
+    return roomOptions.row(room).orElseThrow();
+  }
+
+  @Override
+  public void setRoomOptions(long room, RoomOptions options) {
+    roomOptions.forget(room);
+    main.query("INSERT OR REPLACE INTO room_option(room, title, posting) VALUES (?, ?, ?)")
+        .set(1, room)
+        .set(2, options.title())
+        .set(3, options.posting().name())
+        .update();
   }
 
   @Override
@@ -571,6 +589,7 @@ public final class SqliteChatState extends AccountRelations {
     names.clear();
     blockers.clear();
     rooms.clear();
+    roomOptions.clear();
     members.clear();
     index.rolledBack();
   }

@@ -28,6 +28,9 @@ public final class SnapshotTables {
           "profile",
           "saved",
           "message_flag",
+          "administrator",
+          "admin_action",
+          "room_option",
           "webhook",
           "timeline",
           "state");

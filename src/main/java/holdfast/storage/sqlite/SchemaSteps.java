@@ -128,13 +128,23 @@ final class SchemaSteps {
         high INTEGER NOT NULL, PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID;
       """;
 
-  /// Release 1.1. Servers run it at different log indexes, so it changes no replicated row:
-  /// `message_flag` stays empty until all members have the table, and `reply` is derived.
+  /// Release 1.1. Servers run it at different log indexes, so it changes no replicated row: `reply`
+  /// is derived, and the other tables stay empty until all members have them.
   private static final String MAIN_2 =
       """
       -- flag: see MessageFlag.
       CREATE TABLE message_flag(account INTEGER NOT NULL, flag INTEGER NOT NULL,
         message INTEGER NOT NULL, PRIMARY KEY (account, flag, message)) STRICT, WITHOUT ROWID;
+      CREATE TABLE administrator(account INTEGER PRIMARY KEY) STRICT;
+      -- See AdminAction.
+      CREATE TABLE admin_action(id INTEGER PRIMARY KEY, time INTEGER NOT NULL, by INTEGER NOT NULL,
+        kind TEXT NOT NULL, account INTEGER NOT NULL, room INTEGER NOT NULL,
+        detail TEXT NOT NULL) STRICT;
+      CREATE INDEX admin_action_by_account ON admin_action(account);
+      -- See RoomOptions.
+      CREATE TABLE room_option(room INTEGER PRIMARY KEY, title TEXT NOT NULL,
+        posting TEXT NOT NULL) STRICT;
+
       -- See ReplyIndex.
       CREATE TABLE reply(low INTEGER NOT NULL, high INTEGER NOT NULL, seq INTEGER NOT NULL,
         root_seq INTEGER NOT NULL, sender INTEGER NOT NULL,

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -48,11 +47,11 @@ final class AuditLogTest {
             new ServerAdmin.Check(RequestHeader.PLAIN, Optional.empty()), ErrorCode.NO_PRIMARY));
   }
 
-  /// False proofs came 900 times a second, and pushed the other lines out of the log.
+  /// Refused requests can come 900 times a second, and must not push other lines out of the log.
   @Test
-  void strangersCannotFloodTheLog() throws Exception {
-    ClientConnection stranger = mock(ClientConnection.class);
-    when(stranger.origin()).thenReturn("192.0.2.1");
+  void forbiddenRequestsCannotFloodTheLog() throws Exception {
+    ClientConnection administrator = mock(ClientConnection.class);
+    when(administrator.origin()).thenReturn("192.0.2.1");
     ClientConnection operator = mock(ClientConnection.class);
     when(operator.origin()).thenReturn("127.0.0.1");
     var user = new UserAdmin.DisableAccount(RequestHeader.PLAIN, "bob");
@@ -62,12 +61,13 @@ final class AuditLogTest {
             RequestRefused.class,
             () ->
                 AuditLog.logged(
-                    stranger,
-                    new ClientRequest.Admin(RequestHeader.PLAIN, Optional.of("00")),
+                    administrator,
+                    "administrator anna",
+                    new UserAdmin.DisableAccount(RequestHeader.PLAIN, "root"),
                     () -> {
                       throw new RequestRefused(ErrorCode.FORBIDDEN, "no");
                     }));
-        AuditLog.logged(operator, user, OkPayload.Empty::new);
+        AuditLog.logged(operator, "operator", user, OkPayload.Empty::new);
       }
       List<String> all = lines.take();
       assertEquals(900, all.stream().filter(line -> line.contains("disable account bob")).count());

@@ -146,6 +146,9 @@ final class ThreadIndexTest {
     try (Sqlite old = Sqlite.open(copy, 1_024)) {
       old.run("DROP TABLE reply");
       old.run("DROP TABLE message_flag");
+      old.run("DROP TABLE administrator");
+      old.run("DROP TABLE admin_action");
+      old.run("DROP TABLE room_option");
       old.run("PRAGMA user_version=1");
     }
     return copy;

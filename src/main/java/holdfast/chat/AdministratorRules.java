@@ -1,0 +1,163 @@
+package holdfast.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.AdminAction.Kind;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Refusal;
+import holdfast.chat.model.Room;
+import java.util.Optional;
+
+/// The rules for administrators, and the record of what they and operators have done.
+///
+/// An administrator's command is an operator's command whose request key has the administrator's
+/// account instead of 0. The right is checked when the command is applied, so a dismissal takes
+/// effect at the same log index on every server.
+final class AdministratorRules {
+  /// How often administrators may reset one account's password. These records are permanent.
+  static final int RESETS_MAX = 100;
+
+  private static final int DETAIL_CHARACTERS_MAX = 200;
+
+  private final ChatState state;
+
+  AdministratorRules(ChatState state) {
+    this.state = state;
+  }
+
+  /// Appoints or dismisses an administrator.
+  Outcome set(ChatChange change, Command.SetAdministrator set) {
+    Optional<Account> account = state.account(set.account()).filter(found -> !found.isDeleted());
+    if (account.isEmpty()) {
+      return AccountRules.noSuchUser(change);
+    }
+    if (account.get().isGuest()) {
+      return change.refused(Refusal.FORBIDDEN, "a guest cannot be an administrator");
+    }
+    state.setAdministrator(set.account(), !set.remove());
+    return change.done();
+  }
+
+  /// Returns why the account `actor` may not make this write, or empty.
+  Optional<Outcome> refusal(ChatChange change, long actor, Command.Write write) {
+    if (!isAdministrative(write)) {
+      return Optional.empty();
+    }
+    if (!state.isAdministrator(actor)) {
+      return forbidden(change, Account.NO_ADMINISTRATOR);
+    }
+    if (!(write instanceof Command.OperatorWrite delegated)) {
+      return Optional.empty();
+    }
+    return switch (delegated) {
+      case Command.ResetPassword reset ->
+          targetRefusal(change, reset.account()).or(() -> resetRefusal(change, reset.account()));
+      case Command.DisableAccount disable -> targetRefusal(change, disable.account());
+      case Command.EndAccountSession end -> targetRefusal(change, end.account());
+      case Command.GiveRoom give -> roomRefusal(change, actor, give.room());
+      case Command.CreateAccount _, Command.SetRegistration _, Command.Announce _ ->
+          Optional.empty();
+      case Command.SetAdministrator _, Command.SetReadOnly _ ->
+          forbidden(change, "only an operator can do that");
+    };
+  }
+
+  /// Whether only operators and administrators make this write.
+  private static boolean isAdministrative(Command.Write write) {
+    return write instanceof Command.OperatorWrite
+        || (write instanceof Command.SetInviteCode set
+            && (set.room() == 0 || set.request().account() == 0));
+  }
+
+  private Optional<Outcome> targetRefusal(ChatChange change, long account) {
+    return state.isAdministrator(account)
+        ? forbidden(change, Account.IS_ADMINISTRATOR)
+        : Optional.empty();
+  }
+
+  private Optional<Outcome> resetRefusal(ChatChange change, long account) {
+    return state.resetsByAdministrators(account) < RESETS_MAX
+        ? Optional.empty()
+        : Optional.of(
+            change.refused(
+                Refusal.LIMIT,
+                "administrators have reset this password %d times, which is the limit; ask an operator"
+                    .formatted(RESETS_MAX)));
+  }
+
+  /// An administrator has no way into a private room.
+  private Optional<Outcome> roomRefusal(ChatChange change, long actor, long room) {
+    return state
+        .room(room)
+        .filter(Room::isPrivate)
+        .filter(_ -> state.member(room, actor).isEmpty())
+        .map(_ -> change.refused(Refusal.NO_SUCH_ROOM, "that room is private or closed"));
+  }
+
+  private static Optional<Outcome> forbidden(ChatChange change, String why) {
+    return Optional.of(change.refused(Refusal.FORBIDDEN, why));
+  }
+
+  /// Records a successful write of an operator or administrator, and ignores other writes. The
+  /// record begins once every member has its table.
+  void record(ChatChange change, Command.Write write) {
+    if (!isAdministrative(write) || state.commandVersion() < Command.VERSION_1_1) {
+      return;
+    }
+    Entry entry =
+        write instanceof Command.SetInviteCode set
+            ? entry(set)
+            : entry(change, (Command.OperatorWrite) write);
+    state.addAdminAction(
+        new AdminAction(
+            change.id(),
+            change.time(),
+            write.request().account(),
+            entry.kind,
+            entry.account,
+            entry.room,
+            entry.detail));
+  }
+
+  /// The part of an `AdminAction` that depends on the type of the command.
+  private record Entry(Kind kind, long account, long room, String detail) {
+    Entry(Kind kind, long account) {
+      this(kind, account, 0, "");
+    }
+
+    Entry(Kind kind, String detail) {
+      this(kind, 0, 0, detail);
+    }
+  }
+
+  private static Entry entry(Command.SetInviteCode set) {
+    return set.uses() == 0
+        ? new Entry(Kind.END_INVITE_CODE, "")
+        : new Entry(Kind.ISSUE_INVITE_CODE, 0, set.room(), Long.toString(set.uses()));
+  }
+
+  private static Entry entry(ChatChange change, Command.OperatorWrite write) {
+    return switch (write) {
+      case Command.CreateAccount _ -> new Entry(Kind.CREATE_ACCOUNT, change.id());
+      case Command.ResetPassword c -> new Entry(Kind.RESET_PASSWORD, c.account());
+      case Command.DisableAccount c ->
+          new Entry(c.disabled() ? Kind.DISABLE_ACCOUNT : Kind.ENABLE_ACCOUNT, c.account());
+      case Command.EndAccountSession c -> new Entry(Kind.END_SESSION, c.account());
+      case Command.SetAdministrator c ->
+          new Entry(
+              c.remove() ? Kind.DISMISS_ADMINISTRATOR : Kind.APPOINT_ADMINISTRATOR, c.account());
+      case Command.SetRegistration c -> new Entry(Kind.SET_REGISTRATION, c.registration().text());
+      case Command.GiveRoom c -> new Entry(Kind.GIVE_ROOM, c.account(), c.room(), "");
+      case Command.Announce c -> new Entry(Kind.ANNOUNCE, excerpt(c.text()));
+      case Command.SetReadOnly c ->
+          new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");
+    };
+  }
+
+  /// Cuts at a code point: grapheme borders depend on a server's Unicode version.
+  private static String excerpt(String text) {
+    return text.codePointCount(0, text.length()) <= DETAIL_CHARACTERS_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, DETAIL_CHARACTERS_MAX)) + "…";
+  }
+}

@@ -1,0 +1,232 @@
+package holdfast.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.RequestTypes;
+import holdfast.api.SampleRequests;
+import holdfast.protocol.TestServers.Person;
+import holdfast.util.RecordShape;
+import holdfast.wire.SampleLines;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// What administrators may and may not do.
+final class AdministratorsTest {
+  /// The operators' requests that an administrator may make, in an order in which all succeed. A
+  /// guest, a member and a dismissed administrator get FORBIDDEN.
+  private static final String FOR_ADMINISTRATORS =
+      """
+      ACCOUNTS | {}
+      ACCOUNT_SESSIONS | {'username':'<target>'}
+      END_ACCOUNT_SESSION | {'username':'<target>','session':<session>}
+      GIVE_ROOM | {'room':'#<target>','username':'<target>'}
+      RESET_PASSWORD | {'username':'<target>','password':'kibomu-tasole'}
+      DISABLE_ACCOUNT | {'username':'<target>'}
+      ENABLE_ACCOUNT | {'username':'<target>'}
+      CREATE_ACCOUNT | {'username':'<target>-2','password':'kibomu-tasole'}
+      SET_REGISTRATION | {'registration':'guests'}
+      ISSUE_INVITE_CODE | {'invite_code':'kibomu-tasole-refina'}
+      ALL_INVITE_CODES | {}
+      ANNOUNCE | {'text':'hello'}
+      ADMIN_ACTIONS | {}
+      """;
+
+  /// All four get FORBIDDEN for these.
+  private static final String FOR_OPERATORS_ONLY =
+      """
+      ACCEPT_DATABASE
+      ACCEPT_LOSS
+      ADD_SERVER
+      BACKUP_DATABASE
+      BACKUP_FILE
+      CHECK
+      EXPORT_ACCOUNT
+      FOUND_CLUSTER
+      MOVE_SERVER
+      READ_SLICE
+      REMOVE_SERVER
+      REPLACE_SERVER
+      SET_ADMINISTRATOR
+      SET_READ_ONLY
+      SURVIVE
+      TRANSFER_PRIMARY
+      UNREPLAYABLE
+      """;
+
+  @TempDir private static Path folder;
+  private static TestServers servers;
+
+  @BeforeAll
+  static void start() throws Exception {
+    servers = TestServers.start(folder, 3);
+  }
+
+  @AfterAll
+  static void stop() {
+    servers.close();
+  }
+
+  private static String named(Person person, String more) {
+    return "{'username':'%s'%s}".formatted(person.name(), more);
+  }
+
+  private static Person administrator(TestServers cluster) throws Exception {
+    Person person = cluster.person("admin");
+    try (RawClient operator = cluster.operator(1)) {
+      operator.ok("SET_ADMINISTRATOR", named(person, ""));
+    }
+    return person;
+  }
+
+  @Test
+  void everyOperatorsRequestIsAnsweredAsTheTableSays() throws Exception {
+    Person target = servers.person("target");
+    Person former = administrator(servers);
+    try (RawClient operator = servers.operator(1);
+        RawClient guest = servers.client(2);
+        RawClient member = servers.as(servers.person("member"), 2);
+        RawClient dismissed = servers.as(former, 2);
+        RawClient admin = servers.as(administrator(servers), 3);
+        RawClient device = servers.as(target, 1)) {
+      operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
+      guest.ok("LOGIN", "{'username':'visitor','guest':true}");
+      device.ok("CREATE_ROOM", "{'room':'#%s'}".formatted(target.name()));
+      // SET_PUSH waits until the login session is logged.
+      device.ok("SET_PUSH", "{}");
+      String session = device.ok("SESSIONS", "{}").at("/sessions/0/session").asString();
+      dismissed.ok("ACCOUNTS", "{}");
+      operator.ok("SET_ADMINISTRATOR", named(former, ",'remove':true"));
+
+      Set<String> sent = new TreeSet<>(Set.of("ADMIN"));
+      for (String row : FOR_ADMINISTRATORS.lines().toList()) {
+        String[] cells = row.split(" \\| ", 2);
+        String payload = cells[1].replace("<target>", target.name()).replace("<session>", session);
+        for (RawClient other : List.of(guest, member, dismissed)) {
+          other.error("FORBIDDEN", cells[0], payload);
+        }
+        admin.ok(cells[0], payload);
+        sent.add(cells[0]);
+      }
+      Map<String, String> samples = samplePayloads();
+      for (String type : FOR_OPERATORS_ONLY.lines().toList()) {
+        for (RawClient other : List.of(guest, member, dismissed, admin)) {
+          other.error("FORBIDDEN", type, samples.get(type));
+        }
+        sent.add(type);
+      }
+      assertEquals(
+          new TreeSet<>(RecordShape.byTypeName(ClientRequest.Operator.class).keySet()), sent);
+    }
+  }
+
+  private static Map<String, String> samplePayloads() {
+    JsonMapper json = new JsonMapper();
+    Map<String, String> payloads = new TreeMap<>();
+    for (ClientRequest request : SampleRequests.all()) {
+      JsonNode payload = json.readTree(SampleLines.of(request)).path("payload");
+      payloads.put(RequestTypes.of(request), payload.isObject() ? payload.toString() : "{}");
+    }
+    return payloads;
+  }
+
+  @Test
+  void otherAdministratorsAndPrivateRoomsAreOutOfReach() throws Exception {
+    Person anna = administrator(servers);
+    Person other = administrator(servers);
+    String room = ",'room':'#%s'".formatted(other.name());
+    try (RawClient admin = servers.as(anna, 2);
+        RawClient owner = servers.as(other, 1);
+        RawClient operator = servers.operator(1)) {
+      admin.error("FORBIDDEN", "RESET_PASSWORD", named(other, ",'password':'kibomu-tasole'"));
+      admin.error("FORBIDDEN", "DISABLE_ACCOUNT", named(other, ""));
+      admin.error("FORBIDDEN", "ENABLE_ACCOUNT", named(other, ""));
+      admin.error("FORBIDDEN", "ACCOUNT_SESSIONS", named(other, ""));
+      admin.error("FORBIDDEN", "END_ACCOUNT_SESSION", named(other, ",'session':1"));
+
+      owner.ok("CREATE_ROOM", "{'private':true%s}".formatted(room));
+      admin.error("NO_SUCH_ROOM", "GIVE_ROOM", named(anna, room));
+      String code = "{'invite_code':'into-the-private-room'%s}".formatted(room);
+      admin.error("FORBIDDEN", "ISSUE_INVITE_CODE", code);
+      operator.ok("ISSUE_INVITE_CODE", code);
+      assertFalse(admin.ok("ALL_INVITE_CODES", "{}").toString().contains(other.name()));
+      JsonNode action = admin.ok("ADMIN_ACTIONS", "{}").at("/actions/0");
+      assertEquals("issue_invite_code", action.path("action").asString());
+      assertFalse(action.has("room") || action.has("by"));
+    }
+  }
+
+  @Test
+  void aResetSignsOutAndIsAnnouncedAtEverySignInByPassword() throws Exception {
+    Person anna = administrator(servers);
+    Person bob = servers.person("bob");
+    try (RawClient admin = servers.as(anna, 2);
+        RawClient device = servers.as(bob, 3);
+        RawClient client = servers.client(2)) {
+      device.ok("SET_PROFILE", "{'name':'Robert Müller'}");
+      assertEquals(
+          bob.name(),
+          admin.ok("ACCOUNTS", "{'name':'mull'}").at("/accounts/0/username").asString());
+      String reset = named(bob, ",'password':'kibomu-tasole'");
+      JsonNode done = admin.ok("RESET_PASSWORD", reset, "'request_id':'reset'");
+      assertEquals(done, admin.ok("RESET_PASSWORD", reset, "'request_id':'reset'"));
+      assertEquals("NOT_LOGGED_IN", device.event("ERROR").path("code").asString());
+
+      client.ok("SET_PASSWORD", named(bob, ",'old':'kibomu-tasole','new':'correct horse'"));
+      for (int signIn = 0; signIn < 2; signIn++) {
+        JsonNode login = client.ok("LOGIN", TestServers.credentials(bob.name()));
+        assertTrue(login.path("announcements").toString().contains("administrator " + anna.name()));
+      }
+      JsonNode resets = client.ok("SESSIONS", "{}").path("resets");
+      assertEquals(1, resets.size());
+      assertEquals(anna.name(), resets.at("/0/by").asString());
+      assertEquals(resets.get(0), admin.ok("ADMIN_ACTIONS", "{'limit':1}").at("/actions/0"));
+    }
+  }
+
+  @Test
+  void aChangeNeedsARecentSignIn(@TempDir Path own) throws Exception {
+    AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
+    InstantSource clock = () -> Instant.now().plus(ahead.get());
+    try (TestServers one = TestServers.startWithClocks(own, List.of(clock))) {
+      Person anna = administrator(one);
+      String token = "{'token':'%s'}".formatted(anna.token());
+      try (RawClient admin = one.as(anna, 1)) {
+        ahead.set(Duration.ofMinutes(11));
+        long later = clock.millis();
+        String note = "{'to':'@%s','text':'is it later?'}".formatted(anna.name());
+        long time = 0;
+        while (time < later) {
+          time = admin.ok("SEND", note).path("time").asLong();
+        }
+        assertTrue(admin.ok("LOGIN", token).path("administrator").asBoolean());
+        admin.ok("ACCOUNTS", "{}");
+        admin.error("SIGN_IN_AGAIN", "ANNOUNCE", "{'text':'hello'}");
+
+        admin.ok("LOGIN", TestServers.credentials(anna.name()));
+        admin.ok("ANNOUNCE", "{'text':'hello'}");
+        admin.ok("SET_PUSH", "{}");
+        assertEquals(1, admin.ok("SESSIONS", "{}").path("sessions").size());
+
+        admin.ok("LOGIN", token);
+        admin.error("SIGN_IN_AGAIN", "ANNOUNCE", "{'text':'with the old token'}");
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package holdfast.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.protocol.TestServers.Person;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/// Titles, read-only and archived rooms, and groups.
+final class RoomOptionsTest {
+  private static final String LINEARIZABLE = "'read':'linearizable'";
+
+  private final String room = "#" + TestServers.freshName("options");
+
+  private String in(String more) {
+    return "{'room':'%s'%s}".formatted(room, more);
+  }
+
+  @Test
+  void aRoomBecomesReadOnlyThenArchivedAndOutlivesItsMembers() throws Exception {
+    TestServers servers = TestServers.shared();
+    String send = "{'to':'%s','text':'news'}".formatted(room);
+    String first = "{'conversation':'%s','seq':1,'emoji':'+','text':'edited'}".formatted(room);
+    String secret = TestServers.freshName("o".repeat(32));
+    String post = "{'secret':'%s','text':'built'}".formatted(secret);
+    try (RawClient owner = servers.as(servers.person("owner"), 1);
+        RawClient member = servers.as(servers.person("member"), 2)) {
+      owner.ok("CREATE_ROOM", in(""));
+      owner.ok("CREATE_WEBHOOK", in(",'name':'ci','secret':'%s'".formatted(secret)));
+      member.ok("JOIN_ROOM", in(""));
+      member.ok("SEND", send);
+
+      owner.ok("SET_ROOM", in(",'title':' Büro  \\u202eBerlin','posting':'moderators'"));
+      member.error("FORBIDDEN", "SEND", send);
+      member.error("FORBIDDEN", "EDIT", first);
+      member.ok("REACT", first);
+      owner.ok("SEND", send);
+      owner.ok("POST_WEBHOOK", post);
+      JsonNode listed = member.ok("CONVERSATIONS", "{}", LINEARIZABLE).at("/conversations/0");
+      assertEquals("Büro Berlin", listed.path("title").asString());
+      assertEquals("moderators", listed.path("posting").asString());
+
+      owner.ok("SET_ROOM", in(",'posting':'nobody'"));
+      owner.error("FORBIDDEN", "SEND", send);
+      owner.error("FORBIDDEN", "REACT", first);
+      owner.error("FORBIDDEN", "POST_WEBHOOK", post);
+      member.ok("LEAVE_ROOM", in(""));
+      owner.ok("LEAVE_ROOM", in(""));
+      member.ok("JOIN_ROOM", in(""));
+      assertEquals(
+          3, member.ok("HISTORY", "{'conversation':'%s'}".formatted(room)).path("messages").size());
+    }
+  }
+
+  @Test
+  void theMembersOfAGroupGetItsMessagesWithoutJoining() throws Exception {
+    TestServers servers = TestServers.shared();
+    Person bob = servers.person("bob");
+    String names = "['%s','%s']".formatted(bob.name(), servers.person("cat").name());
+    try (RawClient ann = servers.as(servers.person("ann"), 1);
+        RawClient member = servers.as(bob, 2)) {
+      ann.ok("CREATE_GROUP", in(",'title':'Ann, Bob, Cat','usernames':" + names));
+      ann.ok("SEND", "{'to':'%s','text':'lunch?'}".formatted(room));
+      assertEquals(bob.name(), member.event("ROOM").path("username").asString());
+      assertFalse(member.event("ROOM").has("title"));
+      assertEquals("Ann, Bob, Cat", member.event("ROOM").path("title").asString());
+      assertEquals("lunch?", member.event("MESSAGE").path("text").asString());
+      assertTrue(member.ok("CONVERSATIONS", "{}").at("/conversations/0/private").asBoolean());
+    }
+  }
+}
