@@ -31,7 +31,6 @@
     <logback.version>1.6.6</logback.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <tls-channel.version>0.10.1</tls-channel.version>
     <jetty.version>12.1.15</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
@@ -126,11 +125,6 @@
       <groupId>org.shredzone.acme4j</groupId>
       <artifactId>acme4j-client</artifactId>
       <version>${acme4j.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.github.marianobarrios</groupId>
-      <artifactId>tls-channel</artifactId>
-      <version>${tls-channel.version}</version>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>

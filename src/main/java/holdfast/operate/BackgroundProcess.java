@@ -6,7 +6,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.NewDirectories;
-import holdfast.transport.Listener;
+import holdfast.transport.ServerSockets;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.File;
@@ -72,8 +72,8 @@ public final class BackgroundProcess {
   ///
   /// @throws java.net.BindException with a sentence for the operator
   public static void checkPorts(Member member) throws IOException {
-    Listener.bind(member.host(), member.clientPort()).close();
-    Listener.bind(member.host(), member.peerPort()).close();
+    ServerSockets.open(member.host(), member.clientPort()).close();
+    ServerSockets.open(member.host(), member.peerPort()).close();
   }
 
   /// Starts server `id` of the configuration file. `sets` overrides settings.

@@ -108,7 +108,7 @@ final class Gateways {
   ///
   /// @param port 0: any free one
   int open(int port, ClientPorts.Protocol protocol) throws IOException {
-    return clientPorts.orElseThrow().open(own.host(), port, false, protocol).port();
+    return clientPorts.orElseThrow().open(own.host(), port, protocol);
   }
 
   private void onClosedPort(String why) {
@@ -134,11 +134,6 @@ final class Gateways {
   /// The address of the metrics, if they are served.
   Optional<URI> metrics() {
     return httpPort.map(http -> http.address("/metrics"));
-  }
-
-  /// Whether the threads of client connections get on with their work.
-  boolean isResponsive() {
-    return clientPorts.map(ClientPorts::isResponsive).orElse(true);
   }
 
   /// Closes the web port while clients are sent to other servers, and opens it afterwards.

@@ -7,6 +7,7 @@ import holdfast.session.ClientConnections;
 import holdfast.session.Clients;
 import holdfast.session.RequestGate;
 import holdfast.util.Durations;
+import holdfast.util.ProcessEnd;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends clients to other servers while this one cannot serve them: its disk is full, or its
-/// replica thread is blocked, usually by a disk that does not respond. Also watches the threads of
-/// client connections. Runs on a thread of its own that never uses the disk.
+/// replica thread is blocked, usually by a disk that does not respond. Also watches the scheduler
+/// of virtual threads. Runs on a thread of its own that never uses the disk.
 final class Watchdog implements AutoCloseable {
   /// Interval between two checks.
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -32,6 +33,7 @@ final class Watchdog implements AutoCloseable {
   private final RequestGate gate;
   private final ClientConnections connections;
   private final Gateways gateways;
+  private final SchedulerProbe scheduler = new SchedulerProbe();
   private volatile boolean isBusy;
   private final int timeoutLooks;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -52,8 +54,7 @@ final class Watchdog implements AutoCloseable {
     thread.start();
   }
 
-  /// Whether a thread of client connections has been at the same work for two seconds: its clients
-  /// wait.
+  /// Whether the threads of client connections have not had their turn for two seconds.
   boolean isBusy() {
     return isBusy;
   }
@@ -64,7 +65,7 @@ final class Watchdog implements AutoCloseable {
     int looks = 0;
     boolean sentAway = false;
     while (!isClosedAfter(INTERVAL)) {
-      isBusy = !gateways.isResponsive();
+      checkScheduler();
       long now = heartbeat.lastPass();
       looks = now == pass ? looks + 1 : 0;
       pass = now;
@@ -94,6 +95,14 @@ final class Watchdog implements AutoCloseable {
       if (looks >= timeoutLooks) {
         closeWaiting();
       }
+    }
+  }
+
+  private void checkScheduler() {
+    SchedulerProbe.State state = scheduler.check();
+    isBusy = state != SchedulerProbe.State.WORKS;
+    if (state == SchedulerProbe.State.HANGS) {
+      ProcessEnd.onHang("the threads of client connections are in endless loops");
     }
   }
 

@@ -11,6 +11,7 @@ import holdfast.node.status.ClusterViews;
 import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
 import holdfast.service.Services;
+import holdfast.transport.Listener;
 import holdfast.wire.ErrorSentences;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class WebPort implements AutoCloseable {
   private final Optional<String> url;
 
   // Guarded by `this`. The own port first; empty: closed.
-  private List<HttpServer.Port> listeners;
+  private List<Listener> listeners;
   private boolean isClosed;
 
   private WebPort(
@@ -86,14 +87,14 @@ final class WebPort implements AutoCloseable {
             site);
     this.sharedPort = address.sharedPort(config.hasNeighbours(own));
     this.listeners = listen(address.portFor(own.clientPort(), sharedPort.isPresent()));
-    this.port = listeners.getFirst().number();
+    this.port = listeners.getFirst().port();
     this.url =
         config.page(own).or(() -> Optional.of(localUrl()).filter(_ -> !config.web().isHidden(own)));
   }
 
-  private List<HttpServer.Port> listen(int first) throws IOException {
+  private List<Listener> listen(int first) throws IOException {
     boolean isOwnShared = sharedPort.equals(OptionalInt.of(first));
-    HttpServer.Port listener = server.listen(address.host(), first, isOwnShared);
+    Listener listener = server.listen(address.host(), first, isOwnShared);
     if (sharedPort.isEmpty() || isOwnShared) {
       return List.of(listener);
     }
@@ -172,7 +173,7 @@ final class WebPort implements AutoCloseable {
         log.debug("no web page yet: {}", e.getMessage());
       }
     } else {
-      listeners.forEach(HttpServer.Port::close);
+      listeners.forEach(Listener::close);
       listeners = List.of();
       log.info("the web page is closed while clients are sent to other servers");
     }
@@ -181,7 +182,7 @@ final class WebPort implements AutoCloseable {
   /// Closes the port for good. Connections continue.
   synchronized void stopListening() {
     isClosed = true;
-    listeners.forEach(HttpServer.Port::close);
+    listeners.forEach(Listener::close);
     listeners = List.of();
   }
 

@@ -84,7 +84,7 @@ final class RequestDispatcher implements ChatService {
     this.files = files;
     this.names = new NameResolver(clients.names(), node.reads());
     Audiences audiences = new Audiences(clients.names(), node.reads(), node.views());
-    this.commands = new WriteCommands(names, clients.names(), node.reads(), files, audiences);
+    this.commands = new WriteCommands(names, node.reads(), files, audiences);
     this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
     this.writeHandler = new WriteHandler(node, clients, loginHandler::token);
     this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);
@@ -123,9 +123,9 @@ final class RequestDispatcher implements ChatService {
     });
   }
 
-  /// Runs a request after the earlier ones of its connection. Returns whether more requests may be
-  /// read.
-  private boolean dispatch(Responder responder, ClientRequest request) {
+  /// Runs a request after the earlier ones of its connection. Those that need no state of the chat
+  /// are answered at once.
+  private void dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
       case ClientRequest.Ping _ -> responder.ok(info.pong());
@@ -138,34 +138,30 @@ final class RequestDispatcher implements ChatService {
       case ClientRequest.Elections _ -> answer(responder, info::elections);
       case ClientRequest.Help _ -> answer(responder, info::help);
       case ClientRequest.Exists exists ->
-          connection.run(() -> readHandler.exists(responder, exists), false);
+          connection.runInBackground(() -> readHandler.exists(responder, exists));
       case ClientRequest.Invitation invitation ->
-          connection.run(() -> invitation(responder, invitation), false);
+          connection.runInBackground(() -> invitation(responder, invitation));
       case ClientRequest.PostWebhook post ->
-          connection.run(() -> post(responder, post.header(), post.secret(), () -> post), false);
+          connection.runInBackground(
+              () -> post(responder, post.header(), post.secret(), () -> post));
       case ClientRequest.Quit _ -> {
         // Wait for all requests except QUIT itself, which is answered last.
-        connection.endAfterReplies(
-            1,
-            () -> {
-              responder.ok(new OkPayload.Empty());
-              connection.closeAfterFlush();
-            });
-        return false;
+        connection.awaitReplies(1);
+        responder.ok(new OkPayload.Empty());
+        connection.closeAfterFlush();
       }
-      case ClientRequest.Login login -> connection.run(() -> login(responder, login), false);
+      case ClientRequest.Login login -> connection.runInBackground(() -> login(responder, login));
       case ClientRequest.Operator operator ->
-          connection.run(() -> answerOperator(responder, operator), false);
-      case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing), false);
-      case ClientRequest.Upload upload -> connection.run(() -> upload(responder, upload), false);
-      case ClientRequest.Links links -> connection.run(() -> links(responder, links), true);
-      case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read), true);
-      // While stopping, a refused write may be a repeat. Checking that blocks.
-      case ClientRequest.Write write ->
-          connection.run(
-              () -> write(responder, write), !gate.isStopping() && commands.isQuick(write));
+          connection.runInBackground(() -> answerOperator(responder, operator));
+      case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing));
+      case ClientRequest.Upload upload ->
+          connection.runInBackground(() -> upload(responder, upload));
+      case ClientRequest.Links links -> connection.run(() -> links(responder, links));
+      case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read));
+      case ClientRequest.AccountWrite write ->
+          connection.runInBackground(() -> write(responder, write));
+      case ClientRequest.PlainWrite write -> connection.run(() -> write(responder, write));
     }
-    return connection.allowsMore();
   }
 
   // ---- without login
@@ -303,43 +299,39 @@ final class RequestDispatcher implements ChatService {
     }
 
     @Override
-    public boolean submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder) {
-      return dispatch(connection.beginRequest(bytes, encoder), request);
+    public void submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder) {
+      dispatch(connection.beginRequest(bytes, encoder), request);
     }
 
     @Override
-    public boolean submitAfterEvents(int bytes, Function<Answer, byte[]> encoder) {
+    public void submitAfterEvents(int bytes, Function<Answer, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
-      return connection.run(
-          () ->
-              responder.answer(
-                  () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))),
-          false);
+      connection.run(() ->
+          responder.answer(
+              () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))));
     }
 
     @Override
-    public boolean submitPost(
+    public void submitPost(
         RequestHeader header, String secret, PostText text, Function<Answer, byte[]> encoder) {
       Responder responder = connection.beginRequest(secret.length(), encoder);
-      return connection.run(() -> post(responder, header, secret, text), false);
+      connection.runInBackground(() -> post(responder, header, secret, text));
     }
 
     @Override
-    public boolean isReady() {
-      return connection.allowsMore();
+    public void awaitReady() {
+      connection.awaitRoom();
     }
 
     @Override
-    public boolean refuse(
+    public void refuse(
         Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
-      return connection.run(
-          () ->
-              responder.refuse(
-                  needsLogin && connection.login().isEmpty()
-                      ? RequestGate.loginFirst().answer()
-                      : refusal),
-          true);
+      connection.run(() ->
+          responder.refuse(
+              needsLogin && connection.login().isEmpty()
+                  ? RequestGate.loginFirst().answer()
+                  : refusal));
     }
 
     @Override
@@ -351,12 +343,14 @@ final class RequestDispatcher implements ChatService {
 
     @Override
     public void end() {
-      connection.endAfterReplies(0, connection::closeAfterFlush);
+      connection.awaitReplies(0);
+      connection.closeAfterFlush();
     }
 
     @Override
     public void endWith(Answer.Refused last, Function<Answer, byte[]> encoder) {
-      connection.endAfterReplies(0, () -> connection.closeWith(last, encoder));
+      connection.awaitReplies(0);
+      connection.closeWith(last, encoder);
     }
 
     @Override

@@ -2,5 +2,5 @@
 /// [RequestDispatcher] passes each request to the sub-package of its subject: reads are answered
 /// from this server's copy, and writes become commands for the replica thread.
 ///
-/// Runs on I/O threads and virtual threads. Imports `node` and `session`, and no gateway.
+/// Runs on the virtual threads of connections. Imports `node` and `session`, and no gateway.
 package holdfast.service;

@@ -119,7 +119,7 @@ public final class ClientConnection {
     this.allowance = allowance;
     this.flushQueue = flushQueue;
     this.answers = answers;
-    this.window = new RequestWindow(channel.memory(), protocol.isOneByOne());
+    this.window = new RequestWindow(channel.memory(), channel::isClosed);
     this.executor = new SerialExecutor("client-" + number + "-steps", channel::close);
   }
 
@@ -248,40 +248,33 @@ public final class ClientConnection {
     }
   }
 
-  /// Runs a task after this connection's earlier ones. The task must end in an answer. Returns
-  /// whether more requests may be read.
-  ///
-  /// @param quick the task hardly ever blocks, so it may run on the calling thread, unless that is
-  ///   the replica thread
-  public boolean run(Runnable step, boolean quick) {
-    executor.add(step, quick && !flushQueue.isReplicaThread());
-    return allowsMore();
+  /// Runs a task after this connection's earlier ones: on the calling thread, unless one of those
+  /// is still in the background. The task must end in an answer.
+  public void run(Runnable task) {
+    executor.run(task);
   }
 
-  /// Whether more requests may be read. If not, reading resumes when enough of them are answered.
-  public boolean allowsMore() {
-    return window.allowMore();
+  /// Like `run`, on another thread, for a task that takes long. Meanwhile the connection is read,
+  /// and PING is answered.
+  public void runInBackground(Runnable task) {
+    executor.runInBackground(task);
+  }
+
+  /// Waits until another request may be read, or the connection is closing.
+  public void awaitRoom() {
+    window.awaitRoom();
   }
 
   /// Whether all requests are answered.
   public boolean isAnswered() {
-    return window.awaitAtMost(0, Duration.ZERO);
+    return window.isEmpty();
   }
 
-  /// Runs `last` as soon as at most `left` requests are open, or after `LAST_REPLIES_MAX`.
-  public void endAfterReplies(int left, Runnable last) {
-    if (window.awaitAtMost(left, Duration.ZERO)) {
-      last.run();
-      return;
+  /// Waits until at most `left` requests are open, but no longer than `LAST_REPLIES_MAX`.
+  public void awaitReplies(int left) {
+    if (!window.awaitAtMost(left, LAST_REPLIES_MAX)) {
+      log.debug("client {} is closed with requests open", number);
     }
-    Thread.ofVirtual()
-        .name("client-" + number + "-end")
-        .start(() -> {
-          if (!window.awaitAtMost(left, LAST_REPLIES_MAX)) {
-            log.debug("client {} is closed with requests open", number);
-          }
-          last.run();
-        });
   }
 
   /// Registers a new write. The caller completes the returned future when the write is answered.
@@ -302,7 +295,7 @@ public final class ClientConnection {
   }
 
   public void endRead() {
-    resumeIf(window.endRead());
+    window.endRead();
   }
 
   /// Waits until fewer than `CONCURRENT_READS_MAX` reads of this connection run and the client has
@@ -328,13 +321,7 @@ public final class ClientConnection {
   void answer(Answer answer, Function<Answer, byte[]> encoder) {
     push(encode(answer, encoder));
     // After queuing the frame: once no request is open, the connection may close its queue.
-    resumeIf(window.end(1));
-  }
-
-  private void resumeIf(boolean hasRoomAgain) {
-    if (hasRoomAgain) {
-      protocol.resume();
-    }
+    window.end(1);
   }
 
   private <A extends Answer> byte[] encode(A answer, Function<? super A, byte[]> encoder) {
@@ -474,16 +461,10 @@ public final class ClientConnection {
 
   /// Replica thread: sends the queued frames. They may reveal the effects of all commands up to
   /// `id`.
-  ///
-  /// @param here writes to the socket on the calling thread instead of the I/O thread
-  void flush(long id, boolean here) {
+  void flush(long id) {
     awaitsFlush = false;
     visibleId = Math.max(visibleId, id);
-    if (here) {
-      channel.flush();
-    } else {
-      channel.flushLater();
-    }
+    channel.flush();
   }
 
   void flush() {

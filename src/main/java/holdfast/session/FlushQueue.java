@@ -3,13 +3,9 @@ package holdfast.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Connections with frames that the replica thread has queued since its last flush. It writes to a
-/// few sockets itself, which saves waking an I/O thread before a reply leaves. If there are many,
-/// the I/O threads write, and the replica thread continues with the next batch.
+/// Connections with frames that the replica thread has queued since its last flush. Flushing once
+/// per batch lets each connection's frames leave in one write.
 final class FlushQueue {
-  /// Up to this many connections, the replica thread writes to the sockets itself.
-  private static final int DIRECT_WRITES_MAX = 8;
-
   private final List<ClientConnection> waiting = new ArrayList<>();
   private volatile Thread replicaThread = Thread.currentThread();
 
@@ -21,14 +17,9 @@ final class FlushQueue {
     replicaThread = Thread.currentThread();
   }
 
-  /// Whether the calling thread is the replica thread, which must not block.
-  boolean isReplicaThread() {
-    return Thread.currentThread().equals(replicaThread);
-  }
-
   /// A frame was queued. Sends it immediately or, on the replica thread, with the next `flush`.
   void queued(ClientConnection connection) {
-    if (!isReplicaThread()) {
+    if (!Thread.currentThread().equals(replicaThread)) {
       connection.flush();
     } else if (connection.awaitFlush()) {
       waiting.add(connection);
@@ -42,9 +33,8 @@ final class FlushQueue {
 
   /// Replica thread: sends the frames it has queued. Never blocks.
   void flush() {
-    boolean here = waiting.size() <= DIRECT_WRITES_MAX;
     for (ClientConnection connection : waiting) {
-      connection.flush(visibleId, here);
+      connection.flush(visibleId);
     }
     waiting.clear();
   }

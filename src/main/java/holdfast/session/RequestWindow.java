@@ -3,8 +3,7 @@ package holdfast.session;
 import holdfast.api.service.ClientChannel;
 import holdfast.transport.budget.ConnectionBudget;
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /// Limits the unanswered requests of one connection, by number and by memory. Thread-safe.
 final class RequestWindow {
@@ -25,22 +24,20 @@ final class RequestWindow {
 
   private static final int REQUEST_BYTES = 512;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition fewer = lock.newCondition();
-  private final ClientChannel.Memory memory;
-  private final int requestsMax;
+  /// Interval at which a waiting thread checks whether the connection is closing. The requests of a
+  /// closed connection may never be answered.
+  private static final long CHECK_MS = 200;
 
-  // Guarded by `lock`.
+  private final BooleanSupplier isClosed;
+  private final ClientChannel.Memory memory;
+
+  // Guarded by `this`.
   private int open;
   private long bytes;
 
-  /// Reading has stopped.
-  private boolean isFull;
-
-  /// @param oneByOne reading stops at each request until it is answered
-  RequestWindow(ClientChannel.Memory memory, boolean oneByOne) {
+  RequestWindow(ClientChannel.Memory memory, BooleanSupplier isClosed) {
     this.memory = memory;
-    this.requestsMax = oneByOne ? 1 : REQUESTS_MAX;
+    this.isClosed = isClosed;
   }
 
   /// Adds a request that came in a line of this length.
@@ -53,87 +50,81 @@ final class RequestWindow {
     begin(READ_EXTRA, READ_BYTES);
   }
 
-  /// Marks a read as ended. Returns true if the caller should resume reading.
-  boolean endRead() {
-    return end(READ_EXTRA);
+  /// Marks a read as ended.
+  void endRead() {
+    end(READ_EXTRA);
   }
 
   private void begin(int count, long more) {
-    lock.lock();
-    try {
+    synchronized (this) {
       open += count;
       bytes += more;
-    } finally {
-      lock.unlock();
     }
     memory.add(more);
   }
 
-  /// Whether the connection may read more requests. After false, `end` says when it may again.
-  boolean allowMore() {
-    lock.lock();
-    try {
-      isFull = !hasRoom();
-      return !isFull;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private boolean hasRoom() {
-    long max = memory.isTrusted() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
-    return open < requestsMax && bytes <= max && memory.allows(bytes);
-  }
-
-  /// Marks `count` as answered. Returns true if the caller should resume reading.
-  boolean end(int count) {
+  /// Marks `count` as answered.
+  void end(int count) {
     long less;
-    boolean hasRoomAgain;
-    lock.lock();
-    try {
+    synchronized (this) {
       // Which request it was is not known: each counts as the average.
       less = count >= open ? bytes : bytes / open * count;
       open -= count;
       bytes -= less;
-      hasRoomAgain = isFull && hasRoom();
-      if (hasRoomAgain) {
-        isFull = false;
-      }
-      fewer.signalAll();
-    } finally {
-      lock.unlock();
+      notifyAll();
     }
     memory.add(-less);
-    return hasRoomAgain;
   }
 
   /// The requests will not be answered, and their memory is free.
   void discard() {
     long less;
-    lock.lock();
-    try {
+    synchronized (this) {
       less = bytes;
       bytes = 0;
-    } finally {
-      lock.unlock();
     }
     memory.add(-less);
   }
 
-  /// Waits until at most `count` is open. Returns false after `limit`, or if interrupted.
-  boolean awaitAtMost(int count, Duration limit) {
-    long nanos = limit.toNanos();
-    lock.lock();
+  /// Whether no request is open.
+  synchronized boolean isEmpty() {
+    return open == 0;
+  }
+
+  /// Waits until another request fits, or the connection is closing.
+  synchronized void awaitRoom() {
+    boolean mayWait = true;
+    while (mayWait && !hasRoom()) {
+      mayWait = awaitChange();
+    }
+  }
+
+  /// Whether another request fits.
+  synchronized boolean hasRoom() {
+    long max = memory.isTrusted() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
+    return open < REQUESTS_MAX && bytes <= max && memory.allows(bytes);
+  }
+
+  /// Waits until at most `count` is open. Returns false after `limit`, or if the connection is
+  /// closing.
+  synchronized boolean awaitAtMost(int count, Duration limit) {
+    long deadlineNanos = System.nanoTime() + limit.toNanos();
+    boolean mayWait = true;
+    while (mayWait && open > count && deadlineNanos - System.nanoTime() > 0) {
+      mayWait = awaitChange();
+    }
+    return open <= count;
+  }
+
+  /// Returns false if waiting longer is of no use.
+  @SuppressWarnings("WaitNotInLoop") // The callers loop.
+  private boolean awaitChange() {
     try {
-      while (open > count && nanos > 0) {
-        nanos = fewer.awaitNanos(nanos);
-      }
-      return open <= count;
+      wait(CHECK_MS);
+      return !isClosed.getAsBoolean();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
-    } finally {
-      lock.unlock();
     }
   }
 }

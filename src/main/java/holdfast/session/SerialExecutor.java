@@ -4,17 +4,16 @@ import java.util.ArrayDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs tasks one at a time, in submission order. A task that does not block runs on the calling
-/// thread if none is waiting; the others run on a virtual thread that exists only while there is
-/// work. So a slow login does not stop the reading of the connection, and the requests behind it
-/// run after it.
+/// Runs the requests of one connection one at a time, in order. Its own thread runs them, except
+/// for long ones such as a login: those, and the requests behind them, run on a virtual thread that
+/// exists only while there is work. Tasks are submitted by one thread at a time.
 final class SerialExecutor {
   private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
 
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
   private final String name;
   private final Runnable onFailure;
-  private boolean busy;
+  private boolean hasThread;
 
   /// @param onFailure called after a task has thrown on a virtual thread, where no caller would
   ///   notice that its request has no reply
@@ -23,23 +22,25 @@ final class SerialExecutor {
     this.onFailure = onFailure;
   }
 
-  /// @param quick the task does not block
-  void add(Runnable step, boolean quick) {
+  /// Runs a task on the calling thread, or queues it behind those in the background.
+  void run(Runnable task) {
     synchronized (waiting) {
-      if (busy) {
-        waiting.addLast(step);
+      if (hasThread) {
+        waiting.addLast(task);
         return;
       }
-      busy = true;
-      if (!quick) {
-        waiting.addLast(step);
-      }
     }
-    if (quick) {
-      step.run();
-      runWaitingElsewhere();
-    } else {
-      Thread.ofVirtual().name(name).start(this::runWaiting);
+    task.run();
+  }
+
+  /// Queues a task for the background thread.
+  void runInBackground(Runnable task) {
+    synchronized (waiting) {
+      waiting.addLast(task);
+      if (!hasThread) {
+        hasThread = true;
+        Thread.ofVirtual().name(name).start(this::runWaiting);
+      }
     }
   }
 
@@ -50,22 +51,12 @@ final class SerialExecutor {
     }
   }
 
-  private void runWaitingElsewhere() {
-    synchronized (waiting) {
-      if (waiting.isEmpty()) {
-        busy = false;
-        return;
-      }
-    }
-    Thread.ofVirtual().name(name).start(this::runWaiting);
-  }
-
   private void runWaiting() {
     while (true) {
       Runnable step;
       synchronized (waiting) {
         if (waiting.isEmpty()) {
-          busy = false;
+          hasThread = false;
           return;
         }
         step = waiting.removeFirst();

@@ -1,27 +1,20 @@
 package holdfast.transport;
 
-/// Receives what arrives on one `LineChannel`. Called on the I/O thread, one call at a time; must
-/// not block, since other connections wait.
+/// Receives what arrives on one connection. Called on the connection's own thread, except
+/// `onEvicted`. While a call blocks, nothing more is read.
 public interface LineHandler {
-  /// A line. Returns false if no more may come until `LineChannel.resume`.
-  boolean onLine(byte[] line);
+  /// Handles a line. No further one comes once the channel is closing.
+  void onLine(byte[] line);
 
-  /// `LineChannel.resume` was called. Returns false if no more may come all the same: the call may
-  /// be about an earlier line.
-  default boolean onResume() {
-    return true;
-  }
-
-  /// A line is longer than allowed; nothing more is read.
+  /// A line is longer than allowed. Nothing more is read; the handler must close the channel.
   void onTooLarge();
 
-  /// The other side has closed its sending side. An unfinished last line is no line.
+  /// The other side has closed its sending side. The handler must close the channel.
   void onEnd();
 
-  /// The other side, on another machine, does not encrypt, and must. Nothing more is read.
-  ///
-  /// @param begin what was received, at most one read
-  default void onPlainRefused(byte[] begin) {
+  /// The other side is on another machine and does not encrypt. Nothing is read; the handler must
+  /// close the channel.
+  default void onPlainRefused() {
     onTooLarge();
   }
 
@@ -32,11 +25,11 @@ public interface LineHandler {
 
   /// The connection is closed. The last call.
   ///
-  /// @param why for people, as the end of a sentence about the other side
+  /// @param why for the log, as the end of a sentence about the other side
   void onClosed(String why);
 
-  /// Whether a last line without a newline counts: the client has ended its side behind it. Not
-  /// where half a line could be taken for a whole one.
+  /// Whether a last line without a newline counts. Not where half a line could be taken for a whole
+  /// one.
   default boolean takesOpenLine() {
     return false;
   }

@@ -76,6 +76,14 @@ public final class LineReader {
     return buffer.length;
   }
 
+  /// Forgets what was read ahead, and frees the buffer. Nothing more may be read.
+  void clear() {
+    buffer = new byte[0];
+    start = 0;
+    scanned = 0;
+    end = 0;
+  }
+
   /// The number of bytes in `rest`.
   int restBytes() {
     return end - start;

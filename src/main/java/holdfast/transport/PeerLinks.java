@@ -1,6 +1,7 @@
 package holdfast.transport;
 
 import holdfast.transport.budget.ConnectionBudget;
+import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
@@ -12,7 +13,6 @@ import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -240,36 +240,18 @@ public final class PeerLinks implements AutoCloseable {
   /// Listens for peers.
   ///
   /// @param port 0: any free one
-  /// @throws IOException as `Listener` does
+  /// @throws IOException as `ServerSockets.bind` does
   public void start(String host, int port) throws IOException {
     listener =
         Optional.of(
             new Listener(
                 "peer-accepted",
-                host,
-                port,
-                CONNECTIONS_MAX,
-                new Listener.Handler() {
-                  @Override
-                  public void accepted(SocketChannel channel, Runnable ended) {
-                    Thread.ofPlatform()
-                        .daemon()
-                        .name("peer-accepted")
-                        .start(() -> {
-                          try {
-                            serve(channel.socket());
-                          } finally {
-                            ended.run();
-                          }
-                        });
-                  }
-
-                  @Override
-                  public void rejected(SocketChannel channel, Runnable ended) {
-                    SecuredSocket.close(channel.socket());
-                    ended.run();
-                  }
-                }));
+                ServerSockets.open(host, port),
+                new ThreadPerConnection(
+                    new ConnectionLimit(strangers, CONNECTIONS_MAX),
+                    Thread.ofPlatform().name("peer-accepted").daemon().factory(),
+                    this::serve,
+                    _ -> {})));
   }
 
   /// The port it listens on.
@@ -371,7 +353,7 @@ public final class PeerLinks implements AutoCloseable {
         ConnectionBudget.Account account = strangers.open(Origin.of(socket))) {
       sockets.add(socket);
       account.onEvict(() -> SecuredSocket.close(socket));
-      account.fix(PROVING_BYTES);
+      account.hold(PROVING_BYTES);
       if (closed) {
         return;
       }

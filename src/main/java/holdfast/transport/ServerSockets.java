@@ -21,6 +21,13 @@ public final class ServerSockets {
 
   private ServerSockets() {}
 
+  /// Returns a socket that is bound to exactly this address; see `bind`.
+  public static ServerSocket open(String host, int port) throws IOException {
+    ServerSocket server = new ServerSocket();
+    bind(server, host, port, false);
+    return server;
+  }
+
   /// Binds `server` to exactly this address, or closes it.
   ///
   /// @param port 0: any free one

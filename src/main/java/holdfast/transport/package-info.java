@@ -1,6 +1,7 @@
-/// Lines over TCP: non-blocking connections on a few I/O threads, and the authenticated links
-/// between servers. Knows no chat and no replication.
+/// Lines over TCP with blocking sockets: the connections of clients on virtual threads, and the
+/// authenticated links between servers on platform threads. Knows no chat and no replication.
 ///
-/// Start with [LineChannel] (clients) and [PeerLinks] (servers). [Listener] accepts connections,
-/// [PeerDialer] makes them, and in the [Handshake] servers prove the secret to each other.
+/// Start with [LineServer] (clients) and [PeerLinks] (servers). [Listener] accepts connections,
+/// [LineReader] and [FrameWriter] are their two directions, and in the [Handshake] servers prove
+/// the secret to each other.
 package holdfast.transport;

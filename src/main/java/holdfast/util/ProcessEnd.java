@@ -56,12 +56,9 @@ public final class ProcessEnd implements Runnable {
     }
   }
 
-  /// Ends the process because `thread`, which it cannot work without, is in an endless loop. Logs
-  /// where.
-  public static void onHang(Thread thread) {
-    IllegalStateException where = new IllegalStateException("an endless loop");
-    where.setStackTrace(thread.getStackTrace());
-    onFailure(thread, where);
+  /// Ends the process because work that it cannot do without will never end.
+  public static void onHang(String what) {
+    onFailure(Thread.currentThread(), new IllegalStateException(what));
   }
 
   private static void onFailure(Thread thread, Throwable failure) {

@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,11 +36,6 @@ final class FloodIT {
   @TempDir private Path folder;
   private LaunchedServer server;
 
-  @BeforeEach
-  void start() throws Exception {
-    server = new LaunchedServer(folder);
-  }
-
   @AfterEach
   void stop() throws IOException {
     server.close();
@@ -59,6 +53,7 @@ final class FloodIT {
   @ParameterizedTest
   @EnumSource(Flood.Kind.class)
   void aFloodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
+    server = new LaunchedServer(folder);
     assumeTrue(kind != Flood.Kind.HANDSHAKES || server.encrypts(), "no TLS here");
     try (RawClient ann = server.connect()) {
       ann.ok("REGISTER", Flood.ACCOUNT);
@@ -99,6 +94,8 @@ final class FloodIT {
   @Test
   @Timeout(value = 11, unit = TimeUnit.MINUTES)
   void tenThousandPeopleBehindOneRouterSignInAtOnce() throws Exception {
+    // What the launcher gives the only server of a machine with 4 GiB.
+    server = new LaunchedServer(folder, "-Xmx2g");
     assumeTrue(server.encrypts(), "no TLS here");
     String token;
     try (RawClient ann = server.connect()) {

@@ -20,8 +20,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A server of its own with the JVM flags of the launcher, so with its heap, and other programs
-/// that run beside it.
+/// A server of its own with the JVM flags of the launcher, and other programs that run beside it.
 public final class LaunchedServer implements AutoCloseable {
   private static final Path LAUNCHER = Path.of("src/main/launcher/holdfast");
   private static final String SECRET = "a secret of this test that nobody can guess";
@@ -32,7 +31,12 @@ public final class LaunchedServer implements AutoCloseable {
   private final List<Integer> ports = FreePorts.take(3);
   private final Process server;
 
+  /// Starts a server with the smallest heap that the launcher gives.
   public LaunchedServer(Path folder) throws IOException, InterruptedException {
+    this(folder, "-Xmx240m");
+  }
+
+  LaunchedServer(Path folder, String heapFlag) throws IOException, InterruptedException {
     this.folder = folder;
     Path config =
         Files.writeString(
@@ -40,6 +44,7 @@ public final class LaunchedServer implements AutoCloseable {
             "server.1=%s:%d:%d\ncluster.secret=%s\nhttp.address=off\nweb.address=127.0.0.1:%d\n"
                 .formatted(address.getHostAddress(), clientPort(), peerPort(), SECRET, webPort()));
     List<String> arguments = new ArrayList<>(flags());
+    arguments.add(heapFlag);
     arguments.addAll(TestJvm.CACHE);
     arguments.addAll(
         List.of("-jar", TestJvm.JAR.toString(), "server", "1", "--config", config.toString()));

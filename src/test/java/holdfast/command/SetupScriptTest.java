@@ -182,6 +182,15 @@ final class SetupScriptTest {
   }
 
   @Test
+  void serversOfOneHostShareHalfOfItsMemory() throws Exception {
+    isBuilt();
+    Path config = folder.resolve("two-here.properties");
+    Files.writeString(config, "server.1=a:1:2\nserver.2=b:1:2\nserver.3=b:3:4\n#server.4=b:5:6\n");
+    Result result = finish(start(Map.of(), "status", "--config", config.toString()));
+    assertTrue(result.out().contains(" -XX:MaxRAMPercentage=25 "), result.out());
+  }
+
+  @Test
   void javaOptsVariableReplacesTuningFlags() throws Exception {
     isBuilt();
     Result result = finish(start(Map.of("HOLDFAST_JAVA_OPTS", "-Xmx2g -XX:+UseZGC"), "status"));

@@ -15,7 +15,9 @@ import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// A second protocol, which shows what one needs: `say #town hello` is answered with `ok`, or with
@@ -65,12 +67,12 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public boolean onLine(byte[] line) {
+  public void onLine(byte[] line) {
     String[] words = (new String(line, UTF_8) + "   ").split(" ", 3);
     String about = words[1];
     String more = words[2].strip();
     RequestHeader plain = RequestHeader.PLAIN;
-    return switch (words[0]) {
+    switch (words[0]) {
       case "register" ->
           submit(line, new ClientRequest.Register(plain, about, more, Optional.empty()));
       case "login" ->
@@ -84,11 +86,7 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
                   Optional.empty()));
       case "create" -> submit(line, new ClientRequest.CreateRoom(plain, about, more, false));
       case "say" -> submit(line, new ClientRequest.Send(plain, about, more, Optional.empty()));
-      case "join" ->
-          session.submit(
-              new ClientRequest.JoinRoom(plain, about),
-              line.length,
-              answer -> joined(about, answer));
+      case "join" -> join(line, about);
       default ->
           session.refuse(
               new Answer.Refused(
@@ -96,28 +94,39 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
               false,
               line.length,
               WordsProtocol::answer);
-    };
+    }
   }
 
-  private boolean submit(byte[] line, ClientRequest request) {
-    return session.submit(request, line.length, WordsProtocol::answer);
+  private void submit(byte[] line, ClientRequest request) {
+    ask(line, request, WordsProtocol::answer);
   }
 
   /// Answers with the members of the room, which another request finds out.
-  private byte[] joined(String room, Answer answer) {
-    if (answer instanceof Answer.Refused) {
-      return answer(answer);
+  private void join(byte[] line, String room) {
+    Answer joined =
+        ask(
+            line,
+            new ClientRequest.JoinRoom(RequestHeader.PLAIN, room),
+            answer -> answer instanceof Answer.Refused ? answer(answer) : new byte[0]);
+    if (joined instanceof Answer.Ok) {
+      submit(
+          line,
+          new ClientRequest.Members(RequestHeader.PLAIN, room, Optional.empty(), MEMBERS_MAX));
     }
-    session.submit(
-        new ClientRequest.Members(RequestHeader.PLAIN, room, Optional.empty(), MEMBERS_MAX),
-        0,
-        WordsProtocol::answer);
-    return new byte[0];
   }
 
-  @Override
-  public boolean onResume() {
-    return session.isReady();
+  /// Submits a request and waits for its answer. Its bytes are queued before the next line is read.
+  private Answer ask(byte[] line, ClientRequest request, Function<Answer, byte[]> encoder) {
+    CompletableFuture<Answer> result = new CompletableFuture<>();
+    session.submit(
+        request,
+        line.length,
+        answer -> {
+          channel.send(encoder.apply(answer));
+          result.complete(answer);
+          return new byte[0];
+        });
+    return result.join();
   }
 
   @Override
@@ -149,15 +158,5 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
   @Override
   public byte[] notice(Answer.Refused notice) {
     return answer(notice);
-  }
-
-  @Override
-  public boolean isOneByOne() {
-    return true;
-  }
-
-  @Override
-  public void resume() {
-    channel.resume();
   }
 }

@@ -23,7 +23,6 @@ import holdfast.transport.budget.ConnectionBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,9 +52,6 @@ final class ClientConnectionTest {
     public byte[] notice(Answer.Refused notice) {
       return (notice.code() + "\n").getBytes(UTF_8);
     }
-
-    @Override
-    public void resume() {}
   }
 
   private final Plain plain = new Plain();
@@ -117,16 +113,6 @@ final class ClientConnectionTest {
     assertTrue(responder.connection().isAnswered());
     assertEquals(List.of(), sent);
     assertEquals(1, answers.totals().get("OK"));
-  }
-
-  /// A protocol may submit a further request when it has an answer, and the replica thread, which
-  /// has most answers, must not block.
-  @Test
-  void theReplicaThreadRunsNoRequestItself() throws Exception {
-    ClientConnection connection = connection(plain);
-    CompletableFuture<Thread> runner = new CompletableFuture<>();
-    connection.run(() -> runner.complete(Thread.currentThread()), true);
-    assertTrue(runner.get().isVirtual());
   }
 
   private static final class NoReply implements WriteReply {

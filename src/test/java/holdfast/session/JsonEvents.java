@@ -19,7 +19,4 @@ public enum JsonEvents implements ClientProtocol {
   public byte[] notice(Answer.Refused notice) {
     return JsonFormat.LINES.answer(Optional.empty(), notice);
   }
-
-  @Override
-  public void resume() {}
 }

@@ -1,10 +1,12 @@
 package holdfast.session;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.budget.ConnectionBudget;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class RequestWindowTest {
@@ -13,11 +15,12 @@ final class RequestWindowTest {
 
   private final ConnectionBudget budget = new ConnectionBudget(100 << 20, 100 << 20);
   private final ConnectionBudget.Account account = budget.open("home");
-  private final RequestWindow window = new RequestWindow(account, false);
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final RequestWindow window = new RequestWindow(account, isClosed::get);
 
   private int fill(int lineBytes) {
     int open = 0;
-    while (window.allowMore()) {
+    while (window.hasRoom()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
       window.beginRequest(lineBytes);
       open++;
@@ -30,15 +33,26 @@ final class RequestWindowTest {
     int open = fill(1_000);
     assertTrue(open < 30, "open " + open);
     account.trust(1);
-    assertTrue(window.allowMore());
+    assertTrue(window.hasRoom());
     assertEquals(1_024, open + fill(1_000));
+  }
+
+  @Test
+  void aReaderWaitsUntilARequestIsAnsweredOrTheConnectionCloses() throws InterruptedException {
+    for (Runnable end : List.<Runnable>of(() -> window.end(1), () -> isClosed.set(true))) {
+      fill(1_000);
+      Thread reader = Thread.startVirtualThread(window::awaitRoom);
+      await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+      end.run();
+      reader.join();
+    }
   }
 
   @Test
   void readsThatWaitCountWithTheirThreads() {
     account.trust(1);
     int open = 0;
-    while (window.allowMore()) {
+    while (window.hasRoom()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
       window.beginRequest(100);
       window.beginRead();
@@ -52,8 +66,9 @@ final class RequestWindowTest {
     account.trust(1);
     int open = fill(100_000);
     assertTrue(open < 30, "open " + open);
-    assertTrue(window.end(1));
-    assertFalse(window.end(open - 1), "reading goes on already");
+    window.end(1);
+    assertTrue(window.hasRoom());
+    window.end(open - 1);
     account.settle();
     assertTrue(budget.used() < 10_000, "used " + budget.used());
   }

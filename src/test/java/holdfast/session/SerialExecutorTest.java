@@ -11,12 +11,10 @@ final class SerialExecutorTest {
   void failedTaskIsReportedAndLaterTasksStillRun() throws InterruptedException {
     BlockingQueue<String> happened = new LinkedBlockingQueue<>();
     SerialExecutor executor = new SerialExecutor("steps", () -> happened.add("failed"));
-    executor.add(
-        () -> {
-          throw new NoClassDefFoundError("on purpose");
-        },
-        false);
-    executor.add(() -> happened.add("next"), false);
+    executor.runInBackground(() -> {
+      throw new NoClassDefFoundError("on purpose");
+    });
+    executor.run(() -> happened.add("next"));
     assertEquals("failed", happened.take());
     assertEquals("next", happened.take());
   }

@@ -181,7 +181,7 @@ class TidyTest {
             .haveFullyQualifiedName("holdfast.wire.ClientCodec")
             .orShould()
             .dependOnClassesThat()
-            .haveFullyQualifiedName("holdfast.transport.LineChannel")
+            .haveFullyQualifiedName("holdfast.transport.LineServer")
             .orShould()
             .dependOnClassesThat()
             .resideInAnyPackage("holdfast.gateway.."));

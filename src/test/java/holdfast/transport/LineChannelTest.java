@@ -5,29 +5,23 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.transport.LineChannel.InputMeter;
+import holdfast.api.service.ClientChannel;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SecuredSocket;
-import holdfast.transport.tls.SocketStream.PlainStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,22 +33,26 @@ final class LineChannelTest {
   private static final long QUEUE_MAX = 2_000_000;
 
   private final ConnectionBudget budget = new ConnectionBudget(3_000_000, 3_000_000);
-  private IoThreads threads;
-  private SocketChannel near;
+  private LineServer server = server(Duration.ofHours(1));
+  private Socket near;
   private Socket far;
 
-  /// Tells what arrives, and wants no more after "stop".
+  /// Tells what arrives. After "stop" it waits for a permit, or for the end of the connection.
   private static final class Heard implements LineHandler {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    final Semaphore goOn = new Semaphore(0);
+    volatile BooleanSupplier isClosed = () -> false;
 
     @Override
-    public boolean onLine(byte[] line) {
+    public void onLine(byte[] line) {
       String text = new String(line, UTF_8);
       events.add(text);
       if (text.equals("bug")) {
-        throw new IllegalStateException("a bug, on purpose");
+        throw new NoClassDefFoundError("a bug, on purpose");
       }
-      return !text.equals("stop");
+      if (text.equals("stop")) {
+        await().until(() -> goOn.tryAcquire() || isClosed.getAsBoolean());
+      }
     }
 
     @Override
@@ -79,154 +77,61 @@ final class LineChannelTest {
 
   private final Heard heard = new Heard();
 
-  @BeforeEach
-  void connect() throws IOException {
-    threads = new IoThreads("test-io", 1, Duration.ofHours(1));
-    dial();
+  private LineServer server(Duration idleMax) {
+    return new LineServer(new LineServer.Settings(Optional.empty(), budget, QUEUE_MAX, idleMax));
   }
 
-  /// With small kernel buffers, so that a writer soon has to wait.
-  private void dial() throws IOException {
-    try (ServerSocket server = Sockets.server()) {
-      server.setReceiveBufferSize(4_096);
-      near = SocketChannel.open(server.getLocalSocketAddress());
-      near.socket().setSendBufferSize(4_096);
-      far = server.accept();
-    }
+  @BeforeEach
+  void dial() throws IOException {
+    Sockets sockets = Sockets.pair();
+    near = sockets.near();
+    far = sockets.far();
   }
 
   @AfterEach
   void disconnect() {
-    threads.close();
-    SecuredSocket.close(near.socket());
+    server.close();
+    SecuredSocket.close(near);
     SecuredSocket.close(far);
   }
 
-  private LineChannel open() throws IOException {
-    return threads.open(
-        new PlainStream(near),
-        new LineChannel.Settings("test", LINE_MAX, QUEUE_MAX, budget),
-        channel -> heard);
+  private ClientChannel open() {
+    CompletableFuture<ClientChannel> opened = new CompletableFuture<>();
+    Socket socket = near;
+    Thread.startVirtualThread(() ->
+        server.serve(
+            socket,
+            LINE_MAX,
+            channel -> {
+              heard.isClosed = channel::isClosed;
+              opened.complete(channel);
+              return heard;
+            }));
+    return opened.join();
+  }
+
+  /// Sweeps as if this time had passed.
+  private void sweepAfter(Duration time) {
+    server.sweep(System.nanoTime() + time.toNanos());
+  }
+
+  private void awaitClosedAfter(Duration time, ClientChannel channel) {
+    await()
+        .until(() -> {
+          sweepAfter(time);
+          return channel.isClosed();
+        });
   }
 
   @Test
-  void aTaskThatFailsEndsItsOwnConnectionOnly() throws Exception {
-    LineChannel failing =
-        threads.open(
-            new PlainStream(near),
-            new LineChannel.Settings("failing", LINE_MAX, QUEUE_MAX, budget),
-            channel -> new FailsOnClosed());
-    failing.close();
-    dial();
+  void aHandlerThatWaitsDelaysNoOtherConnection() throws Exception {
     open();
-    say("still here\n");
-    assertEquals("still here", heard.next());
-  }
-
-  /// As one client does that sends faster than it is read.
-  @Test
-  void aConnectionThatAlwaysHasMoreToReadKeepsNobodyWaiting() throws Exception {
-    LineChannel greedy =
-        threads.open(
-            new EndlessStream(near, new ArrayList<>()),
-            new LineChannel.Settings("greedy", LINE_MAX, QUEUE_MAX, budget),
-            channel -> new Heard());
-    greedy.resume();
+    say("stop\n");
+    assertEquals("stop", heard.next());
     dial();
     open();
     say("my turn\n");
     assertEquals("my turn", heard.next());
-  }
-
-  @Test
-  void oneConnectionsManyLinesDoNotDelayAnothersFirst() throws Exception {
-    Socket others = far;
-    LineChannel other = open();
-    dial();
-    List<String> order = new CopyOnWriteArrayList<>();
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    threads.open(
-        new PlainStream(near),
-        new LineChannel.Settings("greedy", LINE_MAX, QUEUE_MAX, budget),
-        channel ->
-            new FailsOnClosed() {
-              @Override
-              public boolean onLine(byte[] line) {
-                if (order.isEmpty()) {
-                  sayOn(others, "my turn\n");
-                }
-                order.add(heard.events.isEmpty() ? "greedy" : "after");
-                if (line.length > 0) {
-                  end.complete(null);
-                }
-                return true;
-              }
-            });
-    say("\n".repeat(4 * LineChannel.LINES_MAX) + "end\n");
-    end.get();
-    assertEquals("my turn", heard.next());
-    assertTrue(order.contains("after"), "all lines came before the other connection's");
-    assertTrue(order.indexOf("after") < LineChannel.LINES_MAX, "a stranger had too long a turn");
-    other.close();
-  }
-
-  @Test
-  void thousandsOfStrangersDoNotDelayThoseWhoHaveSignedIn() throws Exception {
-    CompletableFuture<Void> isHeld = new CompletableFuture<>();
-    CompletableFuture<Void> goOn = new CompletableFuture<>();
-    List<String> order = new CopyOnWriteArrayList<>();
-    List<Socket> others = new ArrayList<>();
-    // While the first holds the thread, the others' lines arrive.
-    for (int i = 0; i <= 4 * IoThreads.STRANGERS_MAX; i++) {
-      String name = i == 0 ? "first" : i < 4 * IoThreads.STRANGERS_MAX ? "stranger" : "member";
-      threads.open(
-          new PlainStream(near),
-          new LineChannel.Settings(name, LINE_MAX, QUEUE_MAX, budget),
-          channel -> {
-            if (name.equals("member")) {
-              channel.memory().trust(1);
-            }
-            return new FailsOnClosed() {
-              @Override
-              public boolean onLine(byte[] line) {
-                if (name.equals("first")) {
-                  isHeld.complete(null);
-                  goOn.join();
-                }
-                order.add(name);
-                heard.events.add(name);
-                return true;
-              }
-            };
-          });
-      say("hello\n");
-      isHeld.join();
-      others.add(far);
-      dial();
-    }
-    goOn.complete(null);
-    while (!heard.next().equals("member")) {}
-    assertTrue(order.indexOf("member") <= IoThreads.STRANGERS_MAX + 1, order::toString);
-    others.forEach(SecuredSocket::close);
-  }
-
-  /// As a server does whose jar was replaced under it.
-  private static class FailsOnClosed implements LineHandler {
-    @Override
-    public boolean onLine(byte[] line) {
-      return true;
-    }
-
-    @Override
-    public void onTooLarge() {}
-
-    @Override
-    public void onEnd() {}
-
-    @Override
-    public void onClosed(String why) {
-      throw new NoClassDefFoundError("on purpose");
-    }
   }
 
   private static byte[] frame(int number, int bytes) {
@@ -259,7 +164,7 @@ final class LineChannelTest {
   }
 
   /// Sends until the queue takes no more; returns how many frames it took.
-  private static int fill(LineChannel channel, byte[] frame) {
+  private static int fill(ClientChannel channel, byte[] frame) {
     int sent = 0;
     while (channel.send(frame)) {
       channel.flush();
@@ -278,97 +183,19 @@ final class LineChannelTest {
   }
 
   @Test
-  void aLineThatComesWhileTheChannelIsTakenOverIsRead() throws Exception {
-    for (int i = 0; i < 200; i++) {
-      say("hello\n");
-      open();
-      assertEquals("hello", heard.next());
-      far.close();
-      assertEquals("END", heard.next());
-      dial();
-    }
-  }
-
-  @Test
-  void nothingMoreIsReadUntilItIsWantedAgain() throws Exception {
-    LineChannel channel = open();
-    say("one\nstop\ntwo\nstop\n");
+  void noLineComesWhileTheHandlerWaits() throws Exception {
+    open();
+    say("one\nstop\ntwo\n");
     assertEquals("one", heard.next());
-    assertEquals("stop", heard.next());
-    say("three\n");
-    channel.resume();
-    assertEquals("two", heard.next());
     assertEquals("stop", heard.next());
     assertTrue(heard.events.isEmpty());
-    channel.resume();
-    assertEquals("three", heard.next());
-  }
-
-  /// A protocol that has to finish one line before the next relies on it.
-  @Test
-  void progressOfTheEncryptionDoesNotResumeReading() throws Exception {
-    List<Runnable> progress = new ArrayList<>();
-    LineChannel held =
-        threads.open(
-            new EndlessStream(near, progress),
-            new LineChannel.Settings("held", LINE_MAX, QUEUE_MAX, budget),
-            channel ->
-                new FailsOnClosed() {
-                  @Override
-                  public boolean onLine(byte[] line) {
-                    heard.events.add("one line");
-                    return false;
-                  }
-                });
-    held.resume();
-    assertEquals("one line", heard.next());
-    progress.forEach(Runnable::run);
-    dial();
-    open();
-    say("end\n");
-    assertEquals("end", heard.next());
-    held.resume();
-    assertEquals("one line", heard.next());
-  }
-
-  /// The answer to one line may resume reading when the next line is under way already.
-  @Test
-  void readingGoesOnOnlyIfTheHandlerAgrees() throws Exception {
-    AtomicBoolean isReady = new AtomicBoolean();
-    LineChannel channel =
-        threads.open(
-            new PlainStream(near),
-            new LineChannel.Settings("test", LINE_MAX, QUEUE_MAX, budget),
-            _ ->
-                new FailsOnClosed() {
-                  @Override
-                  public boolean onLine(byte[] line) {
-                    heard.events.add(new String(line, UTF_8));
-                    return false;
-                  }
-
-                  @Override
-                  public boolean onResume() {
-                    boolean agrees = isReady.get();
-                    heard.events.add("resume");
-                    return agrees;
-                  }
-                });
-    say("one\ntwo\n");
-    assertEquals("one", heard.next());
-    channel.resume();
-    channel.resume();
-    assertEquals("resume", heard.next());
-    assertEquals("resume", heard.next());
-    isReady.set(true);
-    channel.resume();
-    assertEquals("resume", heard.next());
+    heard.goOn.release();
     assertEquals("two", heard.next());
   }
 
   @Test
   void aLineThatIsTooLongIsTold() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     say("x".repeat(LINE_MAX + 2) + "\n");
     assertEquals("TOO LARGE", heard.next());
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), LONG);
@@ -377,7 +204,7 @@ final class LineChannelTest {
 
   @Test
   void theEndOfTheInputIsToldAndAnswersStillLeave() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     say("one\nunfinished");
     far.shutdownOutput();
     assertEquals("one", heard.next());
@@ -390,7 +217,7 @@ final class LineChannelTest {
 
   @Test
   void aBrokenConnectionIsClosed() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     far.setSoLinger(true, 0);
     far.close();
     assertEquals("CLOSED", heard.next());
@@ -413,18 +240,15 @@ final class LineChannelTest {
 
   @Test
   void aSilentConnectionIsClosed() throws Exception {
-    try (IoThreads impatient = new IoThreads("impatient", 1, Duration.ofMillis(50))) {
-      impatient.open(
-          new PlainStream(near),
-          new LineChannel.Settings("test", 10, 10, budget),
-          channel -> heard);
-      assertEquals("CLOSED", heard.next());
-    }
+    server.close();
+    server = server(Duration.ofMillis(50));
+    open();
+    assertEquals("CLOSED", heard.next());
   }
 
   @Test
   void framesArriveWholeAndInOrder() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     ByteArrayOutputStream expected = new ByteArrayOutputStream();
     CompletableFuture<byte[]> received = received();
     for (int i = 0; i < 5_000; i++) {
@@ -436,7 +260,7 @@ final class LineChannelTest {
         channel.flush();
       }
     }
-    channel.flushLater();
+    channel.flush();
     assertTrue(channel.awaitBelow(0, LONG));
     channel.closeAfterFlush(NOTHING, LONG);
     assertArrayEquals(expected.toByteArray(), received.get());
@@ -444,7 +268,7 @@ final class LineChannelTest {
 
   @Test
   void aFrameBeyondTheBoundIsRefusedAndTheOthersStillArrive() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     int sent = fill(channel, frame);
     channel.closeAfterFlush("bye\n".getBytes(UTF_8), LONG);
@@ -456,11 +280,11 @@ final class LineChannelTest {
   @Test
   void queuedOutputOfAllConnectionsIsBounded() throws Exception {
     byte[] frame = frame(0, 100_000);
-    LineChannel first = open();
+    ClientChannel first = open();
     fill(first, frame);
     Socket firstFar = far;
     dial();
-    LineChannel second = open();
+    ClientChannel second = open();
     int tookBeside = fill(second, frame);
     assertTrue(budget.used() > 2_600_000, "it is nearly used up");
     assertTrue(budget.used() < 3_000_000, "and nobody is evicted");
@@ -471,45 +295,37 @@ final class LineChannelTest {
     assertTrue(fill(second, frame) > 0, "there is room again after " + tookBeside);
     second.close();
     assertEquals("CLOSED", heard.next());
-    assertEquals(0, budget.used());
+    await().until(() -> budget.used() == 0);
   }
 
   @Test
   void aConnectionThatOwesALineIsClosedInTime() throws Exception {
-    LineChannel channel = open();
-    long now = System.nanoTime();
-    channel.sweep(now - LONG.toNanos(), now + InputMeter.LINE_MAX.toNanos() / 2);
+    ClientChannel channel = open();
+    sweepAfter(MeteredInput.LINE_MAX.dividedBy(2));
     assertFalse(channel.isClosed());
-    channel.sweep(now - LONG.toNanos(), now + 2 * InputMeter.LINE_MAX.toNanos());
+    awaitClosedAfter(MeteredInput.LINE_MAX.multipliedBy(2), channel);
     assertEquals("CLOSED", heard.next());
   }
 
   /// A closed laptop says nothing, not even that it is closed.
   @Test
   void aConnectionIsClosedAfterTheSilenceThatItAnnounced() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     channel.closeAfterSilence(Duration.ofSeconds(40));
-    long now = System.nanoTime();
-    channel.sweep(now - LONG.toNanos(), now + Duration.ofSeconds(39).toNanos());
+    sweepAfter(Duration.ofSeconds(20));
     assertFalse(channel.isClosed());
-    channel.sweep(now - LONG.toNanos(), now + Duration.ofSeconds(41).toNanos());
+    awaitClosedAfter(Duration.ofSeconds(41), channel);
     assertEquals("CLOSED", heard.next());
   }
 
-  /// Whoever waits for answers may have said something that nobody has read yet.
+  /// A client that waits for answers may have sent lines that are not read yet.
   @Test
   void unreadInputDoesNotCountAsSilence() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     channel.closeAfterSilence(Duration.ofSeconds(40));
     sayOn(far, "stop\n");
     assertEquals("stop", heard.next());
-    // The only I/O thread is done with that line when it reads another connection.
-    dial();
-    open();
-    sayOn(far, "next\n");
-    assertEquals("next", heard.next());
-    long now = System.nanoTime();
-    channel.sweep(now - LONG.toNanos(), now + Duration.ofSeconds(41).toNanos());
+    sweepAfter(Duration.ofSeconds(41));
     assertFalse(channel.isClosed());
     channel.close();
     assertEquals("CLOSED", heard.next());
@@ -534,14 +350,14 @@ final class LineChannelTest {
   @Test
   void aLittleMayAlwaysWait() throws Exception {
     budget.open("another").add(2_900_000);
-    LineChannel channel = open();
+    ClientChannel channel = open();
     assertTrue(channel.send(new byte[60_000]));
     assertFalse(channel.send(new byte[60_000]));
   }
 
   @Test
   void aSlowReceiverGetsTheFrameBegunAndThenTheLastOne() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     int sent = fill(channel, frame);
     channel.closeInsteadOfFlush("bye\n".getBytes(UTF_8), LONG);
@@ -553,7 +369,7 @@ final class LineChannelTest {
 
   @Test
   void aPacedSenderWaitsForTheReceiver() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     fill(channel, frame);
     assertFalse(channel.awaitBelow(frame.length, Duration.ofMillis(1)));
@@ -568,7 +384,7 @@ final class LineChannelTest {
 
   @Test
   void closingWakesWhoeverWaits() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     fill(channel, frame);
     Thread.ofVirtual().start(channel::close);
@@ -579,7 +395,7 @@ final class LineChannelTest {
 
   @Test
   void theLastErrorArrivesAlthoughUnreadInputWaits() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     say("stop\n" + "more\n".repeat(400));
     assertEquals("stop", heard.next());
     // Unread input at close makes the kernel reset the connection and drop what is on its way.
@@ -593,7 +409,7 @@ final class LineChannelTest {
 
   @Test
   void aReceiverThatNeverReadsIsCutOffAfterTheLimit() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     long sent = (long) fill(channel, frame) * frame.length;
     channel.closeAfterFlush("ERROR\n".getBytes(UTF_8), Duration.ofMillis(10));
@@ -605,21 +421,15 @@ final class LineChannelTest {
 
   @Test
   void anOtherSideThatKeepsTalkingIsCutOffAfterTheLimit() throws Exception {
-    LineChannel channel = open();
+    ClientChannel channel = open();
     channel.closeAfterFlush(NOTHING, Duration.ofMillis(10));
     assertEquals("CLOSED", heard.next());
   }
 
   @Test
-  void aClosedChannelIsNotTakenOver() throws Exception {
-    near.close();
-    assertThrows(ClosedChannelException.class, this::open);
-  }
-
-  @Test
-  void endingTheThreadsClosesEverything() throws Exception {
+  void closingTheServerClosesEverything() throws Exception {
     open();
-    threads.close();
+    server.close();
     assertEquals("CLOSED", heard.next());
     assertArrayEquals(new byte[0], readAll(far));
   }

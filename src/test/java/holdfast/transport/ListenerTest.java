@@ -6,41 +6,41 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.transport.budget.ConnectionBudget;
+import holdfast.transport.budget.ConnectionLimit;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ListenerTest {
-  /// Writes one letter to each connection and holds it open until told to end.
-  private static final class Greeter implements Listener.Handler {
-    @Override
-    public void accepted(SocketChannel channel, Runnable ended) {
-      greet(channel.socket(), 'A', ended);
-    }
+  private static void admit(Socket socket) {
+    greet(socket, 'A');
+  }
 
-    @Override
-    public void rejected(SocketChannel channel, Runnable ended) {
-      greet(channel.socket(), 'R', ended);
+  /// Writes one letter, and holds the connection until the test closes it.
+  private static void greet(Socket socket, char letter) {
+    try {
+      socket.getOutputStream().write(letter);
+      socket.getInputStream().read();
+    } catch (IOException e) {
+      // The test closed its end.
     }
+  }
 
-    private static void greet(Socket accepted, char letter, Runnable ended) {
-      Thread.ofVirtual()
-          .start(() -> {
-            try (Socket socket = accepted) {
-              socket.getOutputStream().write(letter);
-              socket.getInputStream().read();
-            } catch (IOException e) {
-              // The test closed its end.
-            } finally {
-              ended.run();
-            }
-          });
-    }
+  private static Listener listen(
+      String host, int port, int connectionsMax, Consumer<Socket> handler) throws IOException {
+    ConnectionLimit limit = new ConnectionLimit(new ConnectionBudget(1, 1), connectionsMax);
+    return new Listener(
+        "test",
+        ServerSockets.open(host, port),
+        new ThreadPerConnection(
+            limit, Thread.ofVirtual().factory(), handler, socket -> greet(socket, 'R')));
   }
 
   private static int greeting(Socket socket) throws IOException {
@@ -69,8 +69,7 @@ class ListenerTest {
 
   @Test
   void connectionsBeyondTheCapAreTurnedAwayUntilOneEnds() throws Exception {
-    Greeter greeter = new Greeter();
-    try (Listener listener = new Listener("client", Sockets.HOST, 0, 2, greeter);
+    try (Listener listener = listen(Sockets.HOST, 0, 2, ListenerTest::admit);
         Socket first = Sockets.connect(listener.port());
         Socket second = Sockets.connect(listener.port())) {
       assertEquals('A', greeting(first));
@@ -85,11 +84,11 @@ class ListenerTest {
 
   @Test
   void aTakenPortIsNamedInASentence() throws Exception {
-    try (Listener listener = new Listener("one", Sockets.HOST, 0, 1, new Greeter())) {
+    try (Listener listener = listen(Sockets.HOST, 0, 1, ListenerTest::admit)) {
       BindException e =
           assertThrows(
               BindException.class,
-              () -> new Listener("two", Sockets.HOST, listener.port(), 1, new Greeter()));
+              () -> listen(Sockets.HOST, listener.port(), 1, ListenerTest::admit));
       assertEquals(
           "port " + listener.port() + " on 127.0.0.1 is taken by another program", e.getMessage());
     }
@@ -98,14 +97,13 @@ class ListenerTest {
   @Test
   void anAddressOfAnotherMachineIsNamedInASentence() {
     BindException e =
-        assertThrows(
-            BindException.class, () -> new Listener("one", "192.0.2.1", 0, 1, new Greeter()));
+        assertThrows(BindException.class, () -> listen("192.0.2.1", 0, 1, ListenerTest::admit));
     assertEquals("192.0.2.1 is not an address of this machine", e.getMessage());
   }
 
   @Test
   void aClosedListenerRefuses() throws Exception {
-    Listener listener = new Listener("one", Sockets.HOST, 0, 1, new Greeter());
+    Listener listener = listen(Sockets.HOST, 0, 1, ListenerTest::admit);
     int port = listener.port();
     listener.close();
     assertThrows(ConnectException.class, () -> Sockets.connect(port).close());
@@ -113,28 +111,19 @@ class ListenerTest {
 
   @Test
   void aHandlersBugEndsItsConnectionOnly() throws Exception {
-    Greeter greeter = new Greeter();
-    boolean[] broken = {true};
-    Listener.Handler handler =
-        new Listener.Handler() {
-          @Override
-          public void accepted(SocketChannel channel, Runnable ended) {
-            if (broken[0]) {
-              throw new IllegalStateException("a bug, on purpose");
-            }
-            greeter.accepted(channel, ended);
+    AtomicBoolean broken = new AtomicBoolean(true);
+    Consumer<Socket> handler =
+        socket -> {
+          if (broken.get()) {
+            throw new IllegalStateException("a bug, on purpose");
           }
-
-          @Override
-          public void rejected(SocketChannel channel, Runnable ended) {
-            greeter.rejected(channel, ended);
-          }
+          admit(socket);
         };
-    try (Listener listener = new Listener("one", Sockets.HOST, 0, 1, handler)) {
+    try (Listener listener = listen(Sockets.HOST, 0, 1, handler)) {
       try (Socket first = Sockets.connect(listener.port())) {
         assertEquals(-1, greeting(first));
       }
-      broken[0] = false;
+      broken.set(false);
       awaitAccepted(listener);
     }
   }

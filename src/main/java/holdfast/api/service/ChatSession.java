@@ -8,23 +8,23 @@ import java.util.function.Function;
 /// The session of one connection. It begins requests in the order in which they are submitted, and
 /// answers each exactly once: writes in order, reads when they are ready.
 ///
-/// An answer is encoded by the function that came with its request, on whatever thread has the
-/// answer, often the replica thread. So the function must not block. It returns the bytes to send,
-/// or none, and may submit a further request: after the OK of JOIN_ROOM, MEMBERS.
+/// Requests are submitted on the connection's own thread, which they may block. An answer is
+/// encoded by the function that came with its request, on whatever thread has the answer, often the
+/// replica thread. That function must not block or submit. It returns the bytes to send, or none.
 public interface ChatSession {
-  /// Submits a request. Returns `isReady()`.
+  /// Submits a request. Its answer may come after this returns.
   ///
   /// @param bytes the length of the request as it was received, which counts as memory until the
   ///   answer; 0 for a request that the protocol makes itself
-  boolean submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder);
+  void submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder);
 
   /// Answers with an OK, in its turn, once the client has been sent every event of this server that
   /// its earlier requests caused. Otherwise like `submit`.
-  boolean submitAfterEvents(int bytes, Function<Answer, byte[]> encoder);
+  void submitAfterEvents(int bytes, Function<Answer, byte[]> encoder);
 
   /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called only after the
   /// secret and the rate limit are checked, on a thread that may block. Otherwise like `submit`.
-  boolean submitPost(
+  void submitPost(
       RequestHeader header, String secret, PostText text, Function<Answer, byte[]> encoder);
 
   /// Receives the text of a webhook's post.
@@ -35,20 +35,21 @@ public interface ChatSession {
     ClientRequest.PostWebhook read() throws RequestRefused, InterruptedException;
   }
 
-  /// Whether the client may send more now. If not, `ClientProtocol.resume` follows.
-  boolean isReady();
+  /// Waits until enough requests are answered to read another one, or the connection is closing.
+  void awaitReady();
 
   /// Refuses what is no valid request, in its turn. Otherwise like `submit`.
   ///
   /// @param needsLogin without a login the refusal is NOT_LOGGED_IN instead
-  boolean refuse(
+  void refuse(
       Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder);
 
   /// The address at which the logged-in account gets the file with this id. Empty without a login,
   /// or if no server has a web port. Does not block.
   Optional<String> fileLink(String file);
 
-  /// The client sends no more: answers the open requests, then closes the connection.
+  /// The client sends no more: waits a bounded time for the open requests, then closes the
+  /// connection.
   void end();
 
   /// Ends like `end`, for a client that broke the protocol's rules. `last` is sent at the end.

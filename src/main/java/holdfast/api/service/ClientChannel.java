@@ -18,20 +18,14 @@ public interface ClientChannel {
   /// or the connection is closing: then nothing of the frame is sent.
   boolean send(byte[] frame);
 
-  /// Writes what waits, as far as the client takes it now.
+  /// Starts writing the queued frames, on another thread.
   void flush();
-
-  /// Like `flush`, on an I/O thread.
-  void flushLater();
 
   /// Waits until at most `bytes` are queued, for senders that pace themselves by the receiver.
   /// Returns false if the time passed or the connection closed first.
   ///
   /// @throws InterruptedException if the waiting thread was interrupted
   boolean awaitBelow(long bytes, Duration timeout) throws InterruptedException;
-
-  /// Goes on reading after the protocol wanted no more.
-  void resume();
 
   /// Whether it is closed or closing: nothing more can be sent, and what is read is of no interest.
   boolean isClosed();
@@ -45,7 +39,7 @@ public interface ClientChannel {
   /// away, so that the last frame is the next one it gets.
   void closeInsteadOfFlush(byte[] last, Duration limit);
 
-  /// Closes the connection from now on when nothing has come for so long: the client has promised
+  /// Closes the connection from now on when nothing has come for this long: the client has promised
   /// to send something more often.
   void closeAfterSilence(Duration most);
 

@@ -10,13 +10,6 @@ public interface ClientProtocol {
   /// Encodes what concerns no request, such as the end of a login or the reason for closing.
   byte[] notice(Answer.Refused notice);
 
-  /// Whether the session is ready for more only when each request is answered, with those that the
-  /// protocol submits from its answer. For protocols whose answers do not name their request.
-  /// Always the same for a connection.
-  default boolean isOneByOne() {
-    return false;
-  }
-
   /// Whether the client is told who comes and goes in its rooms (of moderate size), and not only
   /// among those with whom it has a direct conversation. Always the same for a connection.
   default boolean seesPresenceInRooms() {
@@ -34,8 +27,4 @@ public interface ClientProtocol {
   default boolean keepsToken() {
     return true;
   }
-
-  /// The session was not ready for more, and is again. The protocol reads on with
-  /// `ClientChannel.resume`, now or when it is ready.
-  void resume();
 }

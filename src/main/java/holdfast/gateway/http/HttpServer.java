@@ -1,18 +1,16 @@
 package holdfast.gateway.http;
 
+import holdfast.transport.Listener;
 import holdfast.transport.ServerSockets;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.HandshakeSlots;
-import holdfast.util.LogThrottle;
-import holdfast.util.ProcessEnd;
+import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -24,15 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
 
-  /// Pause after a failed accept (too many open files).
-  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(50);
-
-  /// At most one line about failed accepts in this time.
-  private static final Duration FAILURE_LOG_PAUSE = Duration.ofMinutes(1);
-
   private final Settings settings;
   private final Handler handler;
-  private final LogThrottle failureLog = new LogThrottle(FAILURE_LOG_PAUSE);
 
   // Guarded by `this`.
   private Optional<JettyConnector> jetty = Optional.empty();
@@ -88,10 +79,25 @@ public final class HttpServer implements AutoCloseable {
   /// @param port 0: any free one
   /// @param isShared other processes of this user may have it, too
   /// @throws IOException if it cannot be opened; the message is a sentence for the operator
-  public Port listen(String host, int port, boolean isShared) throws IOException {
+  public Listener listen(String host, int port, boolean isShared) throws IOException {
     ServerSocketChannel channel = ServerSocketChannel.open();
     ServerSockets.bind(channel.socket(), host, port, isShared);
-    return new Port(channel);
+    return new Listener(settings.name(), channel.socket(), this::serve);
+  }
+
+  private void serve(Socket socket) {
+    try {
+      Optional<JettyConnector> connector = started();
+      Optional<ConnectionLimit.Ticket> ticket =
+          connector.flatMap(_ -> settings.limit().admit(Origin.of(socket)));
+      if (ticket.isPresent()) {
+        connector.orElseThrow().serve(socket.getChannel(), ticket.get());
+        return;
+      }
+    } catch (IOException e) {
+      log.debug("cannot serve HTTP yet: {}", e.getMessage());
+    }
+    SecuredSocket.close(socket);
   }
 
   /// Starts Jetty ahead of the first connection. Does nothing if it runs, or after `close`.
@@ -117,75 +123,5 @@ public final class HttpServer implements AutoCloseable {
     isClosed = true;
     jetty.ifPresent(JettyConnector::stopServer);
     jetty = Optional.empty();
-  }
-
-  /// An open port.
-  public final class Port implements AutoCloseable {
-    private final ServerSocketChannel channel;
-    private final Thread acceptor;
-
-    private Port(ServerSocketChannel channel) {
-      this.channel = channel;
-      acceptor = ProcessEnd.vitalThread(settings.name() + "-listener").daemon().start(this::run);
-    }
-
-    public int number() {
-      return channel.socket().getLocalPort();
-    }
-
-    private void run() {
-      while (channel.isOpen()) {
-        try {
-          serve(channel.accept());
-        } catch (IOException e) {
-          if (channel.isOpen()) {
-            onFailure(e);
-          }
-        }
-      }
-    }
-
-    private void serve(SocketChannel socket) throws IOException {
-      Optional<JettyConnector> connector;
-      try {
-        connector = started();
-      } catch (IOException e) {
-        socket.close();
-        throw e;
-      }
-      Optional<ConnectionLimit.Ticket> ticket =
-          connector.flatMap(_ -> settings.limit().admit(Origin.of(socket.socket())));
-      if (ticket.isPresent()) {
-        connector.orElseThrow().serve(socket, ticket.get());
-      } else {
-        socket.close();
-      }
-    }
-
-    private void onFailure(IOException failure) {
-      failureLog
-          .next(System.nanoTime())
-          .ifPresent(more ->
-              log.warn(
-                  "port {} cannot accept connections: {} (the limit of open files is `ulimit -n`){}",
-                  number(),
-                  failure.getMessage(),
-                  more));
-      LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
-    }
-
-    /// Stops accepting; connections continue. When it returns, the port refuses.
-    @Override
-    public void close() {
-      try {
-        channel.close();
-        // The kernel keeps the port open while a thread is inside its accept call.
-        acceptor.join();
-      } catch (IOException e) {
-        log.debug("cannot close port {}: {}", number(), e.getMessage());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
   }
 }

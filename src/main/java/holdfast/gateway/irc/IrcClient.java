@@ -11,16 +11,19 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One IRC client: its state and its thread. Commands change the state one after the other, on a
-/// virtual thread that exists only while there is work; events read it on the replica thread.
+/// The state of one IRC client. Commands change it on the connection's thread, and lookups for
+/// events on a virtual thread that exists only while there is work; one at a time. Events read it
+/// on the replica thread.
 final class IrcClient {
   /// Marks the requests of IRC clients in `request_id`.
   private static final String REQUESTS = "irc.";
@@ -30,6 +33,9 @@ final class IrcClient {
 
   /// Tasks that may wait; a client whose events cause more is disconnected.
   private static final int TASKS_MAX = 4_096;
+
+  /// Interval at which a waiting thread checks whether the connection is closed.
+  private static final long CHECK_MS = 200;
 
   private static final Logger log = LoggerFactory.getLogger(IrcClient.class);
 
@@ -46,14 +52,13 @@ final class IrcClient {
   /// The names that the client has given to MONITOR.
   private final Set<String> monitored = ConcurrentHashMap.newKeySet();
 
-  /// Tasks that have not begun: at most one line of the client, and lookups that events need.
-  /// Guarded by itself, as is `hasThread`.
+  /// Lookups for events that have not begun. Guarded by itself, as is `hasThread`.
   private final Queue<Runnable> tasks = new ArrayDeque<>(2);
 
   private boolean hasThread;
 
-  /// What threads wait for. The session does not answer all requests of a closed connection.
-  private final Queue<CompletableFuture<?>> awaited = new ConcurrentLinkedQueue<>();
+  /// Held while a command or a task runs.
+  private final ReentrantLock turn = new ReentrantLock(true);
 
   private volatile Set<Capability> capabilities = Set.of();
   private volatile Set<Capability> eventCapabilities = Set.of();
@@ -233,8 +238,19 @@ final class IrcClient {
 
   // ---- the thread
 
+  /// Runs a command on the calling thread, after the tasks that wait.
+  void runCommand(Runnable command) {
+    turn.lock();
+    try {
+      runWaiting();
+      command.run();
+    } finally {
+      turn.unlock();
+    }
+  }
+
   /// Runs a task, which may block, after the earlier ones. Never blocks.
-  void execute(Runnable task) {
+  private void execute(Runnable task) {
     boolean isFull;
     synchronized (tasks) {
       isFull = tasks.size() >= TASKS_MAX;
@@ -266,11 +282,11 @@ final class IrcClient {
           return;
         }
       }
-      runWaiting();
+      runCommand(() -> {});
     }
   }
 
-  /// The client's thread: runs the tasks that wait now.
+  /// Runs the tasks that wait now. Only within a command or a task.
   void runWaiting() {
     int count;
     synchronized (tasks) {
@@ -307,23 +323,26 @@ final class IrcClient {
   /// @throws CancellationException if the connection is closed, or closes meanwhile
   <T> T await(Consumer<CompletableFuture<T>> begin) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    awaited.add(result);
-    try {
-      if (channel.isClosed()) {
-        throw new CancellationException();
-      }
+    if (!channel.isClosed()) {
       begin.accept(result);
-      return result.join();
-    } finally {
-      result.cancel(false);
-      awaited.removeIf(CompletableFuture::isDone);
     }
+    // The session does not answer all requests of a closed connection.
+    while (!result.isDone() && !channel.isClosed()) {
+      try {
+        return result.get(CHECK_MS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException | ExecutionException _) {
+        // Checked by the loop.
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+    }
+    result.cancel(false);
+    return result.join();
   }
 
-  /// Ends what the client's threads wait for.
   void onClosed() {
     shared.profiles().remove(this);
-    awaited.forEach(result -> result.cancel(false));
   }
 
   // ---- lines

@@ -54,11 +54,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private final Multiline multiline = new Multiline();
 
   /// Asks the client for signs of life; cancelled at the end, since it keeps all that the
-  /// connection held. Owned by the I/O thread.
+  /// connection held. Owned by the connection's thread.
   private Optional<ScheduledFuture<?>> keepAlive = Optional.empty();
-
-  /// A line is being answered.
-  private volatile boolean isBusy;
 
   /// What all connections of a server share.
   ///
@@ -97,9 +94,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
 
   // ---- what the client sends
 
-  /// Answers on the I/O thread what needs no request, such as PONG and the noise of strangers.
   @Override
-  public boolean onLine(byte[] bytes) {
+  public void onLine(byte[] bytes) {
     Optional<ClientLine.Fault> fault = ClientLine.fault(bytes);
     ClientLine line = ClientLine.parse(fault.isPresent() ? "" : new String(bytes, UTF_8));
     String command = line.command();
@@ -115,13 +111,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
         events.place().onPong(line.params().getLast());
       }
     } else if (client.isWelcome() || BEFORE_WELCOME.contains(command)) {
-      isBusy = true;
-      client.execute(() -> {
-        reply.run(_ -> run(line, reply));
-        isBusy = false;
-        channel.resume();
-      });
-      return false;
+      client.runCommand(() -> reply.run(_ -> run(line, reply)));
     } else if (HTTP.contains(command)) {
       reply.end("this port speaks IRC");
     } else {
@@ -129,10 +119,11 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     }
     reply.finish();
     channel.flush();
-    return onResume();
+    if (client.isWelcome() && keepAlive.isEmpty()) {
+      keepAlive = Optional.of(keepAlive());
+    }
   }
 
-  /// Runs a command on the client's thread.
   private void run(ClientLine line, Reply reply) {
     if (line.param(0).isEmpty() && WITH_PARAMETER.contains(line.command())) {
       reply.numeric(Numeric.MORE_PARAMS, line.command());
@@ -184,14 +175,6 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     }
   }
 
-  @Override
-  public boolean onResume() {
-    if (client.isWelcome() && keepAlive.isEmpty() && !channel.isClosed()) {
-      keepAlive = Optional.of(keepAlive());
-    }
-    return session.isReady() && !isBusy;
-  }
-
   /// Asks for a sign of life now and then: a client that has signed in may listen for hours.
   private ScheduledFuture<?> keepAlive() {
     Duration silenceMax = client.shared().silenceMax();
@@ -211,7 +194,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public void onPlainRefused(byte[] begin) {
+  public void onPlainRefused() {
     endWith(
         ErrorCode.TLS_REQUIRED,
         "this server takes only encrypted connections from other machines: switch TLS on");
@@ -272,10 +255,5 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   @Override
   public boolean watches(String username) {
     return client.monitored().contains(username);
-  }
-
-  @Override
-  public void resume() {
-    channel.resume();
   }
 }

@@ -14,13 +14,12 @@ import holdfast.wire.ClientCodec.RequestFrame;
 import holdfast.wire.FrameException;
 import java.util.Optional;
 
-/// The JSON protocol on one connection. Reads requests on an I/O thread, and never blocks.
+/// The JSON protocol on one connection. Its thread waits while too many requests are unanswered.
 public final class JsonConnection implements LineHandler, ClientProtocol {
   /// End of the error message before the connection is closed for invalid lines.
   private static final String CLOSED =
       "; closing the connection. Send one JSON object per line, or PING, STATUS, HELP or QUIT";
 
-  private final ClientChannel channel;
   private final JsonFormat format;
   private final int frameBytesMax;
   private final ChatSession session;
@@ -29,7 +28,6 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   /// @param frameBytesMax the longest frame of a client
   public JsonConnection(
       ChatService service, ClientChannel channel, JsonFormat format, int frameBytesMax) {
-    this.channel = channel;
     this.format = format;
     this.frameBytesMax = frameBytesMax;
     this.session = service.open(channel, this);
@@ -38,19 +36,19 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   // ---- what the client sends
 
   @Override
-  public boolean onLine(byte[] line) {
-    RequestFrame frame;
+  public void onLine(byte[] line) {
     try {
-      frame = ClientCodec.parse(line);
+      RequestFrame frame = ClientCodec.parse(line);
       invalidLines.onFrame();
+      Optional<String> id = frame.id();
+      session.submit(frame.request(), line.length, answer -> format.answer(id, answer));
     } catch (FrameException e) {
-      return refuse(line, e);
+      refuse(line, e);
     }
-    Optional<String> id = frame.id();
-    return session.submit(frame.request(), line.length, answer -> format.answer(id, answer));
+    session.awaitReady();
   }
 
-  private boolean refuse(byte[] line, FrameException e) {
+  private void refuse(byte[] line, FrameException e) {
     Optional<String> id = e.id();
     if (e.code() != ErrorCode.BAD_FRAME) {
       invalidLines.onFrame();
@@ -58,9 +56,9 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
       session.endWith(
           new Answer.Refused(ErrorCode.BAD_FRAME, e.getMessage() + CLOSED),
           last -> format.answer(id, last));
-      return false;
+      return;
     }
-    return session.refuse(
+    session.refuse(
         new Answer.Refused(e.code(), e.getMessage()),
         e.type().map(RequestTypes::needsLogin).orElse(false),
         line.length,
@@ -74,7 +72,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public void onPlainRefused(byte[] begin) {
+  public void onPlainRefused() {
     endWith(
         ErrorCode.TLS_REQUIRED,
         "this server accepts only encrypted connections from other machines: use a client that speaks TLS 1.3, or `openssl s_client -quiet -connect HOST:PORT`. An older Holdfast client needs an update; until then the operator can set client.plaintext=yes");
@@ -116,11 +114,6 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   @Override
   public byte[] notice(Answer.Refused notice) {
     return format.answer(Optional.empty(), notice);
-  }
-
-  @Override
-  public void resume() {
-    channel.resume();
   }
 
   /// Decides when to close a connection that sends invalid lines. A malicious web page can make a

@@ -4,6 +4,7 @@ import holdfast.gateway.http.Exchange;
 import holdfast.gateway.http.HostCheck;
 import holdfast.gateway.http.HttpServer;
 import holdfast.node.status.ServerHealth;
+import holdfast.transport.Listener;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /// The port for operators: health checks and metrics over HTTP. It has threads and a budget of its
@@ -32,7 +32,7 @@ public final class HttpPort implements AutoCloseable {
   private final Supplier<ServerHealth> ready;
   private final Supplier<byte[]> metrics;
   private final HttpServer server;
-  private final HttpServer.Port port;
+  private final Listener port;
 
   /// Opens the port.
   ///
@@ -57,8 +57,7 @@ public final class HttpPort implements AutoCloseable {
     long bytesMax = (long) CONNECTIONS_MAX * CONNECTION_BYTES;
     // No connection is rejected: the budget closes an older one instead.
     ConnectionLimit limit =
-        new ConnectionLimit(
-            new ConnectionBudget(bytesMax, bytesMax), Integer.MAX_VALUE, new AtomicInteger());
+        new ConnectionLimit(new ConnectionBudget(bytesMax, bytesMax), Integer.MAX_VALUE);
     server =
         new HttpServer(
             new HttpServer.Settings(
@@ -80,7 +79,7 @@ public final class HttpPort implements AutoCloseable {
   public URI address(String path) {
     return URI.create(
         "http://%s:%d%s"
-            .formatted(host.contains(":") ? "[" + host + "]" : host, port.number(), path));
+            .formatted(host.contains(":") ? "[" + host + "]" : host, port.port(), path));
   }
 
   private void handle(Exchange exchange) {

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -72,9 +71,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   /// The client has broken a rule: further frames are dropped.
   private boolean isBroken;
-
-  /// Released when the session takes requests again.
-  private final Semaphore resumed = new Semaphore(0);
 
   /// Guards the queue and the writer's state.
   private final ReentrantLock lock = new ReentrantLock();
@@ -208,21 +204,13 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  private void onMessage(byte[] text) throws InterruptedException {
+  private void onMessage(byte[] text) {
     if (!Utf8.isValid(text)) {
       refuse(CloseStatus.BAD_PAYLOAD, json::onEnd);
       return;
     }
     connection.suspendDeadline();
-    resumed.drainPermits();
-    if (!json.onLine(text) && !isClosed()) {
-      resumed.acquire();
-    }
-  }
-
-  @Override
-  public void resume() {
-    resumed.release();
+    json.onLine(text);
   }
 
   /// Waits until the budget has room for more of the unfinished message.
@@ -297,11 +285,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     } finally {
       lock.unlock();
     }
-  }
-
-  @Override
-  public void flushLater() {
-    flush();
   }
 
   /// Writes the flushed lines, and after the last one of a closing connection the close frame.
@@ -405,7 +388,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     } finally {
       lock.unlock();
     }
-    resume();
   }
 
   @Override
@@ -467,7 +449,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     } finally {
       lock.unlock();
     }
-    resume();
     reading.lock();
     try {
       dropMessage();

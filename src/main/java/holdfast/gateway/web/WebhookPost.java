@@ -191,15 +191,9 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   public void flush() {}
 
   @Override
-  public void flushLater() {}
-
-  @Override
   public boolean awaitBelow(long bytes, Duration timeout) {
     return true;
   }
-
-  @Override
-  public void resume() {}
 
   @Override
   public void closeAfterSilence(Duration most) {}

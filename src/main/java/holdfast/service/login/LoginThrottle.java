@@ -61,7 +61,7 @@ final class LoginThrottle {
   private final Map<Source, Count> counts = new HashMap<>();
 
   /// @param username whose password it is; `CODES` for invite codes
-  /// @param origin as `LineChannel.origin`, or `STRANGERS`
+  /// @param origin as `ClientChannel.origin`, or `STRANGERS`
   private record Source(String username, String origin) {
     int failuresMax() {
       return username.equals(CODES)

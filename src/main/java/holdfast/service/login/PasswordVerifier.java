@@ -32,7 +32,7 @@ public final class PasswordVerifier {
 
   /// Whether the password is the account's.
   ///
-  /// @param origin the client's address, as `LineChannel.origin`
+  /// @param origin the client's address, as `ClientChannel.origin`
   /// @throws RequestRefused RATE_LIMITED after too many wrong ones
   public boolean matches(String password, Account account, String origin)
       throws RequestRefused, InterruptedException {
@@ -62,7 +62,7 @@ public final class PasswordVerifier {
   /// case somebody else uses the terminal. It can run twice: on this server's copy, and again after
   /// a read index is confirmed, as the copy may lag. Not thread-safe.
   ///
-  /// @param origin the client's address, as `LineChannel.origin`
+  /// @param origin the client's address, as `ClientChannel.origin`
   public Attempt attempt(String password, String origin) {
     return new Attempt(password, origin);
   }

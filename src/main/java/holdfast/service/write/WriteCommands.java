@@ -7,7 +7,6 @@ import holdfast.api.NameSyntax;
 import holdfast.api.RoomRoles;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
-import holdfast.chat.Mentions;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
@@ -20,7 +19,6 @@ import holdfast.service.files.FileService;
 import holdfast.service.request.Audiences;
 import holdfast.service.request.NameResolver;
 import holdfast.session.Login;
-import holdfast.session.NameCache;
 import holdfast.storage.Reads;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,37 +44,15 @@ public final class WriteCommands {
   private static final int EMOJI_CHARACTERS_MAX = 16;
 
   private final NameResolver names;
-  private final NameCache nameCache;
   private final Reads reads;
   private final FileService files;
   private final Audiences audiences;
 
-  public WriteCommands(
-      NameResolver names,
-      NameCache nameCache,
-      Reads reads,
-      FileService files,
-      Audiences audiences) {
+  public WriteCommands(NameResolver names, Reads reads, FileService files, Audiences audiences) {
     this.names = names;
-    this.nameCache = nameCache;
     this.reads = reads;
     this.files = files;
     this.audiences = audiences;
-  }
-
-  /// Whether the command is built without blocking. Only the frequent writes are worth asking.
-  public boolean isQuick(ClientRequest.Write write) {
-    return switch (write) {
-      case ClientRequest.Send send ->
-          send.replyTo().isEmpty()
-              && send.files().isEmpty()
-              && (send.to().startsWith("#")
-                  ? nameCache.cachedRoomId(send.to()).isPresent() && !Mentions.mayBeIn(send.text())
-                  : nameCache.cachedAccountId(send.to().substring(1)).isPresent());
-      case ClientRequest.JoinRoom join -> nameCache.cachedRoomId(join.room()).isPresent();
-      case ClientRequest.LeaveRoom leave -> nameCache.cachedRoomId(leave.room()).isPresent();
-      case ClientRequest.Write _ -> false;
-    };
   }
 
   public Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)

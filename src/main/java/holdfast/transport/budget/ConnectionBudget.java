@@ -234,6 +234,14 @@ public final class ConnectionBudget {
       count();
     }
 
+    /// Adds to what the connection holds as long as it exists: its thread, TLS state.
+    public void hold(long bytes) {
+      synchronized (this) {
+        fixed += isClosed ? 0 : bytes;
+      }
+      count();
+    }
+
     @Override
     public synchronized void trust(long newUser) {
       user = newUser;

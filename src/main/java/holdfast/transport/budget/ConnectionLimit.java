@@ -12,19 +12,22 @@ public final class ConnectionLimit {
 
   private final ConnectionBudget budget;
   private final int connectionsMax;
-  private final AtomicInteger open;
+  private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger rejections = new AtomicInteger();
 
-  /// @param open counts the admitted connections
-  public ConnectionLimit(ConnectionBudget budget, int connectionsMax, AtomicInteger open) {
+  public ConnectionLimit(ConnectionBudget budget, int connectionsMax) {
     this.budget = budget;
     this.connectionsMax = connectionsMax;
-    this.open = open;
   }
 
   /// The memory of the same connections.
   public ConnectionBudget budget() {
     return budget;
+  }
+
+  /// The number of admitted connections.
+  public int openConnections() {
+    return open.get();
   }
 
   /// Counts a new connection. Returns empty if the caller must close it without an answer.

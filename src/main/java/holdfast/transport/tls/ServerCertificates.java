@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -215,32 +216,22 @@ public final class ServerCertificates {
   }
 
   /// Chooses the application protocol (ALPN). An empty result means none, which is allowed.
-  private String chooseProtocol(List<String> offered, String own) {
+  private String chooseProtocol(List<String> offered, String... own) {
     if (offered.contains(TlsSettings.PROOF_PROTOCOL) && proof.get().isPresent()) {
       return TlsSettings.PROOF_PROTOCOL;
     }
-    return offered.contains(own) ? own : "";
-  }
-
-  /// The server's side of a new connection.
-  SSLEngine engine() {
-    return engine(context, List.of(TlsSettings.APPLICATION_PROTOCOL));
+    return Stream.of(own).filter(offered::contains).findFirst().orElse("");
   }
 
   /// Creates the server's side of a new connection from a browser.
   public SSLEngine browserEngine() {
-    return engine(browserContext, List.of(TlsSettings.HTTP_2, "http/1.1"));
-  }
-
-  private SSLEngine engine(SSLContext context, List<String> protocols) {
-    SSLEngine engine = context.createSSLEngine();
+    SSLEngine engine = browserContext.createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = engine.getSSLParameters();
     TlsSettings.apply(parameters);
     engine.setSSLParameters(parameters);
-    engine.setHandshakeApplicationProtocolSelector((_, offered) ->
-        chooseProtocol(
-            offered, protocols.stream().filter(offered::contains).findFirst().orElse("")));
+    engine.setHandshakeApplicationProtocolSelector(
+        (_, offered) -> chooseProtocol(offered, TlsSettings.HTTP_2, "http/1.1"));
     return engine;
   }
 

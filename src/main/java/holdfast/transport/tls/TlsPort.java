@@ -1,73 +1,56 @@
 package holdfast.transport.tls;
 
+import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.Origin;
-import holdfast.transport.tls.SocketStream.PlainStream;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.SocketChannel;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
+import java.util.function.Predicate;
 
-/// A port for TLS and plain text, distinguished by a connection's first byte. Plain text is
-/// accepted from this machine only, unless the operator allows it from others (`client.plaintext`).
-public final class TlsPort implements AutoCloseable {
-  /// Time after which an idle handshake thread ends.
-  private static final long THREAD_KEPT_SECONDS = 10;
+/// A port for TLS and plain text, distinguished by a connection's first byte. Thread-safe.
+public final class TlsPort {
+  /// The measured memory of an `SSLSocket`, with the buffers for `RECORD_BYTES`.
+  private static final int SOCKET_BYTES = 20 << 10;
+
+  /// The largest record that is sent. An `SSLSocket` keeps buffers for the largest one for ever.
+  private static final int RECORD_BYTES = 4 << 10;
+
+  /// Interval at which a waiting handshake checks whether it is overdue or closed.
+  private static final int CHECK_MS = 500;
 
   private final ServerCertificates certificates;
-  private final boolean takesPlain;
-  private final ExecutorService tasks;
+  private final Predicate<Socket> allowsPlain;
   private final HandshakeSlots slots = new HandshakeSlots();
 
-  /// A plain connection came from another machine.
-  public static final class PlainRefusedException extends IOException {
-    private static final long serialVersionUID = 1L;
-    private final byte[] begin;
+  /// Limits the handshakes that compute at the same time. Thousands may connect at once, and those
+  /// who are connected need processors, too.
+  private final Semaphore processors =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
-    PlainRefusedException(byte[] begin) {
-      super("it is not encrypted");
-      this.begin = begin;
-    }
-
-    /// What was received.
-    public byte[] begin() {
-      return begin.clone();
-    }
-  }
-
-  /// @param takesPlain accepts plain text from other machines, too
-  public TlsPort(ServerCertificates certificates, boolean takesPlain) {
+  /// @param allowsPlain which connections may do without TLS
+  public TlsPort(ServerCertificates certificates, Predicate<Socket> allowsPlain) {
     this.certificates = certificates;
-    this.takesPlain = takesPlain;
-    // Thousands may sign in at once; those who are signed in need processors, too.
-    int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    // Each connection has at most one task at a time.
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            THREAD_KEPT_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("tls-handshake-", 1).daemon(true).factory());
-    pool.allowCoreThreadTimeOut(true);
-    tasks = pool;
+    this.allowsPlain = allowsPlain;
   }
 
-  /// Returns the stream of a new connection on a non-blocking socket.
-  public SocketStream accept(SocketChannel channel) {
-    return accept(channel, isFromHere(channel));
-  }
-
-  SocketStream accept(SocketChannel channel, boolean isFromHere) {
-    return new Undecided(channel, takesPlain || isFromHere, certificates::engine);
+  /// Returns true if the other end is on this machine.
+  public static boolean isFromHere(Socket socket) {
+    InetAddress remote = socket.getInetAddress();
+    return remote != null
+        && (ServerTrust.isHere(remote) || remote.equals(socket.getLocalAddress()));
   }
 
   /// The limit on handshakes, which the web port shares.
@@ -75,162 +58,126 @@ public final class TlsPort implements AutoCloseable {
     return slots;
   }
 
-  /// Returns true if the other end is on this machine.
-  public static boolean isFromHere(SocketChannel channel) {
-    InetAddress remote = channel.socket().getInetAddress();
-    return remote != null
-        && (ServerTrust.isHere(remote) || remote.equals(channel.socket().getLocalAddress()));
+  /// Whether this connection may do without TLS.
+  public boolean allowsPlain(Socket socket) {
+    return allowsPlain.test(socket);
   }
 
-  @Override
-  public void close() {
-    tasks.shutdown();
+  /// Waits for a connection's first byte, and performs the handshake if it begins one.
+  ///
+  /// @param account is charged the memory of TLS
+  /// @throws SocketTimeoutException if nothing came within `firstByteMax`; the socket stays usable
+  public SecuredSocket accept(
+      Socket socket, ConnectionBudget.Account account, Duration firstByteMax) throws IOException {
+    PushbackInputStream in = new PushbackInputStream(socket.getInputStream());
+    socket.setSoTimeout(Math.toIntExact(firstByteMax.toMillis()));
+    try {
+      int first = in.read();
+      if (first >= 0) {
+        in.unread(first);
+      }
+      return first == TlsSettings.FIRST_BYTE
+          ? handshake(socket, in, account)
+          : SecuredSocket.plain(socket, in);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted before the TLS handshake");
+    } finally {
+      if (!socket.isClosed()) {
+        socket.setSoTimeout(0);
+      }
+    }
   }
 
-  /// A connection whose first byte has not been received, or the stream that it selected.
-  final class Undecided implements SocketStream {
-    private final SocketChannel channel;
-    private final boolean mayBePlain;
-    private final Supplier<SSLEngine> engine;
-    private volatile Optional<SocketStream> decided = Optional.empty();
-    private Runnable go = () -> {};
-
-    /// Present once the other side has begun a TLS handshake.
-    private volatile Optional<HandshakeSlots.Slot> slot = Optional.empty();
-
-    /// Another thread may close the connection while this one begins the handshake.
-    private volatile boolean isClosed;
-
-    /// What was received before the handshake had its slot.
-    private byte[] begun = {};
-
-    Undecided(SocketChannel channel, boolean mayBePlain, Supplier<SSLEngine> engine) {
-      this.engine = engine;
-      this.channel = channel;
-      this.mayBePlain = mayBePlain;
-    }
-
-    @Override
-    public SocketChannel channel() {
-      return channel;
-    }
-
-    @Override
-    public int read(ByteBuffer target) throws IOException {
-      if (decided.isPresent()) {
-        return readDecided(decided.get(), target);
-      }
-      if (slot.isPresent()) {
-        return slot.get().isTaken() ? handshake(target) : 0;
-      }
-      int start = target.position();
-      int count = channel.read(target);
-      if (count <= 0) {
-        return count;
-      }
-      if (target.get(start) == TlsSettings.FIRST_BYTE || !mayBePlain) {
-        begun = new byte[count];
-        target.get(start, begun);
-      }
-      if (target.get(start) != TlsSettings.FIRST_BYTE) {
-        decided = Optional.of(new PlainStream(channel));
-        if (!mayBePlain) {
-          throw new PlainRefusedException(begun);
+  private SecuredSocket handshake(Socket socket, InputStream in, ConnectionBudget.Account account)
+      throws IOException, InterruptedException {
+    CountDownLatch taken = new CountDownLatch(1);
+    HandshakeSlots.Slot slot = slots.slot(Origin.of(socket), taken::countDown);
+    try {
+      while (!slot.isTaken() && !taken.await(CHECK_MS, TimeUnit.MILLISECONDS)) {
+        if (socket.isClosed()) {
+          throw new SocketException("closed while waiting for its TLS handshake");
         }
-        return count;
       }
-      target.position(start);
-      slot = Optional.of(slots.slot(Origin.of(channel.socket()), () -> go.run()));
-      if (isClosed) {
-        slot.get().release();
-        throw new ClosedChannelException();
+      account.hold(SOCKET_BYTES);
+      socket.setSoTimeout(CHECK_MS);
+      RecordInput records = new RecordInput(in, account, slot);
+      processors.acquire();
+      try {
+        SecuredSocket secured =
+            SecuredSocket.handshake(socket, certificates.socket(socket, records));
+        return new SecuredSocket(
+            socket, secured.in(), new SmallRecords(secured.out()), secured.tls());
+      } finally {
+        records.handshake = Optional.empty();
+        processors.release();
       }
-      return slot.get().isTaken() ? handshake(target) : 0;
+    } finally {
+      slot.release();
+    }
+  }
+
+  /// The encrypted input of a connection. Counts the buffers that its largest record needs. During
+  /// the handshake it gives up the processor while it waits, and enforces the deadlines.
+  private final class RecordInput extends FilterInputStream {
+    private final ConnectionBudget.Account account;
+    private Optional<HandshakeSlots.Slot> handshake;
+    private int largestRecord;
+
+    /// The time spent waiting for the client's part of the handshake.
+    private long waitedNanos;
+
+    RecordInput(InputStream in, ConnectionBudget.Account account, HandshakeSlots.Slot slot) {
+      super(in);
+      this.account = account;
+      this.handshake = Optional.of(slot);
     }
 
-    private int handshake(ByteBuffer target) throws IOException {
-      SocketStream tls = TlsStream.accept(channel, ByteBuffer.wrap(begun), engine.get(), tasks);
-      begun = new byte[0];
-      HandshakeSlots.Slot mine = slot.orElseThrow();
-      tls.onProgress(() -> {
-        mine.awaitOther(System.nanoTime());
-        go.run();
-      });
-      decided = Optional.of(tls);
-      return readDecided(tls, target);
-    }
-
-    private int readDecided(SocketStream stream, ByteBuffer target) throws IOException {
-      int count = stream.read(target);
-      if (stream.isWritable()) {
-        slot.ifPresent(HandshakeSlots.Slot::release);
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      if (length > largestRecord) {
+        // One buffer for the record, and one for its plain text.
+        account.hold(2L * (length - largestRecord));
+        largestRecord = length;
       }
-      return count;
-    }
-
-    @Override
-    public int heldBytes() {
-      return decided.isPresent() ? decided.get().heldBytes() : begun.length;
-    }
-
-    @Override
-    public boolean isOverdue(long nowNanos) {
-      boolean isAwaited = decided.isPresent() && !decided.get().isBusy();
-      return slot.isPresent() && slot.get().isOverdue(nowNanos, isAwaited);
-    }
-
-    @Override
-    public void onClosed() {
-      isClosed = true;
-      slot.ifPresent(HandshakeSlots.Slot::release);
-    }
-
-    @Override
-    public int write(ByteBuffer source) throws IOException {
-      return decided.isPresent() ? decided.get().write(source) : channel.write(source);
-    }
-
-    @Override
-    public boolean isWritable() {
-      return decided.isPresent() && decided.get().isWritable();
-    }
-
-    @Override
-    public void speakFirst() {
-      if (decided.isEmpty() && mayBePlain) {
-        decided = Optional.of(new PlainStream(channel));
+      if (handshake.isEmpty()) {
+        return in.read(bytes, offset, length);
+      }
+      processors.release();
+      long begun = System.nanoTime();
+      try {
+        return readHandshake(handshake.get(), bytes, offset, length);
+      } finally {
+        waitedNanos += System.nanoTime() - begun;
+        processors.acquireUninterruptibly();
       }
     }
 
-    @Override
-    public boolean isBusy() {
-      return decided.isPresent()
-          ? decided.get().isBusy()
-          : slot.isPresent() && !slot.get().isTaken();
-    }
-
-    @Override
-    public boolean isEncrypted() {
-      return slot.isPresent();
-    }
-
-    @Override
-    public boolean flush() throws IOException {
-      return decided.isEmpty() || decided.get().flush();
-    }
-
-    @Override
-    public void endOutput() throws IOException {
-      if (decided.isPresent()) {
-        decided.get().endOutput();
-      } else {
-        channel.shutdownOutput();
+    private int readHandshake(HandshakeSlots.Slot slot, byte[] bytes, int offset, int length)
+        throws IOException {
+      slot.awaitOther(System.nanoTime() - waitedNanos);
+      while (!slot.isOverdue(System.nanoTime(), true)) {
+        try {
+          return in.read(bytes, offset, length);
+        } catch (SocketTimeoutException _) {
+          // Others may have begun to wait.
+        }
       }
+      throw new SocketException("the TLS handshake takes too long");
+    }
+  }
+
+  /// Cuts writes into records of at most `RECORD_BYTES`.
+  private static final class SmallRecords extends FilterOutputStream {
+    SmallRecords(OutputStream out) {
+      super(out);
     }
 
     @Override
-    public void onProgress(Runnable run) {
-      go = run;
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      for (int done = 0; done < length; done += RECORD_BYTES) {
+        out.write(bytes, offset + done, Math.min(RECORD_BYTES, length - done));
+      }
     }
   }
 }

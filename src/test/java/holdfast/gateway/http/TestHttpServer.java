@@ -3,6 +3,7 @@ package holdfast.gateway.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import holdfast.protocol.RawClient;
+import holdfast.transport.Listener;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.tls.ClusterAuthority;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -40,10 +40,10 @@ public final class TestHttpServer implements AutoCloseable {
   }
 
   private final ConnectionBudget budget;
-  private final AtomicInteger open = new AtomicInteger();
+  private final ConnectionLimit limit;
   private final SSLContext trusting = SSLContext.getInstance("TLSv1.3");
   private final HttpServer server;
-  private final HttpServer.Port port;
+  private final Listener port;
 
   /// @param isFromHere false: the server takes its clients for other machines
   public TestHttpServer(HttpServer.Handler handler, Limits limits, boolean isFromHere)
@@ -61,12 +61,13 @@ public final class TestHttpServer implements AutoCloseable {
     trust.init(roots);
     trusting.init(null, trust.getTrustManagers(), null);
     budget = new ConnectionBudget(limits.bytes(), limits.bytes());
+    limit = new ConnectionLimit(budget, limits.connections());
     server =
         new HttpServer(
             new HttpServer.Settings(
                 "test",
                 HttpServer.Threads.VIRTUAL,
-                new ConnectionLimit(budget, limits.connections(), open),
+                limit,
                 () -> "too many",
                 0,
                 limits.idle(),
@@ -83,7 +84,7 @@ public final class TestHttpServer implements AutoCloseable {
   }
 
   int openConnections() {
-    return open.get();
+    return limit.openConnections();
   }
 
   void closePort() {
@@ -91,13 +92,13 @@ public final class TestHttpServer implements AutoCloseable {
   }
 
   public Socket connect() throws IOException {
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.number());
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port());
     socket.setSoTimeout(RawClient.PATIENCE_MS);
     return socket;
   }
 
   public Socket connectEncrypted() throws IOException {
-    return trusting.getSocketFactory().createSocket(connect(), HOST, port.number(), true);
+    return trusting.getSocketFactory().createSocket(connect(), HOST, port.port(), true);
   }
 
   /// A client that offers HTTP/2.
@@ -106,7 +107,7 @@ public final class TestHttpServer implements AutoCloseable {
   }
 
   public HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("https://" + HOST + ":" + port.number() + path));
+    return HttpRequest.newBuilder(URI.create("https://" + HOST + ":" + port.port() + path));
   }
 
   /// Sends text, with CRLF for each newline.

@@ -9,21 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
+import holdfast.api.service.ClientChannel;
 import holdfast.client.DirectClient;
-import holdfast.transport.IoThreads;
-import holdfast.transport.LineChannel;
 import holdfast.transport.LineHandler;
+import holdfast.transport.LineServer;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,9 +46,10 @@ final class TlsPortTest {
       ClientCodec.error(Optional.empty(), ErrorCode.TLS_REQUIRED, "encrypt!", OptionalLong.empty());
 
   @TempDir private Path folder;
-  private IoThreads threads;
-  private ServerSocketChannel listener;
-  private TlsPort port;
+  private final ConnectionBudget budget = new ConnectionBudget(30_000_000, 30_000_000);
+  private final List<LineServer> servers = new CopyOnWriteArrayList<>();
+  private ServerSocket listener;
+  private ServerCertificates certificates = certificates(AUTHORITY, Instant.now());
 
   private static ClusterAuthority authority(String secret, KeySalt salt) {
     return ClusterAuthority.of("test", salt, (secret + salt.text()).getBytes(UTF_8));
@@ -58,63 +57,68 @@ final class TlsPortTest {
 
   @BeforeEach
   void open() throws IOException {
-    threads = new IoThreads("test-io", 1, Duration.ofHours(1));
-    listener =
-        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    port = port(AUTHORITY, false);
+    listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
   }
 
   @AfterEach
   void close() throws IOException {
-    threads.close();
-    port.close();
+    servers.forEach(LineServer::close);
     listener.close();
   }
 
-  private static TlsPort port(ClusterAuthority authority, boolean takesPlain) {
-    return new TlsPort(
-        new ServerCertificates(
-            authority, "1", List.of("localhost", "127.0.0.1"), Optional.empty(), Instant.now()),
-        takesPlain);
+  private static ServerCertificates certificates(ClusterAuthority authority, Instant now) {
+    return new ServerCertificates(
+        authority, "1", List.of("localhost", "127.0.0.1"), Optional.empty(), now);
   }
 
-  /// A record longer than TLS allows, which the TLS library answers with an IllegalStateException.
+  private void show(ClusterAuthority authority) {
+    certificates = certificates(authority, Instant.now());
+  }
+
   @Test
-  void invalidRecordsEndTheConnectionOnly() throws IOException {
-    byte[] record = new byte[20_000];
-    System.arraycopy(HexFormat.of().parseHex("1603014e2001"), 0, record, 0, 6);
-    try (SocketChannel client = SocketChannel.open(listener.getLocalAddress());
-        SocketChannel accepted = listener.accept()) {
-      client.write(ByteBuffer.wrap(record));
-      SocketStream stream = port.accept(accepted, false);
-      accepted.configureBlocking(false);
-      ByteBuffer target = ByteBuffer.allocate(record.length);
-      IOException failure =
-          assertThrows(
-              IOException.class,
-              () -> {
-                await().until(() -> stream.read(target.clear()) < 0);
-              });
-      assertEquals("received invalid TLS records", failure.getMessage());
+  void aRecordLongerThanTlsAllowsEndsTheConnection() throws IOException {
+    try (Socket socket = connect(false)) {
+      socket.getOutputStream().write(HexFormat.of().parseHex("1603014e2001"));
+      await().until(() -> hasEnded(socket));
+    }
+    await().until(() -> budget.used() == 0);
+  }
+
+  private static boolean hasEnded(Socket socket) {
+    try {
+      return socket.getInputStream().read() < 0;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /// An `SSLSocket` allocates its buffers when a record is announced, and never shrinks them.
+  @Test
+  void theBuffersForAnAnnouncedRecordAreCounted() throws IOException {
+    try (SecuredSocket socket = encrypted(ServerTrust.of(AUTHORITY.fingerprint()))) {
+      say(socket.out(), "hello\n");
+      assertEquals("hello\n", hear(socket.in(), 6));
+      long before = budget.used();
+      socket.socket().getOutputStream().write(HexFormat.of().parseHex("1703034000"));
+      await().until(() -> budget.used() >= before + 28_000);
     }
   }
 
   private static final class Echo implements LineHandler {
-    private final LineChannel line;
+    private final ClientChannel line;
 
-    Echo(LineChannel line) {
+    Echo(ClientChannel line) {
       this.line = line;
     }
 
     @Override
-    public boolean onLine(byte[] bytes) {
+    public void onLine(byte[] bytes) {
       line.send((new String(bytes, UTF_8) + "\n").getBytes(UTF_8));
       line.flush();
-      return true;
     }
 
     @Override
-    public void onPlainRefused(byte[] begin) {
+    public void onPlainRefused() {
       line.closeAfterFlush(REFUSAL, LONG);
     }
 
@@ -135,17 +139,24 @@ final class TlsPortTest {
   /// @param plainAllowed whether the connection counts as one from this machine
   private Socket connect(boolean plainAllowed) throws IOException {
     Socket socket = new Socket();
-    socket.connect(listener.getLocalAddress());
+    socket.connect(listener.getLocalSocketAddress());
     serve(plainAllowed);
     return socket;
   }
 
-  private LineChannel serve(boolean plainAllowed) throws IOException {
-    return threads.open(
-        port.accept(listener.accept(), plainAllowed),
-        new LineChannel.Settings(
-            "test", 10_000_000, 20_000_000, new ConnectionBudget(30_000_000, 30_000_000)),
-        Echo::new);
+  private void serve(boolean plainAllowed) throws IOException {
+    Socket accepted = listener.accept();
+    LineServer server = server(plainAllowed);
+    Thread.startVirtualThread(() -> server.serve(accepted, 10_000_000, Echo::new));
+  }
+
+  private LineServer server(boolean plainAllowed) {
+    TlsPort port = new TlsPort(certificates, _ -> plainAllowed);
+    LineServer server =
+        new LineServer(
+            new LineServer.Settings(Optional.of(port), budget, 20_000_000, Duration.ofHours(1)));
+    servers.add(server);
+    return server;
   }
 
   private static void say(OutputStream out, String text) throws IOException {
@@ -183,8 +194,10 @@ final class TlsPortTest {
   void aServerThatSpeaksFirstIsUnderstoodWithTlsAndWithout() throws Exception {
     for (boolean encrypts : List.of(true, false)) {
       try (Socket socket = new Socket()) {
-        socket.connect(listener.getLocalAddress());
-        serve(true).closeAfterFlush("busy\n".getBytes(UTF_8), LONG);
+        socket.connect(listener.getLocalSocketAddress());
+        Socket accepted = listener.accept();
+        LineServer server = server(true);
+        Thread.startVirtualThread(() -> server.reject(accepted, "busy\n".getBytes(UTF_8)));
         SecuredSocket client =
             encrypts
                 ? ServerTrust.of(AUTHORITY.fingerprint()).encrypt(socket, "chat.example:1", LONG)
@@ -212,7 +225,7 @@ final class TlsPortTest {
   void aServerBehindAPublishedPortOfThisMachineIsSpokenToWithTls() throws Exception {
     serveInBackground(2);
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
-    int address = listener.socket().getLocalPort();
+    int address = listener.getLocalPort();
     ServerTrust trust = ServerTrust.remembered(file, List.of("127.0.0.1:" + address));
     try (DirectClient client = DirectClient.open("127.0.0.1", address, trust, LONG)) {
       for (String line : List.of("one", "two")) {
@@ -225,7 +238,7 @@ final class TlsPortTest {
   /// Another user of this machine listens where a tunnel or a server should be.
   @Test
   void nothingIsSentInPlainTextWhereTheKeyIsKnown() throws Exception {
-    int address = listener.socket().getLocalPort();
+    int address = listener.getLocalPort();
     String name = "127.0.0.1:" + address;
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
     file.remember(name, List.of(AUTHORITY.fingerprint()));
@@ -235,11 +248,11 @@ final class TlsPortTest {
       CompletableFuture<Integer> firstByte = new CompletableFuture<>();
       Thread.ofVirtual()
           .start(() -> {
-            try (SocketChannel accepted = listener.accept()) {
-              firstByte.complete(accepted.socket().getInputStream().read());
-              accepted.write(ByteBuffer.wrap("{\"type\":\"OK\"}\n".getBytes(UTF_8)));
+            try (Socket accepted = listener.accept()) {
+              firstByte.complete(accepted.getInputStream().read());
+              accepted.getOutputStream().write("{\"type\":\"OK\"}\n".getBytes(UTF_8));
               accepted.shutdownOutput();
-              accepted.socket().getInputStream().readAllBytes();
+              accepted.getInputStream().readAllBytes();
             } catch (IOException e) {
               firstByte.completeExceptionally(e);
             }
@@ -300,7 +313,7 @@ final class TlsPortTest {
         "chat.example:8091 " + AUTHORITY.fingerprint() + "\n", Files.readString(file.file()));
     encrypted(ServerTrust.remembered(file, addresses)).close();
 
-    port = port(authority("of a man in the middle", SALT), false);
+    show(authority("of a man in the middle", SALT));
     ServerTrust again = ServerTrust.remembered(file, addresses);
     IOException refusal =
         assertThrows(ServerTrust.UntrustedException.class, () -> encrypted(again));
@@ -317,17 +330,17 @@ final class TlsPortTest {
     ServerTrust given = ServerTrust.of(AUTHORITY.fingerprint());
     for (ClusterAuthority shown :
         List.of(AUTHORITY, next.replacing(AUTHORITY), AUTHORITY, next.replacing(AUTHORITY), next)) {
-      port = port(shown, false);
+      show(shown);
       encrypted(open).close();
       encrypted(given).close();
       encrypted(ServerTrust.remembered(file, addresses)).close();
       assertEquals(Optional.of(shown.fingerprint()), open.clusterKey());
     }
-    port = port(AUTHORITY, false);
+    show(AUTHORITY);
     for (ServerTrust trust : List.of(open, given, ServerTrust.remembered(file, addresses))) {
       assertThrows(ServerTrust.OtherKeyException.class, () -> encrypted(trust));
     }
-    port = port(authority("of a man in the middle", SALT), false);
+    show(authority("of a man in the middle", SALT));
     assertThrows(ServerTrust.OtherKeyException.class, () -> encrypted(open));
   }
 
@@ -348,7 +361,7 @@ final class TlsPortTest {
   @Test
   void aServerWithoutAClusterIsKnownToItsOperatorsOnly() throws Exception {
     KnownClusters file = new KnownClusters(folder.resolve("known_clusters"));
-    port = port(authority("a secret of this test", KeySalt.ofServer()), false);
+    show(authority("a secret of this test", KeySalt.ofServer()));
     for (ServerTrust user :
         List.of(ServerTrust.of(AUTHORITY.fingerprint()), ServerTrust.remembered(file, List.of()))) {
       assertThrows(ServerTrust.NoClusterException.class, () -> encrypted(user));
@@ -359,31 +372,19 @@ final class TlsPortTest {
             salt -> List.of(authority("a secret of this test", salt).fingerprint()));
     encrypted(operator).close();
     assertEquals(Optional.empty(), operator.clusterKey());
-    port = port(AUTHORITY, false);
+    show(AUTHORITY);
     encrypted(operator).close();
     assertEquals(Optional.of(AUTHORITY.fingerprint()), operator.clusterKey());
   }
 
   @Test
   void aServerWhoseClockIsDaysAheadIsTrusted() throws Exception {
-    port =
-        new TlsPort(
-            new ServerCertificates(
-                AUTHORITY,
-                "1",
-                List.of("localhost"),
-                Optional.empty(),
-                Instant.now().plus(Duration.ofDays(3))),
-            false);
+    certificates = certificates(AUTHORITY, Instant.now().plus(Duration.ofDays(3)));
     encrypted(ServerTrust.of(AUTHORITY.fingerprint())).close();
   }
 
   @Test
   void certificatesAreRenewedWhileConnectionsGoOn() throws Exception {
-    ServerCertificates certificates =
-        new ServerCertificates(
-            AUTHORITY, "1", List.of("localhost"), Optional.empty(), Instant.now());
-    port = new TlsPort(certificates, false);
     ServerTrust trust = ServerTrust.of(AUTHORITY.fingerprint());
     try (SecuredSocket before = encrypted(trust)) {
       certificates.refresh(Instant.now().plus(Duration.ofDays(70)));

@@ -1,0 +1,176 @@
+package holdfast.transport;
+
+import holdfast.api.service.ClientChannel;
+import holdfast.transport.budget.ConnectionBudget;
+import holdfast.transport.budget.LinePacer;
+import holdfast.transport.budget.Origin;
+import holdfast.transport.tls.SecuredSocket;
+import holdfast.transport.tls.TlsPort;
+import holdfast.util.ProcessEnd;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves client connections that carry lines, each on the thread that calls `serve`. Reads and
+/// writes have no timeout: a sweeper thread closes the sockets of connections that are overdue.
+/// Thread-safe.
+public final class LineServer implements AutoCloseable {
+  /// The memory of a connection's waiting thread, and of its objects here.
+  private static final int THREAD_BYTES = 4 << 10;
+
+  /// Interval of the sweeper; an eighth of `idleMax` if that is shorter.
+  private static final Duration SWEEP = Duration.ofSeconds(1);
+
+  private static final int SWEEPS_PER_IDLE = 8;
+
+  /// How long a rejection waits for the client's first byte, which says whether it encrypts.
+  private static final Duration FIRST_BYTE_MAX = Duration.ofMillis(300);
+
+  /// Time for a rejection to arrive.
+  private static final Duration REJECTION_MAX = Duration.ofSeconds(1);
+
+  /// How long `close` waits for the handlers.
+  private static final Duration END_MAX = Duration.ofSeconds(2);
+
+  private static final Logger log = LoggerFactory.getLogger(LineServer.class);
+
+  private final Settings settings;
+  private final LinePacer pacer = new LinePacer();
+  private final Map<Socket, Thread> threads = new ConcurrentHashMap<>();
+  private final Set<LineChannel> channels = ConcurrentHashMap.newKeySet();
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /// The bounds of all connections.
+  ///
+  /// @param tls empty: connections are not encrypted
+  /// @param queueBytesMax bytes that may wait to be sent to one client; at least the largest frame
+  /// @param idleMax a connection on which nothing comes for this long is closed
+  public record Settings(
+      Optional<TlsPort> tls, ConnectionBudget budget, long queueBytesMax, Duration idleMax) {}
+
+  public LineServer(Settings settings) {
+    this.settings = settings;
+    ProcessEnd.vitalThread("client-sweeper").daemon(true).start(this::sweepUntilClosed);
+  }
+
+  /// Serves a connection until it ends, and closes its socket.
+  ///
+  /// @param lineBytesMax the longest line, the newline not counted
+  /// @param open creates the handler, once encryption is agreed
+  public void serve(Socket socket, int lineBytesMax, Function<ClientChannel, LineHandler> open) {
+    run(
+        socket,
+        account -> {
+          Duration first =
+              settings.idleMax().compareTo(MeteredInput.LINE_MAX) < 0
+                  ? settings.idleMax()
+                  : MeteredInput.LINE_MAX;
+          SecuredSocket secured = secure(socket, account, first);
+          LineChannel channel = new LineChannel(secured, account, settings, lineBytesMax, pacer);
+          boolean isRefused =
+              secured.tls().isEmpty()
+                  && settings.tls().filter(tls -> !tls.allowsPlain(socket)).isPresent();
+          run(channel, () -> channel.serve(open.apply(channel), isRefused));
+        });
+  }
+
+  /// Sends one frame to a connection that is not served, and closes it.
+  public void reject(Socket socket, byte[] frame) {
+    run(
+        socket,
+        account -> {
+          SecuredSocket secured;
+          try {
+            secured = secure(socket, account, FIRST_BYTE_MAX);
+          } catch (SocketTimeoutException e) {
+            secured = SecuredSocket.plain(socket);
+          }
+          LineChannel channel = new LineChannel(secured, account, settings, 0, pacer);
+          channel.closeAfterFlush(frame, REJECTION_MAX);
+          run(channel, channel::drain);
+        });
+  }
+
+  /// The work on a connection that has its account.
+  private interface Work {
+    void run(ConnectionBudget.Account account) throws IOException;
+  }
+
+  private void run(Socket socket, Work work) {
+    threads.put(socket, Thread.currentThread());
+    try (socket;
+        ConnectionBudget.Account account = settings.budget().open(Origin.of(socket))) {
+      account.onEvict(() -> SecuredSocket.close(socket));
+      account.hold(THREAD_BYTES);
+      socket.setTcpNoDelay(true);
+      socket.setKeepAlive(true);
+      if (closed.getCount() > 0) {
+        work.run(account);
+      }
+    } catch (IOException e) {
+      log.debug(
+          "{} disconnected before its first line: {}", Origin.address(socket), e.getMessage());
+    } finally {
+      threads.remove(socket);
+    }
+  }
+
+  private void run(LineChannel channel, Runnable work) {
+    channels.add(channel);
+    try {
+      work.run();
+    } finally {
+      channel.close();
+      channels.remove(channel);
+    }
+  }
+
+  private SecuredSocket secure(
+      Socket socket, ConnectionBudget.Account account, Duration firstByteMax) throws IOException {
+    return settings.tls().isPresent()
+        ? settings.tls().get().accept(socket, account, firstByteMax)
+        : SecuredSocket.plain(socket);
+  }
+
+  private void sweepUntilClosed() {
+    long pauseNanos = Math.min(SWEEP.toNanos(), settings.idleMax().toNanos() / SWEEPS_PER_IDLE);
+    try {
+      while (!closed.await(pauseNanos, TimeUnit.NANOSECONDS)) {
+        sweep(System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Closes the connections that are overdue at this time.
+  void sweep(long nowNanos) {
+    channels.forEach(channel -> channel.sweep(nowNanos));
+  }
+
+  /// Closes all connections, and waits a bounded time until their handlers know it.
+  @Override
+  public void close() {
+    closed.countDown();
+    channels.forEach(LineChannel::close);
+    threads.keySet().forEach(SecuredSocket::close);
+    long deadlineNanos = System.nanoTime() + END_MAX.toNanos();
+    try {
+      for (Thread thread : threads.values()) {
+        thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

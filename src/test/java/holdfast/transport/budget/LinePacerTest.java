@@ -1,0 +1,38 @@
+package holdfast.transport.budget;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class LinePacerTest {
+  private final LinePacer pacer = new LinePacer();
+  private final long now = System.nanoTime();
+
+  /// The pauses of a new connection that sends this many short lines, in ns.
+  private long pausesOf(int lines, boolean isTrusted) {
+    LinePacer.Pace pace = pacer.newPace();
+    return IntStream.range(0, lines).mapToLong(_ -> pace.pauseAfter(1, isTrusted, now)).sum();
+  }
+
+  @Test
+  void strangersThatKeepSendingShareOneRate() {
+    long first = pausesOf(LinePacer.STRANGER_TURN_LINES, false);
+    assertTrue(first > 0);
+    assertEquals(2 * first, pausesOf(LinePacer.STRANGER_TURN_LINES, false));
+  }
+
+  @Test
+  void floodingStrangersDelayNeitherANewcomerNorAMember() {
+    IntStream.range(0, 10_000).forEach(_ -> pausesOf(LinePacer.STRANGER_TURN_LINES, false));
+    assertEquals(0, pausesOf(LinePacer.STRANGER_TURN_LINES - 1, false));
+    assertEquals(0, pausesOf(LinePacer.TURN_LINES - 1, true));
+    assertEquals(1, pausesOf(LinePacer.TURN_LINES, true), "only lets the others run");
+  }
+
+  @Test
+  void aLongLineEndsATurn() {
+    assertTrue(pacer.newPace().pauseAfter(100_000, false, now) > 0);
+  }
+}
