@@ -11,10 +11,12 @@ import java.util.regex.Pattern;
 /// A search query; a text matches if it has every term. Any input is a valid query or has no words;
 /// there are no syntax errors.
 ///
-/// @param terms up to `TERMS_MAX` terms; none only with `from` or `in`
+/// @param terms up to `TERMS_MAX` terms; none only with a filter
 /// @param from the sender's name in `from:NAME`, in lower case and without `@`
 /// @param in the conversation's name in `in:NAME`, in lower case; a room's unless it has `@`
-public record SearchQuery(List<Term> terms, Optional<String> from, Optional<String> in) {
+/// @param hasFile whether only messages with files match: `has:file`
+public record SearchQuery(
+    List<Term> terms, Optional<String> from, Optional<String> in, boolean hasFile) {
   public static final int TERMS_MAX = 16;
 
   /// Phones write other quotation marks than keyboards.
@@ -60,13 +62,14 @@ public record SearchQuery(List<Term> terms, Optional<String> from, Optional<Stri
   }
 
   /// Parses a user's query: words, `prefixes*`, "words in quotes" for a phrase, and the filters
-  /// `from:NAME` and `in:NAME`, of which the last one counts. Anything else is ignored, and an
-  /// unclosed quote ends with the text. Empty if there are neither words nor filters, or more than
-  /// `TERMS_MAX` terms.
+  /// `has:file`, `from:NAME` and `in:NAME`, of which the last one counts. Anything else is ignored,
+  /// and an unclosed quote ends with the text. Empty if there are neither words nor filters, or
+  /// more than `TERMS_MAX` terms.
   public static Optional<SearchQuery> parse(String text) {
     List<Term> terms = new ArrayList<>();
     Optional<String> from = Optional.empty();
     Optional<String> in = Optional.empty();
+    boolean hasFile = false;
     boolean quoted = false;
     for (String piece : QUOTATION_MARK.split(text, -1)) {
       if (quoted) {
@@ -74,7 +77,9 @@ public record SearchQuery(List<Term> terms, Optional<String> from, Optional<Stri
       } else {
         for (String word : piece.split("\\s+", -1)) {
           Matcher filter = FILTER.matcher(word.toLowerCase(Locale.ROOT));
-          if (!filter.matches()) {
+          if (word.equalsIgnoreCase("has:file")) {
+            hasFile = true;
+          } else if (!filter.matches()) {
             addTerm(word, word.endsWith("*"), terms);
           } else if (filter.group(1) != null) {
             from = Optional.of(filter.group(1));
@@ -85,9 +90,10 @@ public record SearchQuery(List<Term> terms, Optional<String> from, Optional<Stri
       }
       quoted = !quoted;
     }
-    return (terms.isEmpty() && from.isEmpty() && in.isEmpty()) || terms.size() > TERMS_MAX
+    return (terms.isEmpty() && from.isEmpty() && in.isEmpty() && !hasFile)
+            || terms.size() > TERMS_MAX
         ? Optional.empty()
-        : Optional.of(new SearchQuery(terms, from, in));
+        : Optional.of(new SearchQuery(terms, from, in, hasFile));
   }
 
   private static void addTerm(String text, boolean prefix, List<Term> terms) {

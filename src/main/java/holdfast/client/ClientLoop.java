@@ -35,7 +35,7 @@ final class ClientLoop {
 
   /// Errors that another server may not have.
   private static final Set<ErrorCode> ELSEWHERE =
-      Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.SHUTTING_DOWN);
+      Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.DISK_FULL, ErrorCode.SHUTTING_DOWN);
 
   /// Maximum number of queued events. `post` blocks when the queue is full.
   private static final int INBOX_MAX = 8_192;

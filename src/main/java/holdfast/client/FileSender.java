@@ -28,8 +28,11 @@ public final class FileSender {
 
   private static final Duration COPIES_POLL = Duration.ofMillis(100);
 
-  /// How long to wait for a quorum to store the file. SEND then reports what is missing.
+  /// How long to wait for a quorum to store the file, and for each megabyte of it. SEND then
+  /// reports what is missing.
   private static final Duration COPIES_MAX = Duration.ofSeconds(60);
+
+  private static final Duration MEGABYTE_MAX = Duration.ofSeconds(5);
 
   private final ChatClient client;
   private final RandomAccessFile file;
@@ -80,7 +83,7 @@ public final class FileSender {
 
   private void upload() throws IOException, InterruptedException {
     OkPayload.Uploaded progress = ask(0, Optional.empty());
-    long pollsLeft = COPIES_MAX.dividedBy(COPIES_POLL);
+    long pollsLeft = COPIES_MAX.plus(MEGABYTE_MAX.multipliedBy(size >> 20)).dividedBy(COPIES_POLL);
     while (progress.held() < size || (progress.copies() < progress.needed() && pollsLeft-- > 0)) {
       if (progress.held() < size) {
         progress = ask(progress.held(), Optional.of(piece(progress)));

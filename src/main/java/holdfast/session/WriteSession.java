@@ -10,6 +10,9 @@ public final class WriteSession {
   /// Unanswered writes, oldest first.
   public final Deque<PendingWrite> pending = new ArrayDeque<>();
 
+  /// The bytes of the commands in `pending`.
+  public long pendingBytes;
+
   /// Identifies this session to the primary. Each renumbering assigns a new id.
   public long id;
 

@@ -7,7 +7,6 @@ import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -17,7 +16,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -44,7 +42,7 @@ public final class FileDirectory {
   /// A draft is synced in steps of this size: one large sync would delay those of the log.
   private static final long SYNC_BYTES = 1L << 20;
 
-  /// Bytes read at a time by `copyFrom`.
+  /// Bytes read at a time.
   private static final int COPY_BYTES = 256 << 10;
 
   private final Path folder;
@@ -80,10 +78,16 @@ public final class FileDirectory {
   }
 
   /// Whether there is a copy with the right SHA-256. Reads all of it.
+  @SuppressWarnings("ThreadPriorityCheck") // the yield affects only latency
   public boolean isIntact(StoredFile file) throws IOException {
     MessageDigest sha = Digest.sha256();
     try (InputStream in = Files.newInputStream(path(file))) {
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha));
+      byte[] chunk = new byte[(int) Math.min(file.size(), COPY_BYTES)];
+      for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
+        sha.update(chunk, 0, length);
+        // Virtual threads are not preempted, and those of clients share this one's carrier.
+        Thread.yield();
+      }
     } catch (NoSuchFileException e) {
       return false;
     } catch (FileSystemException | ClosedByInterruptException e) {

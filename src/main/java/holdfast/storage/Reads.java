@@ -257,6 +257,15 @@ public final class Reads {
     return read(main -> new ChatRows(main).sessions(account));
   }
 
+  /// Whether the login session `session` of `account` has been ended.
+  public boolean isSessionEnded(long account, long session) {
+    return read(main ->
+        main.query("SELECT count(*) FROM login_session WHERE account = ? AND id = ? AND ended <> 0")
+                .with(account, session)
+                .number()
+            > 0);
+  }
+
   /// The ids below `before` of the messages that `account` has saved, descending.
   public List<Long> saved(long account, long before, int limit) {
     return read(main ->

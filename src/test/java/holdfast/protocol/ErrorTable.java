@@ -138,7 +138,7 @@ public final class ErrorTable {
       SEND | alice | {'to':'@bob','text':'x','files':[{'file':'0123456789abcdef0123456789abcdef','name':'a','preview':'0123456789abcdef0123456789abcdef'}]} | BAD_REQUEST
 
       UPLOAD | alice | {'file':'../../holdfast.db','size':1} | BAD_REQUEST
-      UPLOAD | alice | {'file':'0123456789abcdef0123456789abcdef','size':10485761} | BAD_REQUEST
+      UPLOAD | alice | {'file':'0123456789abcdef0123456789abcdef','size':104857601} | BAD_REQUEST
       UPLOAD | alice | {'file':'0123456789abcdef0123456789abcdef','size':2,'data':'YWJj'} | BAD_REQUEST
       LINKS | alice | {'files':[]} | BAD_REQUEST
 

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,22 +18,27 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// Uploads, sends and downloads files as a client does.
 public final class FileClient {
   private static final int PIECE_BYTES = 100_000;
-  private static final byte[] PNG = "\u0089PNG\r\n\u001a\n".getBytes(StandardCharsets.ISO_8859_1);
+  private static final byte[] PNG =
+      "\u0089PNG\r\n\u001a\n\0\0\0\rIHDR".getBytes(StandardCharsets.ISO_8859_1);
 
   private FileClient() {}
 
   /// Bytes that begin as a PNG does.
   public static byte[] picture(int size) {
+    return picture(size, 640, 480);
+  }
+
+  /// Bytes that begin as a PNG of these dimensions does.
+  public static byte[] picture(int size, int width, int height) {
     byte[] bytes = new byte[size];
     new SplittableRandom(size).nextBytes(bytes);
-    System.arraycopy(PNG, 0, bytes, 0, PNG.length);
+    ByteBuffer.wrap(bytes).put(PNG).putInt(width).putInt(height);
     return bytes;
   }
 
@@ -50,11 +56,12 @@ public final class FileClient {
   /// Uploads `content`, and waits until a majority has it. Returns its id.
   static String upload(RawClient client, byte[] content) throws IOException {
     String id = newId();
-    AtomicInteger held = new AtomicInteger();
+    for (int held = 0; held < content.length; ) {
+      held = client.ok("UPLOAD", piece(id, content, held)).path("held").asInt();
+    }
     await()
         .until(() -> {
-          JsonNode progress = client.ok("UPLOAD", piece(id, content, held.get()));
-          held.set(progress.path("held").asInt());
+          JsonNode progress = client.ok("UPLOAD", piece(id, content, content.length));
           return progress.path("copies").asInt() >= progress.path("needed").asInt();
         });
     return id;

@@ -12,10 +12,12 @@ import static holdfast.protocol.FileClient.upload;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ChatLimits;
+import holdfast.chat.model.StoredFile;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.RestartOrder;
 import holdfast.protocol.TestServers.Person;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -136,7 +139,10 @@ final class FilesTest {
     try (RawClient client = servers.as(alice, 1)) {
       String path = "";
       for (String text :
-          List.of("<svg onload=\"alert(1)\"/>", "<!doctype html><script>", "GIF89a=alert(1)")) {
+          List.of(
+              "<svg onload=\"alert(1)\"/>",
+              "<!doctype html><script>",
+              "GIF89a=\0a\0\0\0\0,\0\0\0\0\1\0\1\0;alert(1)")) {
         path =
             link(client, send(client, "@" + alice.name(), text.getBytes(StandardCharsets.UTF_8)));
         HttpHeaders headers = get(servers, 1, path).headers();
@@ -153,6 +159,81 @@ final class FilesTest {
       }
       client.ok("LOGOUT", "{'all':true}");
       assertEquals(404, get(servers, 1, path).statusCode());
+    }
+  }
+
+  @Test
+  void aLinkAndTheBrowsersCopyEndWithTheirSession() throws Exception {
+    Person alice = servers.person("alice");
+    try (RawClient phone = servers.as(alice, 1);
+        RawClient laptop = servers.client(1)) {
+      laptop.ok(
+          "LOGIN",
+          "{'username':'%s','password':'%s'}".formatted(alice.name(), TestServers.PASSWORD));
+      String id = send(phone, "@" + alice.name(), picture(1_000));
+      String ofLaptop = link(laptop, id);
+      HttpHeaders headers = get(servers, 1, ofLaptop).headers();
+      assertEquals(List.of("private, no-cache"), headers.allValues("cache-control"));
+      String tag = headers.firstValue("etag").orElseThrow();
+      assertEquals(304, get(servers, 1, ofLaptop, "If-None-Match", tag).statusCode());
+
+      laptop.ok("LOGOUT", "{'end':true}");
+      assertEquals(404, get(servers, 1, ofLaptop, "If-None-Match", tag).statusCode());
+      assertEquals(200, get(servers, 1, link(phone, id)).statusCode());
+    }
+  }
+
+  @Test
+  void picturesThatTakeTooMuchMemoryAreFilesAndNamesLoseTheirPadding() throws Exception {
+    Person alice = servers.person("alice");
+    try (RawClient client = servers.as(alice, 1)) {
+      List<String> ids = new ArrayList<>();
+      for (int side : List.of(16_000, 4_000, 4_000, 100)) {
+        ids.add(upload(client, picture(1_000, side, side)));
+      }
+      String name = "invoice.pdf" + "\u2003".repeat(100) + ".exe";
+      List<String> files =
+          ids.stream().map(id -> "{'file':'%s','name':'%s'}".formatted(id, name)).toList();
+      client.ok("SEND", "{'to':'@%s','text':'look','files':%s}".formatted(alice.name(), files));
+      JsonNode sent = client.event("MESSAGE").path("files");
+      String other = "application/octet-stream";
+      assertEquals(
+          List.of(other, "image/png", other, "image/png"), sent.findValuesAsString("type"));
+      assertEquals("invoice.pdf .exe", sent.at("/0/name").asString());
+      String bomb = link(client, ids.getFirst());
+      assertEquals(406, get(servers, 1, bomb, "Accept", "image/webp,*/*").statusCode());
+      assertEquals(200, get(servers, 1, bomb).statusCode());
+    }
+  }
+
+  @Test
+  void searchFindsFilesByNameAndListsThoseOfAConversation() throws Exception {
+    Person alice = servers.person("alice");
+    String self = "@" + alice.name();
+    try (RawClient client = servers.as(alice, 1)) {
+      client.ok("SEND", message(self, upload(client, picture(100)), "Invoice_2027.pdf"));
+      client.ok("SEND", "{'to':'%s','text':'this has no file'}".formatted(self));
+      for (String query : List.of("invoice", "look 2027", "has:file", "has:file in:" + self)) {
+        JsonNode found =
+            await()
+                .until(
+                    () -> client.ok("SEARCH", "{'query':'%s'}".formatted(query)),
+                    page -> !page.has("unfinished"));
+        assertEquals(List.of("1"), found.findValuesAsString("seq"), query);
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aFileOfExactlyTheLimitReachesAnotherServer() throws Exception {
+    Person alice = servers.person("alice");
+    byte[] video = picture((int) StoredFile.BYTES_MAX);
+    try (RawClient client = servers.as(alice, 1)) {
+      client.error("BAD_REQUEST", "UPLOAD", begin(StoredFile.BYTES_MAX + 1));
+      String id = send(client, "@" + alice.name(), video);
+      assertArrayEquals(video, download(servers, 2, link(client, id)));
+      client.ok("DELETE", "{'conversation':'@%s','seq':1}".formatted(alice.name()));
     }
   }
 
@@ -180,7 +261,7 @@ final class FilesTest {
   }
 
   @Test
-  void eachAccountOnIrcGetsALinkOfItsOwn(@TempDir Path own) throws Exception {
+  void eachSessionOnIrcGetsALinkOfItsOwn(@TempDir Path own) throws Exception {
     int irc = FreePorts.take(1).getFirst();
     try (TestServers one = TestServers.start(own, 1, WEB, "irc.port=" + irc)) {
       Person alice = one.person("alice");
@@ -205,7 +286,7 @@ final class FilesTest {
           assertArrayEquals(photo, download(one, 1, paths.getLast()));
         }
         assertNotEquals(paths.getFirst(), paths.getLast());
-        assertTrue(alsoOfBob.until("/f/").getLast().endsWith(paths.getLast()));
+        assertFalse(alsoOfBob.until("/f/").getLast().endsWith(paths.getLast()));
       }
     }
   }
@@ -399,17 +480,27 @@ final class FilesTest {
         client.ok("UPLOAD", begin(60_000));
         assertTrue(copyAt(one, 1, sent).isPresent());
       }
-      // Strangers leave a fifth to the invited.
+      // What is only announced takes no space from others.
       for (int i = 0; i < 7; i++) {
         try (RawClient stranger = one.as(one.person("stranger"), 1)) {
           stranger.ok("UPLOAD", begin(95_000));
         }
       }
+      // Strangers leave a fifth to the invited.
+      for (int i = 0; i < 7; i++) {
+        Person stranger = one.person("stranger");
+        try (RawClient client = one.as(stranger, 1)) {
+          upload(client, picture(100_000));
+        }
+      }
       Person last = one.person("last");
       try (RawClient client = one.as(last, 1)) {
+        // 98,000 bytes are free for strangers, and nobody may hold more than is free.
         client.error("LIMIT", "UPLOAD", begin(100_000));
+        upload(client, picture(40_000));
+        client.error("LIMIT", "UPLOAD", begin(20_000));
         operator.ok("ENABLE_ACCOUNT", "{'username':'%s'}".formatted(last.name()));
-        client.ok("UPLOAD", begin(100_000));
+        client.ok("UPLOAD", begin(60_000));
       }
     }
   }

@@ -74,6 +74,11 @@ public record Message(
         List.of());
   }
 
+  /// The text, followed by the names of the files.
+  public static String searchedText(String text, List<Attachment> files) {
+    return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);
+  }
+
   /// This message with a new text, edited at `time`.
   public Message withText(String newText, long time) {
     return new Message(

@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 /// @param size in bytes
 /// @param sha256 of the content, hex; verifies every copy
 public record StoredFile(String id, long account, long size, String sha256) {
-  public static final long BYTES_MAX = 10L << 20;
+  public static final long BYTES_MAX = 100L << 20;
+
+  /// The largest file that release 1.0 can read in a command or a frame.
+  public static final long BYTES_MAX_1_0 = 10L << 20;
 
   /// Quotas count at least this many bytes for a file, which bounds the number of files.
   public static final long CHARGE_BYTES_MIN = 16L << 10;
@@ -19,7 +22,7 @@ public record StoredFile(String id, long account, long size, String sha256) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern KEY =
-      Pattern.compile("(" + ID + ")-([0-9]{1,18})-([0-9]{1,8})-(" + SHA_256 + ")");
+      Pattern.compile("(" + ID + ")-([0-9]{1,18})-([0-9]{1,9})-(" + SHA_256 + ")");
 
   /// Validates the fields: they come from other servers and end up in a path.
   public StoredFile {

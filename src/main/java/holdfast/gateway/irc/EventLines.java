@@ -47,7 +47,7 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// The most widely shared format that shows `message` correctly. Links are signed for an account,
+  /// The most widely shared format that shows `message` correctly. Links are signed for a session,
   /// and direct messages and messages that notify the receiver name it.
   EventLines sharedFor(ServerEvent.Message message) {
     if (!message.files().isEmpty()) {
@@ -56,21 +56,6 @@ record EventLines(
     return message.conversation().startsWith("#") && !message.all() && !message.isFor(nick)
         ? forAnybody()
         : new EventLines(shared, nick, capabilities, Optional.empty());
-  }
-
-  /// Ignores which session signs: all sessions of an account get the same links.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof EventLines lines
-        && shared.equals(lines.shared)
-        && nick.equals(lines.nick)
-        && capabilities.equals(lines.capabilities)
-        && session.isPresent() == lines.session.isPresent();
-  }
-
-  @Override
-  public int hashCode() {
-    return 31 * nick.hashCode() + capabilities.hashCode();
   }
 
   @Override

@@ -4,6 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.gateway.http.Exchange;
 import holdfast.service.files.FileService;
+import holdfast.service.files.MediaType;
 import holdfast.service.token.FileLinks;
 import holdfast.storage.RejectedReadException;
 import java.io.IOException;
@@ -14,11 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.http.ByteRange;
 
 /// Answers `GET /f/…`: streams a message's file at the pace of the receiver. A request may name one
@@ -27,30 +25,24 @@ public final class FileDownloads {
   /// A download holds one chunk in memory.
   private static final int CHUNK_BYTES = 32 << 10;
 
-  /// Downloads at a time: in all, of all guests, and of one account. Beyond: 503.
+  /// Concurrent downloads in all, and of guests. Beyond: 503.
   private static final int DOWNLOADS_MAX = 384;
 
   private static final int GUEST_DOWNLOADS_MAX = 128;
-  private static final int ACCOUNT_DOWNLOADS_MAX = 24;
 
-  /// Beyond this many in all, an account gets only a few, so that some cannot take all.
-  private static final int CROWDED_DOWNLOADS = 192;
+  /// The time for a download is this, plus the time that its bytes take at the minimum rate.
+  private static final Duration DOWNLOAD_MAX = Duration.ofMinutes(2);
 
-  private static final int CROWDED_ACCOUNT_DOWNLOADS_MAX = 2;
-
-  /// The time for a whole file: 10 MiB at 100 kbit/s.
-  private static final Duration DOWNLOAD_MAX = Duration.ofMinutes(15);
+  /// 100 kbit/s.
+  private static final long BYTES_PER_SECOND_MIN = 12_500;
 
   /// A receiver that takes no chunk for this long is disconnected.
   private static final Duration STALLED_MAX = Duration.ofSeconds(30);
 
   private final FileLinks links;
   private final FileService files;
-  private final Semaphore guestSlots = new Semaphore(GUEST_DOWNLOADS_MAX);
-
-  // Guarded by `this`.
-  private final Map<Long, Integer> running = new HashMap<>();
-  private int total;
+  private final DownloadSlots slots = new DownloadSlots(DOWNLOADS_MAX);
+  private final DownloadSlots guestSlots = new DownloadSlots(GUEST_DOWNLOADS_MAX);
 
   public FileDownloads(FileLinks links, FileService files) {
     this.links = links;
@@ -62,13 +54,13 @@ public final class FileDownloads {
     Optional<FileLinks.Claims> claims = links.verify(exchange.path());
     if (claims.isEmpty()) {
       notFound(exchange);
-    } else if (!acquire(claims.get().account())) {
+    } else if (!slots.tryAcquire(claims.get().account())) {
       unavailable(exchange);
     } else {
       try {
         download(exchange, claims.get());
       } finally {
-        release(claims.get().account());
+        slots.release(claims.get().account());
       }
     }
   }
@@ -84,27 +76,12 @@ public final class FileDownloads {
         .respondText(503, "this server cannot deliver the file now; try again, or try another");
   }
 
-  private synchronized boolean acquire(long account) {
-    int share = total < CROWDED_DOWNLOADS ? ACCOUNT_DOWNLOADS_MAX : CROWDED_ACCOUNT_DOWNLOADS_MAX;
-    if (total >= DOWNLOADS_MAX || running.getOrDefault(account, 0) >= share) {
-      return false;
-    }
-    total++;
-    running.merge(account, 1, Integer::sum);
-    return true;
-  }
-
-  private synchronized void release(long account) {
-    total--;
-    running.computeIfPresent(account, (_, count) -> count == 1 ? null : count - 1);
-  }
-
   private void download(Exchange exchange, FileLinks.Claims claims)
       throws IOException, InterruptedException {
     boolean hasGuestSlot = false;
     try {
       if (links.isOfGuest(claims)) {
-        hasGuestSlot = guestSlots.tryAcquire();
+        hasGuestSlot = guestSlots.tryAcquire(claims.account());
         if (!hasGuestSlot) {
           unavailable(exchange);
           return;
@@ -129,7 +106,7 @@ public final class FileDownloads {
       unavailable(exchange);
     } finally {
       if (hasGuestSlot) {
-        guestSlots.release();
+        guestSlots.release(claims.account());
       }
     }
   }
@@ -138,7 +115,19 @@ public final class FileDownloads {
   /// 14).
   private void send(Exchange exchange, FileLinks.Granted granted, String tag, Path copy)
       throws IOException, InterruptedException {
+    MediaType type = files.typeOf(granted.file());
+    // Release 1.0 called a file a picture whatever its size, and browsers ignore an image's type.
+    if (!type.isPicture() && exchange.header("Accept").orElse("").startsWith("image/")) {
+      exchange.respondText(406, "this file is not a picture, or is too large to display");
+      return;
+    }
     long size = granted.file().size();
+    if (exchange.header("If-None-Match").filter(tags -> tags.contains(tag)).isPresent()) {
+      describe(exchange.with("ETag", tag), granted, type);
+      exchange.begin(304, size);
+      exchange.end();
+      return;
+    }
     Optional<List<ByteRange>> asked =
         exchange
             .header("Range")
@@ -153,7 +142,7 @@ public final class FileDownloads {
     }
     ByteRange range = asked.map(List::getFirst).orElse(new ByteRange(0, size - 1));
     asked.ifPresent(_ -> exchange.with("Content-Range", range.toHeaderValue(size)));
-    describe(exchange.with("ETag", tag), granted);
+    describe(exchange.with("ETag", tag), granted, type);
     exchange.begin(asked.isPresent() ? 206 : 200, range.getLength());
     if (!exchange.method().equals("HEAD")) {
       stream(copy, range, exchange);
@@ -161,27 +150,27 @@ public final class FileDownloads {
     exchange.end();
   }
 
-  private void describe(Exchange exchange, FileLinks.Granted granted) throws IOException {
-    String type = files.typeOf(granted.file());
+  private static void describe(Exchange exchange, FileLinks.Granted granted, MediaType type) {
     String name =
         URLEncoder.encode(granted.name(), StandardCharsets.UTF_8)
             .replace("+", "%20")
             .replace("*", "%2A");
     exchange
-        .with("Content-Type", type)
+        .with("Content-Type", type.name())
         .with(
             "Content-Disposition",
-            (type.equals(FileService.OTHER_TYPE) ? "attachment" : "inline")
-                + "; filename*=UTF-8''"
-                + name)
+            (type.isPicture() ? "inline" : "attachment") + "; filename*=UTF-8''" + name)
         .with("Content-Security-Policy", "default-src 'none'; sandbox")
-        .with("Cache-Control", "private, max-age=86400")
+        // Browsers revalidate their copy, so that it ends with the session, too.
+        .with("Cache-Control", "private, no-cache")
         .with("Accept-Ranges", "bytes");
   }
 
   private static void stream(Path copy, ByteRange range, Exchange exchange)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + DOWNLOAD_MAX.toNanos();
+    long deadline =
+        System.nanoTime()
+            + DOWNLOAD_MAX.plusSeconds(range.getLength() / BYTES_PER_SECOND_MIN).toNanos();
     exchange.connection().memory().add(CHUNK_BYTES);
     try (InputStream in = Files.newInputStream(copy)) {
       in.skipNBytes(range.first());

@@ -97,8 +97,8 @@ public final class WebOrigins {
           sources.add("ws" + known.substring("http".length()));
         });
     return """
-    default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: %s; \
-    manifest-src 'self'; worker-src 'self'; connect-src 'self' %s; base-uri 'none'; \
+    default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: %1$s; \
+    media-src 'self' %1$s; manifest-src 'self'; worker-src 'self'; connect-src 'self' %2$s; base-uri 'none'; \
     form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
     trusted-types worker\
     """

@@ -34,7 +34,8 @@ public final class PendingWrites {
   /// writes.
   public static final long HOLD_NANOS = 3_000_000_000L;
 
-  /// Bytes of pending commands; beyond, new writes get BUSY.
+  /// Bytes of pending commands. A session may hold no more than is still free, so those that hold
+  /// most get BUSY first.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
@@ -120,7 +121,7 @@ public final class PendingWrites {
     if (!knownToLog && repeats.answerRemembered(write.key, write.reply)) {
       return;
     }
-    Optional<RequestRefused> refusal = refusal(write);
+    Optional<RequestRefused> refusal = refusal(session, write);
     if (refusal.isPresent()) {
       failEarly(session, write.repeatableId(), write.reply, refusal.get());
       return;
@@ -130,6 +131,7 @@ public final class PendingWrites {
     boolean next = before == null || before.inFlight || before.applied.isPresent();
     session.pending.addLast(write);
     pendingBytes += write.body.length;
+    session.pendingBytes += write.body.length;
     active.add(session);
     waiting
         .computeIfAbsent(RequestName.of(write.key), name -> new ArrayList<>(1))
@@ -153,12 +155,12 @@ public final class PendingWrites {
     return repeats;
   }
 
-  private Optional<RequestRefused> refusal(PendingWrite write) {
+  private Optional<RequestRefused> refusal(WriteSession session, PendingWrite write) {
     Optional<RequestRefused> refusal = channel.refusal().or(() -> versionRefusal.apply(write.body));
     if (refusal.isPresent()) {
       return refusal;
     }
-    if (pendingBytes + write.body.length > PENDING_BYTES_MAX) {
+    if (session.pendingBytes + write.body.length > PENDING_BYTES_MAX - pendingBytes) {
       return Optional.of(
           new RequestRefused(
               ErrorCode.BUSY,
@@ -415,6 +417,7 @@ public final class PendingWrites {
   private void finish(WriteSession session, PendingWrite write) {
     writeTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - write.arrivedNanos));
     pendingBytes -= write.body.length;
+    session.pendingBytes -= write.body.length;
     if (session.pending.peekFirst() == write) {
       session.pending.removeFirst();
     } else {

@@ -1,11 +1,13 @@
 package holdfast.service.files;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ServerStatus;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.ReadConsistency;
 import holdfast.node.host.Workers;
+import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.FileDirectory;
@@ -68,6 +70,9 @@ final class FileKeeper implements Workers.Work {
   private static final long SCRUB_SHARD_MS = TimeUnit.DAYS.toMillis(30) / SHARDS;
   private static final long SCRUB_BYTES_PER_SECOND = 5_000_000;
 
+  /// A download of up to this size is verified without waiting for larger ones.
+  private static final long SMALL_BYTES_MAX = 1L << 20;
+
   private static final int PAGE_ROWS = 500;
   private static final int URGENT_MAX = 256;
 
@@ -100,7 +105,9 @@ final class FileKeeper implements Workers.Work {
   /// Makes `lease` and the deletion of an unsent file exclude each other.
   private final ReentrantLock leases = new ReentrantLock();
 
-  /// One download is verified at a time, so that they leave the other processors to the chat.
+  private final VerifiedCopies verified;
+
+  /// One large download is verified at a time, so that they leave the other processors to the chat.
   private final Semaphore hashing = new Semaphore(1, true);
 
   /// The charge of the messages' files by shard, whether this server has them or not.
@@ -154,6 +161,7 @@ final class FileKeeper implements Workers.Work {
       FilePeers peers) {
     this.settings = settings;
     this.directory = FileDirectory.in(settings.dataDirectory());
+    this.verified = new VerifiedCopies(directory);
     this.reads = reads;
     this.consistency = consistency;
     this.views = views;
@@ -188,9 +196,20 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Whether this server has an intact copy. A damaged one is set aside, and is fetched again.
+  /// Records a copy whose SHA-256 was computed while it was written.
+  void onArrived(StoredFile file) throws IOException {
+    verified.add(file);
+  }
+
+  /// Whether this server has an intact copy. Hashes it only at its first use after the start.
   boolean verify(StoredFile file) throws IOException {
+    return verified.contains(file) || hash(file);
+  }
+
+  /// Verifies the SHA-256 of a copy. A damaged one is set aside, and is fetched again.
+  private boolean hash(StoredFile file) throws IOException {
     if (directory.isIntact(file)) {
+      verified.add(file);
       return true;
     }
     if (directory.markDamaged(file)) {
@@ -200,9 +219,12 @@ final class FileKeeper implements Workers.Work {
     return false;
   }
 
-  /// As `verify`, for a client's download. Downloads take turns, and other servers' fetches never
-  /// wait behind them.
+  /// As `verify`, for a client's download. Large files are hashed in turn. Small ones and other
+  /// servers' fetches never wait behind them.
   boolean verifyInTurn(StoredFile file) throws IOException {
+    if (file.size() <= SMALL_BYTES_MAX || verified.contains(file)) {
+      return verify(file);
+    }
     hashing.acquireUninterruptibly();
     try {
       return verify(file);
@@ -223,9 +245,28 @@ final class FileKeeper implements Workers.Work {
 
   /// Whether `bytes` more leave the space that the log and a snapshot need.
   boolean hasRoom(long bytes) {
-    Path data = settings.dataDirectory();
-    long database = data.resolve("holdfast.db").toFile().length();
-    return data.toFile().getUsableSpace() - bytes >= RESERVE_BYTES + 2 * database;
+    return settings.dataDirectory().toFile().getUsableSpace() - bytes >= reserveBytes();
+  }
+
+  /// Whether a quorum of the voters has room for `bytes`, as far as their last reports say.
+  boolean hasRoomAtQuorum(long bytes) {
+    ClusterView view = views.current();
+    long needed = reserveBytes() + bytes;
+    Set<String> tight =
+        view.servers().stream()
+            .filter(server ->
+                server.vitals().filter(v -> v.diskUsed() > 0 && v.diskFree() < needed).isPresent())
+            .map(ServerStatus::serverId)
+            .collect(Collectors.toSet());
+    return view.membership().voters().stream()
+            .filter(
+                id -> id.equals(settings.self()) ? hasRoom(bytes) : !tight.contains(id.toString()))
+            .count()
+        >= view.membership().quorum();
+  }
+
+  private long reserveBytes() {
+    return RESERVE_BYTES + 2 * settings.dataDirectory().resolve("holdfast.db").toFile().length();
   }
 
   PeerFrame.FileReport report() {
@@ -367,7 +408,7 @@ final class FileKeeper implements Workers.Work {
     }
     if (views.current().isPrimary() && settings.isNearlyFull(sentBytes())) {
       found.add(
-          "files use %d%% of files.limit: raise it on all servers"
+          "files use %d%% of files.limit: raise it on all servers, or see `user files`"
               .formatted(100 * sentBytes() / settings.limitBytes()));
     }
     return List.copyOf(found);
@@ -512,7 +553,7 @@ final class FileKeeper implements Workers.Work {
       return false;
     }
     StoredFile file = toScrub.remove();
-    verify(file);
+    hash(file);
     long pause = TimeUnit.SECONDS.toNanos(file.size()) / SCRUB_BYTES_PER_SECOND;
     scrubDue = Math.max(scrubDue, System.nanoTime() - POLL_NANOS) + pause;
     return true;
@@ -636,6 +677,7 @@ final class FileKeeper implements Workers.Work {
         return true;
       }
       if (draft.complete(file)) {
+        onArrived(file);
         lastSource = Optional.of(sources.element());
         return false;
       }

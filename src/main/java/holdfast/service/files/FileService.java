@@ -18,13 +18,13 @@ import holdfast.storage.chat.FileRows;
 import holdfast.util.FileOwner;
 import holdfast.wire.peer.PeerFrame;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,20 +36,15 @@ import org.slf4j.LoggerFactory;
 /// proposed, and answers the other servers. Thread-safe; most methods block the calling (virtual)
 /// thread.
 public final class FileService {
-  /// The type of everything that is not known to be a picture.
-  public static final String OTHER_TYPE = "application/octet-stream";
-
   private static final Logger log = LoggerFactory.getLogger(FileService.class);
 
-  /// The pictures that browsers show and never execute, by their first bytes.
-  private static final Map<String, Pattern> PICTURE_TYPES =
-      Map.of(
-          "image/png", Pattern.compile("\\x89PNG\r\n\\x1a\n"),
-          "image/jpeg", Pattern.compile("\\xff\\xd8\\xff"),
-          "image/gif", Pattern.compile("GIF8[79]a"),
-          "image/webp", Pattern.compile("RIFF....WEBP", Pattern.DOTALL));
+  /// The pixels that readers decode to display one message: 100 MB of a browser's memory. Further
+  /// pictures are attached as plain files.
+  private static final long MESSAGE_PIXELS_MAX = 25_000_000;
 
-  private static final int SIGNATURE_BYTES = 12;
+  /// Runs of spaces and invisible characters, which can push the ending of a name out of view.
+  private static final Pattern PADDING =
+      Pattern.compile("[\\p{Z}\\p{Cf}\\u115f\\u1160\\u2800\\u3164\\uffa0]{2,}");
 
   /// How long UPLOAD waits for a majority before it reports how far it is.
   private static final Duration UPLOAD_WAIT = Duration.ofSeconds(1);
@@ -93,7 +88,11 @@ public final class FileService {
       Duration unsentKept,
       InstantSource clock) {
     boolean isNearlyFull(long bytes) {
-      return limitBytes > 0 && 100 * bytes >= NEARLY_FULL_PERCENT * limitBytes;
+      return limitBytes > 0 && bytes >= nearlyFullBytes();
+    }
+
+    long nearlyFullBytes() {
+      return limitBytes * NEARLY_FULL_PERCENT / 100;
     }
   }
 
@@ -180,11 +179,9 @@ public final class FileService {
   /// disk, and has promised to keep them until the message is committed.
   public List<Attachment> attach(long account, List<ClientRequest.SentFile> files)
       throws RequestRefused, InterruptedException {
-    List<Attachment> attachments = new ArrayList<>();
+    List<Attachment> attachments;
     try {
-      for (ClientRequest.SentFile file : files) {
-        attachments.add(attachment(account, file));
-      }
+      attachments = attachments(account, files);
     } catch (IOException e) {
       throw diskFailure(e);
     }
@@ -206,19 +203,35 @@ public final class FileService {
     return attachments;
   }
 
-  private Attachment attachment(long account, ClientRequest.SentFile file)
+  private List<Attachment> attachments(long account, List<ClientRequest.SentFile> files)
       throws RequestRefused, IOException {
-    StoredFile content = uploaded(account, file.file());
-    String type = typeOf(content);
-    Optional<StoredFile> preview = Optional.empty();
-    if (file.preview().isPresent()) {
-      preview = Optional.of(uploaded(account, file.preview().get()));
-      if (type.equals(OTHER_TYPE) || typeOf(preview.get()).equals(OTHER_TYPE)) {
-        throw new RequestRefused(
-            ErrorCode.BAD_REQUEST, "only a picture has a `preview`, which is a picture, too");
+    List<Attachment> attachments = new ArrayList<>();
+    long pixelsLeft = MESSAGE_PIXELS_MAX;
+    for (ClientRequest.SentFile file : files) {
+      StoredFile content = uploaded(account, file.file());
+      MediaType type = typeOf(content);
+      MediaType displayed = type;
+      Optional<StoredFile> preview = Optional.empty();
+      if (file.preview().isPresent()) {
+        preview = Optional.of(uploaded(account, file.preview().get()));
+        displayed = typeOf(preview.get());
+        if (!type.isPicture() || !displayed.isPicture()) {
+          throw new RequestRefused(
+              ErrorCode.BAD_REQUEST,
+              "a file with a `preview` and the preview must be pictures of at most %d megapixels"
+                  .formatted(MediaType.PIXELS_MAX / 1_000_000));
+        }
+      }
+      String name = PADDING.matcher(file.name()).replaceAll(" ");
+      if (displayed.pixels() <= pixelsLeft) {
+        pixelsLeft -= displayed.pixels();
+        attachments.add(
+            new Attachment(content, name, type.name(), preview, file.width(), file.height()));
+      } else {
+        attachments.add(new Attachment(content, name, MediaType.OTHER.name(), preview, 0, 0));
       }
     }
-    return new Attachment(content, file.name(), type, preview, file.width(), file.height());
+    return attachments;
   }
 
   private StoredFile uploaded(long account, String id) throws RequestRefused, IOException {
@@ -235,14 +248,10 @@ public final class FileService {
   }
 
   /// The media type of a file that this server has. Its first bytes decide, never the sender.
-  public String typeOf(StoredFile file) throws IOException {
-    String begin =
-        new String(directory.read(file, 0, SIGNATURE_BYTES), StandardCharsets.ISO_8859_1);
-    return PICTURE_TYPES.entrySet().stream()
-        .filter(type -> type.getValue().matcher(begin).lookingAt())
-        .map(Map.Entry::getKey)
-        .findAny()
-        .orElse(OTHER_TYPE);
+  public MediaType typeOf(StoredFile file) throws IOException {
+    try (InputStream in = Files.newInputStream(directory.path(file))) {
+      return MediaType.of(in);
+    }
   }
 
   /// The verified copy of a message's file. Fetches it first if it is missing or damaged here.

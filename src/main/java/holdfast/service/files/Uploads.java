@@ -2,6 +2,7 @@ package holdfast.service.files;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.status.ClusterViews;
@@ -19,13 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The uploads under way at this server, and the quotas. An upload counts with its full size from
-/// its first piece on. Servers check the quotas independently, so uploads at the same moment can
-/// exceed them slightly. Thread-safe.
+/// The uploads under way at this server, and the quotas. An upload counts against its account with
+/// its announced size, but against the shared space only with the bytes that have arrived. Servers
+/// check the quotas independently, so uploads at the same moment can exceed them slightly.
+/// Thread-safe.
 final class Uploads {
-  private static final long ACCOUNT_DAY_BYTES_MAX = 200L << 20;
+  private static final long ACCOUNT_DAY_BYTES_MAX = 20 * StoredFile.BYTES_MAX;
 
-  /// One account may use this fraction (1/n) of the limit.
+  /// One account may use this fraction (1/n) of the limit, and no more than is still free. So as
+  /// the space fills, the accounts that hold most are refused first.
   private static final int ACCOUNT_SHARE = 10;
 
   /// Uploads of one account under way. A further one ends the one that has been idle longest.
@@ -56,11 +59,14 @@ final class Uploads {
 
   /// An account can send pieces of one file on several connections: the draft is guarded by `this`.
   private static final class Upload {
+    final Account account;
     final long size;
     final FileDirectory.Draft draft;
     volatile long activeNanos = System.nanoTime();
+    volatile long arrivedBytes;
 
-    Upload(long size, FileDirectory.Draft draft) {
+    Upload(Account account, long size, FileDirectory.Draft draft) {
+      this.account = account;
       this.size = size;
       this.draft = draft;
     }
@@ -100,8 +106,11 @@ final class Uploads {
     }
     requireSize(upload.size, size);
     try {
+      if (piece.length > 0) {
+        checkSpace(upload.account, piece.length);
+      }
       return append(key, upload, at, piece);
-    } catch (IOException e) {
+    } catch (IOException | RequestRefused e) {
       end(key);
       throw e;
     }
@@ -117,12 +126,14 @@ final class Uploads {
       }
       if (at == draft.length()) {
         draft.append(piece);
+        upload.arrivedBytes = draft.length();
       }
       if (draft.length() < upload.size) {
         return new Progress(draft.length(), Optional.empty());
       }
       StoredFile file = new StoredFile(key.id(), key.account(), upload.size, draft.sha256Hex());
       draft.complete(file);
+      keeper.onArrived(file);
       keeper.lease(file);
       uploads.remove(key);
       return new Progress(upload.size, Optional.of(file));
@@ -142,6 +153,10 @@ final class Uploads {
     if (account.isGuest() || account.isDeleted()) {
       throw new RequestRefused(ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
     }
+    refuseIf(
+        size > StoredFile.BYTES_MAX_1_0 && !views.mayLog(Command.VERSION_1_1),
+        "files larger than %d MiB can be sent once all servers run Holdfast 1.1"
+            .formatted(StoredFile.BYTES_MAX_1_0 >> 20));
     long dayAgo = views.time() - TimeUnit.DAYS.toMillis(1);
     FileRows.Usage usage = reads.files(rows -> rows.usage(account.id(), dayAgo));
     List<StoredFile> unsent = unsentOf(account.id());
@@ -151,7 +166,7 @@ final class Uploads {
       if (upload == null) {
         endIdle(account.id());
         checkQuotas(account, usage, unsent, StoredFile.charge(size));
-        upload = new Upload(size, directory.draft());
+        upload = new Upload(account, size, directory.draft());
         uploads.put(key, upload);
       }
       return upload;
@@ -208,40 +223,59 @@ final class Uploads {
   private void checkQuotas(
       Account account, FileRows.Usage usage, List<StoredFile> unsent, long bytes)
       throws RequestRefused {
-    Pending all = new Pending();
+    checkSpace(account, bytes);
     Pending own = new Pending();
     uploads.forEach((key, upload) -> {
-      all.add(upload.size);
       if (key.account() == account.id()) {
         own.add(upload.size);
       }
     });
-    long unwritten = all.bytes;
-    keeper.unsent().forEach(file -> all.add(file.size()));
     // Older files stay while their lease is renewed or a member is outside. They count against the
     // account's share, but not against its day.
     Instant recent = settings.clock().instant().minus(settings.unsentKept());
     Pending older = new Pending();
     unsent.forEach(
         file -> (directory.written(file).isAfter(recent) ? own : older).add(file.size()));
-    long total = keeper.sentBytes() + all.bytes + bytes;
-    refuseIf(settings.limitBytes() == 0, "files are turned off here");
+    long share = Math.min(settings.limitBytes() / ACCOUNT_SHARE, freeBytes(account));
     refuseIf(
-        total > settings.limitBytes() || !keeper.hasRoom(unwritten + bytes),
-        "the space for files is full; ask whoever runs the servers");
-    boolean isCrowded = all.files >= UNINVITED_PENDING_MAX && own.files >= CROWDED_UNSENT_MAX;
-    // Anybody can sign up a thousand times.
+        usage.stored() + older.bytes + own.bytes + bytes > share,
+        "your files would exceed your share of the space, which is %d MiB now; delete some of your messages with files"
+            .formatted(share >> 20));
     refuseIf(
-        account.uninvited() && (settings.isNearlyFull(total) || isCrowded),
-        "the space for files is nearly full, and the rest is kept for invited accounts; ask whoever"
-            + " runs the servers");
-    refuseIf(
-        usage.stored() + older.bytes + own.bytes + bytes > settings.limitBytes() / ACCOUNT_SHARE,
-        "your files would exceed your share of the space; delete some of your messages with files");
+        account.uninvited()
+            && own.files >= CROWDED_UNSENT_MAX
+            && uploads.size() + keeper.unsent().size() >= UNINVITED_PENDING_MAX,
+        "too many files are waiting to be sent; send yours first");
     refuseIf(
         usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX
             || own.files >= ACCOUNT_UNSENT_MAX,
         "you have reached the limit for uploads in one day; try again tomorrow");
+  }
+
+  /// Refuses `bytes` more unless they fit into the limit and onto the disks.
+  private void checkSpace(Account account, long bytes) throws RequestRefused {
+    refuseIf(settings.limitBytes() == 0, "files are turned off here");
+    refuseIf(
+        !keeper.hasRoomAtQuorum(bytes),
+        "the disks of the servers have no space for more files; ask an administrator");
+    refuseIf(
+        bytes > freeBytes(account),
+        account.uninvited()
+            ? "the space for files is nearly full, and the rest is kept for invited accounts; ask an administrator"
+            : "the space for files is full; ask an administrator");
+    if (!keeper.hasRoom(bytes)) {
+      throw new RequestRefused(
+          ErrorCode.DISK_FULL, "this server has no disk space for files; upload at another server");
+    }
+  }
+
+  /// The free part of the limit. Uninvited accounts leave a fifth of the limit to the others,
+  /// because one person can create any number of them.
+  private long freeBytes(Account account) {
+    return (account.uninvited() ? settings.nearlyFullBytes() : settings.limitBytes())
+        - keeper.sentBytes()
+        - keeper.unsent().stream().mapToLong(file -> StoredFile.charge(file.size())).sum()
+        - uploads.values().stream().mapToLong(upload -> upload.arrivedBytes).sum();
   }
 
   private static void refuseIf(boolean isExceeded, String sentence) throws RequestRefused {

@@ -2,6 +2,7 @@ package holdfast.service.token;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -11,18 +12,25 @@ import holdfast.node.status.ClusterViews;
 import holdfast.session.Login;
 import holdfast.storage.Reads;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Links to files, valid on every server: `/f/` + base64url(account id, generation, week, file id,
-/// HMAC-SHA-256), signed like `LoginTokens`. A link only says who asks. Whether that account may
-/// read the file is checked at each download, so signing needs no look-up. Thread-safe.
+/// session, HMAC-SHA-256), signed like `LoginTokens`. A link only says who asks. Whether that
+/// session is valid and may read the file is checked at each download, so signing needs no look-up.
+/// Thread-safe.
 public final class FileLinks {
   public static final String PREFIX = "/f/";
 
   private static final int ID_BYTES = 16;
-  private static final int FIELDS_BYTES = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
+
+  /// The links of release 1.0 have no session. They are issued until all members run 1.1, and
+  /// accepted until they expire.
+  private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
+
+  private static final int FIELDS_BYTES = FIELDS_BYTES_1_0 + Long.BYTES;
 
   /// A link stays the same for a week, so that browsers' caches work, and is valid for the next.
   private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
@@ -33,7 +41,9 @@ public final class FileLinks {
   private final ClusterViews views;
 
   /// The content of an authentic link that has not expired.
-  public record Claims(long account, long generation, String file) {}
+  ///
+  /// @param session the login session that asked for the link; 0: unknown
+  public record Claims(long account, long generation, String file, long session) {}
 
   /// A file that the account of a link may read.
   ///
@@ -56,9 +66,11 @@ public final class FileLinks {
             .putLong(login.generation())
             .putInt(week())
             .put(HexFormat.of().parseHex(file))
+            .putLong(login.session())
             .array();
+    int length = views.mayLog(Command.VERSION_1_1) ? FIELDS_BYTES : FIELDS_BYTES_1_0;
     // The caller is logged in, so the key is known.
-    return PREFIX + tokens.sign(views.tokenKey().orElseThrow(), fields);
+    return PREFIX + tokens.sign(views.tokenKey().orElseThrow(), Arrays.copyOf(fields, length));
   }
 
   private int week() {
@@ -71,15 +83,19 @@ public final class FileLinks {
     String signed = path.substring(PREFIX.length()).split("/", -1)[0];
     return views
         .tokenKey()
-        .flatMap(key -> tokens.open(key, signed, FIELDS_BYTES))
-        .map(ByteBuffer::wrap)
+        .flatMap(key ->
+            tokens
+                .open(key, signed, FIELDS_BYTES)
+                .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_0)))
+        .map(fields -> ByteBuffer.wrap(Arrays.copyOf(fields, FIELDS_BYTES)))
         .flatMap(fields -> {
           long account = fields.getLong();
           long generation = fields.getLong();
           int week = fields.getInt();
           byte[] id = new byte[ID_BYTES];
           fields.get(id);
-          return Optional.of(new Claims(account, generation, HexFormat.of().formatHex(id)))
+          return Optional.of(
+                  new Claims(account, generation, HexFormat.of().formatHex(id), fields.getLong()))
               .filter(_ -> week() <= week + 1);
         });
   }
@@ -104,6 +120,7 @@ public final class FileLinks {
             .account(claims.account())
             .filter(account -> !account.isDeleted() && !account.isDisabled())
             .filter(account -> account.generation() == claims.generation())
+            .filter(account -> !reads.isSessionEnded(account.id(), claims.session()))
             .isPresent();
     return reads
         .messageWithFile(claims.file())

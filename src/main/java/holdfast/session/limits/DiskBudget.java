@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
 /// so that a budget holds for all servers and connections together. Each server refuses requests by
 /// it, before they reach the log. It counts from its own start.
 ///
-/// All strangers of a kind share one budget, because one of them can be thousands. When it is used
-/// up, nobody new enters, and each of the others goes on with a small budget of their own.
-/// Thread-safe.
+/// All strangers of a kind share one budget, because one of them can be thousands. Each also has a
+/// small budget of their own. Those who exceed it may use only half of the shared one, so they are
+/// refused first. When all of the shared budget is used up, nobody new enters. Thread-safe.
 public final class DiskBudget {
   /// Accounts with a budget of their own. A full table is cleared; the shared budgets remain.
   private static final int ACCOUNTS_MAX = 65_536;
@@ -59,7 +59,7 @@ public final class DiskBudget {
     static final long GUEST_HOUR = 64_000;
     static final long GUEST_DAY = 256_000;
 
-    /// Above what one account can send at full speed in a quarter of an hour.
+    /// Half of it is above what one account can send at full speed in five minutes.
     static final long ACCOUNTS_HOUR = 4_000_000_000L;
 
     static final long ACCOUNTS_DAY = 16_000_000_000L;
@@ -124,12 +124,13 @@ public final class DiskBudget {
     return account.uninvited() ? Optional.of(uninvited) : Optional.empty();
   }
 
-  /// Refuses a write of `account` with LIMIT if its budget is used up.
+  /// Refuses a write of `account` with LIMIT if its own budget and half of the shared one are used
+  /// up.
   public void checkWrite(long account) throws RequestRefused {
     Own own = accounts.get(account);
     if (own != null) {
       long now = nowNanos();
-      long waitMs = own.shared().bucket().waitMs(now);
+      long waitMs = own.shared().bucket().waitForHalfMs(now);
       refuseUnless(own.shared(), waitMs == 0 ? 0 : Math.min(waitMs, own.bucket().waitMs(now)));
     }
   }

@@ -39,7 +39,16 @@ final class TokenBucket {
 
   /// The milliseconds until an event is admitted; 0: it is now.
   synchronized long waitMs(long nowNanos) {
-    long wait = Math.max(0, paidUntil - nowNanos) + intervalNanos - burstNanos;
+    return waitMs(nowNanos, burstNanos);
+  }
+
+  /// The milliseconds until less than half of the burst is used; 0: it is now.
+  synchronized long waitForHalfMs(long nowNanos) {
+    return waitMs(nowNanos, burstNanos / 2);
+  }
+
+  private long waitMs(long nowNanos, long allowedNanos) {
+    long wait = Math.max(0, paidUntil - nowNanos) + intervalNanos - allowedNanos;
     return wait > 0 ? TimeUnit.NANOSECONDS.toMillis(wait) + 1 : 0;
   }
 }

@@ -3,6 +3,7 @@ package holdfast.storage.chat;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -222,7 +223,8 @@ public final class SearchReads {
       if (!message.deleted()
           && maySee(message.conversation())
           && sender.map(only -> only == message.sender()).orElse(true)
-          && query.matches(SearchWords.of(message.text()))
+          && !(query.hasFile() && Attachment.stored(message.files()).isEmpty())
+          && query.matches(SearchWords.of(Message.searchedText(message.text(), message.files())))
           && messages.isConfirmed(message)
           && !(hides && messageRows.isHidden(account, message.conversation(), message.seq()))) {
         found.add(message);

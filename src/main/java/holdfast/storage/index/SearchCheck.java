@@ -1,8 +1,10 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.chat.FileRows;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Pacer;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -31,6 +33,10 @@ public final class SearchCheck {
       return;
     }
     try (Sqlite words = Sqlite.open(file, CACHE_KIB)) {
+      if (words.number("PRAGMA user_version") != Schema.SEARCH.version()) {
+        // The next start rebuilds it.
+        return;
+      }
       long begunNanos = System.nanoTime();
       words.run("CREATE VIRTUAL TABLE temp.terms USING fts5vocab(main, message_words, instance)");
       words.run("BEGIN");
@@ -67,7 +73,7 @@ public final class SearchCheck {
     // Later edits are not indexed yet. Kinds 0 and 1: see MessageRows.
     return main.query(
             """
-            SELECT id, low, high, text FROM message WHERE id <= ?1 AND id > ?2 AND text <> ''
+            SELECT id, low, high, text, files FROM message WHERE id <= ?1 AND id > ?2 AND text <> ''
               AND low BETWEEN 0 AND high AND high > 0
               AND id NOT IN (SELECT message FROM message_change WHERE id > ?1 AND kind < 2)
             ORDER BY id LIMIT ?3
@@ -76,13 +82,14 @@ public final class SearchCheck {
         .list(row ->
             new Indexed(
                 row.getLong(1),
-                sumOf(new ConversationId(row.getLong(2), row.getLong(3)), row.getString(4))));
+                sumOf(
+                    SearchTerms.documentOf(
+                        new ConversationId(row.getLong(2), row.getLong(3)),
+                        row.getString(4),
+                        FileRows.decode(row.getString(5))))));
   }
 
-  private static int sumOf(ConversationId conversation, String text) {
-    return Arrays.stream(SearchTerms.documentOf(conversation, text).split(" ", -1))
-        .distinct()
-        .mapToInt(String::hashCode)
-        .sum();
+  private static int sumOf(String document) {
+    return Arrays.stream(document.split(" ", -1)).distinct().mapToInt(String::hashCode).sum();
   }
 }

@@ -1,6 +1,8 @@
 package holdfast.storage.index;
 
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.chat.FileRows;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.Sqlite;
@@ -58,7 +60,7 @@ public final class SearchIndexer implements AutoCloseable {
   /// Whether there may be segments to merge.
   private boolean unmerged = true;
 
-  private record Row(long id, ConversationId conversation, String text) {}
+  private record Row(long id, ConversationId conversation, String text, List<Attachment> files) {}
 
   private record Change(long id, long message) {}
 
@@ -173,7 +175,7 @@ public final class SearchIndexer implements AutoCloseable {
     return main.inSnapshot(() -> {
       List<Row> rows =
           main.query(
-                  "SELECT id, low, high, text FROM message WHERE id > ? ORDER BY id LIMIT "
+                  "SELECT id, low, high, text, files FROM message WHERE id > ? ORDER BY id LIMIT "
                       + READ_ROWS)
               .with(from)
               .list(SearchIndexer::row);
@@ -200,7 +202,8 @@ public final class SearchIndexer implements AutoCloseable {
     for (Change change : changes) {
       if (change.id() <= upTo && change.message() <= from) {
         Optional<Row> row =
-            main.query("SELECT id, low, high, text FROM message WHERE id = ? AND deleted = 0")
+            main.query(
+                    "SELECT id, low, high, text, files FROM message WHERE id = ? AND deleted = 0")
                 .with(change.message())
                 .first(SearchIndexer::row);
         found.put(change.message(), row);
@@ -215,13 +218,16 @@ public final class SearchIndexer implements AutoCloseable {
   }
 
   private static String documentOf(Row row) {
-    return row.text().isEmpty() ? "" : SearchTerms.documentOf(row.conversation(), row.text());
+    return row.text().isEmpty()
+        ? ""
+        : SearchTerms.documentOf(row.conversation(), row.text(), row.files());
   }
 
   private static Row row(ResultSet row) throws SQLException {
     return new Row(
         row.getLong(1),
         new ConversationId(row.getLong(2), row.getLong(3)),
-        Objects.requireNonNull(row.getString(4)));
+        Objects.requireNonNull(row.getString(4)),
+        FileRows.decode(row.getString(5)));
   }
 }

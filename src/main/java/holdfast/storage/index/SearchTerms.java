@@ -2,16 +2,18 @@ package holdfast.storage.index;
 
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// The terms in the full-text index, and the query expressions for it. A message is indexed with
-/// its words, with the first characters of longer words (so that prefix searches need not read the
-/// lists of all matching words), and with its room or its two accounts (so that a search only reads
-/// messages that its account may see). Words have only letters and digits, so user input cannot
-/// contain query syntax.
+/// its words and those of its files' names, with the first characters of longer words (so that
+/// prefix searches need not read the lists of all matching words), and with its room or its two
+/// accounts (so that a search only reads messages that its account may see). Words have only
+/// letters and digits, so user input cannot contain query syntax.
 public final class SearchTerms {
   /// The length of the indexed prefixes. Matches of a longer prefix are checked in the text; a
   /// shorter one is not looked up in the index.
@@ -24,19 +26,23 @@ public final class SearchTerms {
   private static final String BEGINNING = "-";
   private static final String ACCOUNT = "_a";
   private static final String ROOM = "_r";
+  private static final String HAS_FILE = "_f";
 
   private SearchTerms() {}
 
   /// The indexed text of a message. Repeated words are repeated here, too, which FTS5 ignores.
-  static String documentOf(ConversationId conversation, String text) {
+  static String documentOf(ConversationId conversation, String text, List<Attachment> files) {
     StringBuilder document = new StringBuilder(text.length() * 2);
-    for (String found : SearchWords.of(text)) {
+    for (String found : SearchWords.of(Message.searchedText(text, files))) {
       String word = SearchWords.indexed(found);
       document.append(word).append(' ');
       String beginning = SearchWords.beginning(word, BEGINNING_CHARACTERS);
       if (length(beginning) == BEGINNING_CHARACTERS) {
         document.append(BEGINNING).append(beginning).append(' ');
       }
+    }
+    if (!files.isEmpty()) {
+      document.append(HAS_FILE).append(' ');
     }
     if (conversation.isRoom()) {
       document.append(ROOM).append(conversation.roomId());
@@ -62,6 +68,9 @@ public final class SearchTerms {
           all.add(quoted(BEGINNING + SearchWords.beginning(word, BEGINNING_CHARACTERS)));
         }
       }
+    }
+    if (query.hasFile()) {
+      all.add(quoted(HAS_FILE));
     }
     if (conversation.isPresent()) {
       ConversationId only = conversation.get();

@@ -174,6 +174,9 @@ final class SchemaSteps {
         detail=none, tokenize="ascii tokenchars '_-'");
       """;
 
+  /// Release 1.1 also indexes the names of files, so all messages are indexed again.
+  private static final String SEARCH_2 = "UPDATE searched SET id = 0";
+
   private static final String RESCUED_1 =
       """
       -- See RescuedCommand. done: see SqliteRescuedWrites.
@@ -189,7 +192,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<String> SEARCH = List.of(SEARCH_1);
+  static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 
   private SchemaSteps() {}

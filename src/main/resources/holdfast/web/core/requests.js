@@ -7,7 +7,7 @@ const BACKOFF_MAX_MS = 2_000;
 // So many failures in a row, and another server is tried.
 const FAILURES_MAX = 6;
 
-const ELSEWHERE = new Set(['NO_PRIMARY', 'BEHIND', 'SHUTTING_DOWN']);
+const ELSEWHERE = new Set(['NO_PRIMARY', 'BEHIND', 'DISK_FULL', 'SHUTTING_DOWN']);
 
 export class RequestError extends Error {
   constructor({ code, message, retry = false, retry_after_ms: retryAfter = 0 }) {

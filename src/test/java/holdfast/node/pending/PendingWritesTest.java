@@ -136,6 +136,22 @@ class PendingWritesTest {
   }
 
   @Test
+  void sessionsThatHoldMostAreRefusedFirst() {
+    byte[] body = new byte[1 << 20];
+    for (int hog = 0; hog < 3; hog++) {
+      WriteSession large = new WriteSession();
+      for (int i = 0; i < 30; i++) {
+        String id = hog + "-" + i;
+        pendingWrites.submit(large, new PendingWrite(keyOf(id), body, ack, true, replyTo(id), 0));
+      }
+    }
+    assertEquals("0-12 BUSY", failures.getFirst());
+    failures.clear();
+    submit("small", 0);
+    assertEquals(List.of(), failures);
+  }
+
+  @Test
   void writesAreSentToEachNewPrimaryInOrder() {
     submit("a", 0);
     submit("b", 0);

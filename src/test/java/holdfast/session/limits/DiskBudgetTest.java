@@ -55,6 +55,24 @@ final class DiskBudgetTest {
   }
 
   @Test
+  void guestsWhoWriteAllTheyCanKeepNobodyOut() {
+    for (int second = 0; second < 7_200; second++) {
+      now += 1_000;
+      for (int hog = 1; hog <= 3; hog++) {
+        try {
+          budget.checkWrite(hog);
+          write(guest(hog), MB / 10);
+        } catch (RequestRefused refused) {
+          assertEquals(ErrorCode.LIMIT, refused.code());
+        }
+      }
+      assertDoesNotThrow(budget::checkGuest);
+    }
+    write(guest(9), MESSAGE);
+    assertDoesNotThrow(() -> budget.checkWrite(9));
+  }
+
+  @Test
   void accountsAreRefusedOnlyWhileADiskRunsShort() {
     for (int i = 1; i <= 5_000; i++) {
       write(member(i, true), MB);
@@ -116,11 +134,11 @@ final class DiskBudgetTest {
   void entriesOfYesterdayDoNotCount() {
     long today = now;
     now -= TimeUnit.DAYS.toMillis(2);
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < 30; i++) {
       write(guest(1), MB);
     }
     now = today;
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < 30; i++) {
       write(guest(1), MB);
     }
     assertDoesNotThrow(() -> budget.checkWrite(1));

@@ -8,6 +8,7 @@ import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +34,7 @@ final class SearchCheckTest {
           .update();
       index.inTransaction(() -> {
         for (long id = 1; id <= MESSAGES; id++) {
-          index.putWords(id, SearchTerms.documentOf(ConversationId.room(1), "word"));
+          index.putWords(id, SearchTerms.documentOf(ConversationId.room(1), "word", List.of()));
         }
         index.moveSearchedId(MESSAGES);
       });

@@ -1,0 +1,37 @@
+package holdfast.gateway.web;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// A pool of concurrent downloads. An account's share shrinks with the free part of the pool, so
+/// the accounts that hold most are refused first, and the last slots go to those that hold none.
+/// Thread-safe.
+final class DownloadSlots {
+  private static final int ACCOUNT_SLOTS_MAX = 24;
+
+  /// An account may hold this fraction (1/n) of the free slots.
+  private static final int FREE_SHARE = 8;
+
+  private final Map<Long, Integer> held = new HashMap<>();
+  private int free;
+
+  DownloadSlots(int slots) {
+    this.free = slots;
+  }
+
+  /// Takes a slot. Returns false if the account has its share already.
+  synchronized boolean tryAcquire(long account) {
+    int share = Math.min(ACCOUNT_SLOTS_MAX, Math.ceilDiv(free, FREE_SHARE));
+    if (held.getOrDefault(account, 0) >= share) {
+      return false;
+    }
+    free--;
+    held.merge(account, 1, Integer::sum);
+    return true;
+  }
+
+  synchronized void release(long account) {
+    free++;
+    held.computeIfPresent(account, (_, count) -> count == 1 ? null : count - 1);
+  }
+}
