@@ -214,18 +214,22 @@ async function notify(conversation) {
     icon: '/icon.png',
     data: { address: '/' + conversationAddress(name, last.seq) },
   };
-  const worker = await (hasConstructor() ? navigator.serviceWorker?.getRegistration() : activeWorker());
+  const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
     worker.showNotification(heading, options);
     return;
   }
-  if (!hasConstructor()) return;
-  const shown = new Notification(heading, options);
-  shown.onclick = () => {
-    window.focus();
-    location.hash = conversationAddress(name, last.seq);
-    shown.close();
-  };
+  try {
+    const shown = new Notification(heading, options);
+    shown.onclick = () => {
+      window.focus();
+      location.hash = conversationAddress(name, last.seq);
+      shown.close();
+    };
+  } catch {
+    // Android has no constructor. The worker may still be installing.
+    (await activeWorker())?.showNotification(heading, options);
+  }
 }
 
 /** Watches the list of conversations; returns how to stop. */
