@@ -36,6 +36,7 @@
     <jline.version>4.5.0</jline.version>
     <prometheus.version>1.10.0</prometheus.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
+    <preact.version>10.28.0</preact.version>
     <htm.version>3.1.1</htm.version>
     <marked.version>18.1.3</marked.version>
     <jemoji.version>2.0.0</jemoji.version>
@@ -170,6 +171,11 @@
       <groupId>io.nayuki</groupId>
       <artifactId>qrcodegen</artifactId>
       <version>${qrcodegen.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>preact</artifactId>
+      <version>${preact.version}</version>
     </dependency>
     <dependency>
       <groupId>org.mvnpm</groupId>

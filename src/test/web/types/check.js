@@ -146,7 +146,7 @@ function missingArguments(program, name) {
 const at = (file, place, message) =>
   `${file ? `${relative(holdfast, file.fileName)}:${file.getLineAndCharacterOfPosition(place).line + 1}: ` : ''}${message}`;
 
-const scripts = roots.flatMap(root => readdirSync(root, { recursive: true }).filter(name => name.endsWith('.js')).map(name => join(root, name)));
+const scripts = roots.flatMap(root => readdirSync(root, { recursive: true }).filter(name => name.endsWith('.js') && !name.startsWith('lib/')).map(name => join(root, name)));
 const errors = [
   ...check([LIBRARY, ...scripts.filter(name => name !== WORKER)], ['lib.dom.d.ts', 'lib.dom.iterable.d.ts']),
   ...check([WORKER], ['lib.webworker.d.ts', 'lib.webworker.iterable.d.ts']),

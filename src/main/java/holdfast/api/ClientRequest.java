@@ -676,6 +676,13 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Asks for the QR code of a text, such as a link with a ticket.
+  record QrCode(RequestHeader header, @As(secret = true) String text) implements Read {
+    public QrCode {
+      Rules.qrText(text);
+    }
+  }
+
   record Conversations(RequestHeader header, Optional<String> after, @As(absent = "50") int limit)
       implements MessageRead {
     public Conversations {

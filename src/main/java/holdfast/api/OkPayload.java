@@ -196,6 +196,9 @@ public sealed interface OkPayload {
 
   record Ticket(String ticket) implements OkPayload {}
 
+  /// A QR code. `rows` run from the top, with `1` for each dark module and `0` for each light one
+  record QrCode(List<String> rows) implements OkPayload {}
+
   /// By name.
   record Preferences(Map<String, String> preferences) implements OkPayload {}
 

@@ -38,6 +38,10 @@ final class Rules {
   private static final int TOKEN_CHARACTERS_MAX = 1_024;
   private static final int CLIENT_CHARACTERS_MAX = 128;
   private static final int PROOF_CHARACTERS_MAX = 128;
+
+  /// At four bytes each, they still fit the largest QR code.
+  private static final int QR_CHARACTERS_MAX = 512;
+
   private static final int INVITE_CODE_CHARACTERS_MIN = 16;
   private static final int INVITE_CODE_CHARACTERS_MAX = 64;
   private static final Pattern WEBHOOK_SECRET = Pattern.compile("[A-Za-z0-9_-]{32,64}");
@@ -380,6 +384,10 @@ final class Rules {
 
   private static void token(String field, String token) {
     TextRules.checkSecret(field, token, 0, TOKEN_CHARACTERS_MAX);
+  }
+
+  static void qrText(String text) {
+    TextRules.checkSecret("text", text, 1, QR_CHARACTERS_MAX);
   }
 
   static void proof(Optional<String> proof) {

@@ -16,6 +16,9 @@ import holdfast.server.Server;
 import holdfast.server.StartException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,7 +51,8 @@ final class RehearseCommand implements Callable<Integer> {
   private static final String NAME = "rehearsing";
   private static final String ROOM = "#rehearsal";
   private static final String PASSWORD = "rehearsal only";
-  private static final String ANY_HTTP_PORT = "http.address=127.0.0.1:0";
+  private static final List<String> ANY_HTTP_PORTS =
+      List.of("http.address=127.0.0.1:0", "web.address=127.0.0.1:0");
   private static final Duration REHEARSAL_MAX = Duration.ofMinutes(3);
   private static final Duration START_MAX = Duration.ofSeconds(30);
   private static final Duration STATUS_MAX = Duration.ofMillis(500);
@@ -73,13 +79,14 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   private Integer rehearse() throws Exception {
-    try (LocalCluster cluster = LocalCluster.create(SERVERS, List.of(ANY_HTTP_PORT), directory)) {
+    try (LocalCluster cluster = LocalCluster.create(SERVERS, ANY_HTTP_PORTS, directory)) {
       try {
         for (Member member : cluster.members()) {
           start(cluster, member.id());
         }
         awaitAllUp(cluster);
         fetchMetrics();
+        visitPage(URI.create(running.values().iterator().next().web().orElseThrow()));
         WriteLoad.run(cluster.members(), 1, Duration.ZERO, WRITING);
         WriteLoad.run(cluster.members(), 64, Duration.ZERO, WRITING);
         WriteLoad.run(cluster.members(), 256, Duration.ZERO, FLOODING);
@@ -114,6 +121,33 @@ final class RehearseCommand implements Callable<Integer> {
       try (InputStream metrics = server.metrics().orElseThrow().toURL().openStream()) {
         metrics.readAllBytes();
       }
+    }
+  }
+
+  /// Loads the page, and sends one request over a WebSocket.
+  private static void visitPage(URI page) throws IOException {
+    try (InputStream content = page.toURL().openStream()) {
+      content.readAllBytes();
+    }
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    WebSocket.Listener listener =
+        new WebSocket.Listener() {
+          @Override
+          public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean isLast) {
+            answered.complete(null);
+            return answered;
+          }
+        };
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      WebSocket socket =
+          client
+              .newWebSocketBuilder()
+              .header("Origin", page.toString())
+              .buildAsync(URI.create("ws://" + page.getAuthority() + "/ws"), listener)
+              .join();
+      socket.sendText("PING", true).thenCompose(_ -> answered).join();
+      socket.abort();
+      client.shutdownNow();
     }
   }
 

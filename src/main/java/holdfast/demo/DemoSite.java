@@ -2,6 +2,7 @@ package holdfast.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import holdfast.util.PageLibraries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -40,9 +41,6 @@ final class DemoSite implements AutoCloseable {
 
   /// Where the page's files are, in this order.
   private static final List<String> FOLDERS = List.of("holdfast/demo/", "holdfast/web/");
-
-  private static final Map<String, String> LIBRARIES =
-      Map.of("lib/preact.js", "META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js");
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -165,12 +163,12 @@ final class DemoSite implements AutoCloseable {
   }
 
   private static Optional<byte[]> read(String name) throws IOException {
-    List<String> places =
-        LIBRARIES.containsKey(name)
-            ? List.of(LIBRARIES.get(name))
-            : FOLDERS.stream().map(folder -> folder + name).toList();
-    for (String place : places) {
-      try (InputStream content = DemoSite.class.getClassLoader().getResourceAsStream(place)) {
+    if (PageLibraries.paths().contains("/" + name)) {
+      return Optional.of(PageLibraries.read("/" + name));
+    }
+    for (String folder : FOLDERS) {
+      try (InputStream content =
+          DemoSite.class.getClassLoader().getResourceAsStream(folder + name)) {
         if (content != null) {
           return Optional.of(content.readAllBytes());
         }

@@ -141,6 +141,7 @@ public final class SampleRequests {
   private static List<ClientRequest> reads(RequestHeader header, String cursor) {
     return List.of(
         new ClientRequest.Ticket(header, "correct horse"),
+        new ClientRequest.QrCode(header, "a link"),
         new ClientRequest.Search(header, "a b* \"c d\"", none(), none(), 50),
         ClientRequest.Login.asGuest(header, "anna"),
         new ClientRequest.Users(header, "al*", Optional.of("alf"), 200),

@@ -400,6 +400,7 @@ public final class ErrorTable {
 
       SESSIONS | alice | [] | BAD_REQUEST
 
+      QR_CODE | alice | {'text':''} | BAD_REQUEST
       TICKET | alice | {} | BAD_REQUEST
       TICKET | alice | {'password':'not it'} | BAD_CREDENTIALS
 

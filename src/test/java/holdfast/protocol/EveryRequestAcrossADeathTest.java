@@ -166,6 +166,7 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "UPLOAD", "{'file':'%s','size':9,'data':'YWJj'}".formatted("a".repeat(32))),
         Ask.of(owner, "LINKS", "{'files':['%s']}".formatted("a".repeat(32))),
         Ask.of(owner, "PUSH", "{}"),
+        Ask.of(owner, "QR_CODE", "{'text':'a link'}"),
         Ask.of(owner, "TICKET", TestServers.PASSWORD_ONLY),
         Ask.of(owner, "CONVERSATIONS", "{}"),
         Ask.of(owner, "CONVERSATIONS", "{}", LINEARIZABLE),

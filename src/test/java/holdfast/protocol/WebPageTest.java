@@ -105,9 +105,9 @@ final class WebPageTest {
 
   @Test
   void filesAreCompressedForThoseWhoTakeThat() throws IOException {
-    String library = get("/lib/preact.js", "Accept-Encoding: br, gzip;q=0.5");
+    String library = get("/lib/preact-core.js", "Accept-Encoding: br, gzip;q=0.5");
     assertEquals("gzip", header(library, "Content-Encoding"));
-    assertTrue(library.length() < get("/lib/preact.js").length() / 2);
+    assertTrue(library.length() < get("/lib/preact-core.js").length() / 2);
   }
 
   @Test

@@ -56,6 +56,7 @@ final class ProtocolPageTest {
           Map.entry("SET_PASSWORD", Set.of(OkPayload.PasswordSet.class, OkPayload.Written.class)),
           Map.entry("SESSIONS", Set.of(OkPayload.Sessions.class)),
           Map.entry("PUSH", Set.of(OkPayload.Push.class)),
+          Map.entry("QR_CODE", Set.of(OkPayload.QrCode.class)),
           Map.entry("TICKET", Set.of(OkPayload.Ticket.class)),
           Map.entry("ACCOUNT_SESSIONS", Set.of(OkPayload.Sessions.class)),
           Map.entry("PREFERENCES", Set.of(OkPayload.Preferences.class)),

@@ -147,6 +147,7 @@ class ClientCodecTest {
         new OkPayload.Empty(),
         new OkPayload.HelpText("one\ntwo"),
         new OkPayload.Ticket("t1.x"),
+        new OkPayload.QrCode(List.of("10", "01")),
         elections(),
         new OkPayload.Pong(Optional.of("i2.x")),
         new OkPayload.Hello(1, "c", "2", "BACKUP", 7, Optional.of("1"), one, false, none()),

@@ -1,5 +1,6 @@
 package holdfast.gateway.web;
 
+import holdfast.util.PageLibraries;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,8 +17,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -30,14 +31,6 @@ import java.util.zip.GZIPOutputStream;
 /// first requested. Thread-safe.
 final class WebFiles implements AutoCloseable {
   private static final String FOLDER = "holdfast/web/";
-
-  /// Files of libraries, by their paths in the page.
-  private static final Map<String, String> LIBRARIES =
-      Map.of(
-          "/lib/preact.js",
-          "META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
-          "/lib/marked.js",
-          "META-INF/resources/webjars/marked/18.1.3/lib/marked.esm.js");
 
   private static final Map<String, String> TYPES =
       Map.of(
@@ -80,8 +73,9 @@ final class WebFiles implements AutoCloseable {
 
   private final Map<String, WebFile> loaded = new ConcurrentHashMap<>();
 
-  /// The resource behind each path; empty until the first request. Guarded by `this`.
-  private final SortedMap<String, String> resources = new TreeMap<>();
+  /// The paths of all files but the generated ones; empty until the first request. Guarded by
+  /// `this`.
+  private final SortedSet<String> paths = new TreeSet<>();
 
   /// @throws IOException if the program's own file cannot be opened
   WebFiles() throws IOException {
@@ -113,17 +107,18 @@ final class WebFiles implements AutoCloseable {
     return switch (path) {
       case "/files.json" -> Optional.of(list());
       case "/emoji.json" -> Optional.of(EmojiList.json());
-      default ->
-          resources().containsKey(path)
-              ? Optional.of(forBrowsers(path, read(resources().get(path))))
-              : Optional.empty();
+      default -> paths().contains(path) ? Optional.of(forBrowsers(path)) : Optional.empty();
     };
   }
 
-  private byte[] forBrowsers(String path, byte[] content) throws IOException {
-    if (path.endsWith(JSON_MODULE)) {
-      return bytes("export default " + text(content));
+  private byte[] forBrowsers(String path) throws IOException {
+    if (PageLibraries.paths().contains(path)) {
+      return PageLibraries.read(path);
     }
+    if (path.endsWith(JSON_MODULE)) {
+      return bytes("export default " + text(read(path.replace(JSON_MODULE, ".json"))));
+    }
+    byte[] content = read(path);
     if (path.endsWith(".js")) {
       return bytes(text(content).replace(JSON_IMPORT, JSON_MODULE + "'"));
     }
@@ -156,15 +151,15 @@ final class WebFiles implements AutoCloseable {
     return pattern.matcher(text).results().map(found -> found.group(1)).toList();
   }
 
-  private synchronized SortedMap<String, String> resources() throws IOException {
-    if (resources.isEmpty()) {
+  private synchronized SortedSet<String> paths() throws IOException {
+    if (paths.isEmpty()) {
       for (String name : names()) {
         String path = "/" + name.substring(FOLDER.length());
-        resources.put(path.endsWith(".json") ? path + ".js" : path, name);
+        paths.add(path.endsWith(".json") ? path + ".js" : path);
       }
-      resources.putAll(LIBRARIES);
+      paths.addAll(PageLibraries.paths());
     }
-    return resources;
+    return paths;
   }
 
   private List<String> names() throws IOException {
@@ -182,7 +177,8 @@ final class WebFiles implements AutoCloseable {
     }
   }
 
-  private static byte[] read(String name) throws IOException {
+  private static byte[] read(String path) throws IOException {
+    String name = FOLDER + path.substring(1);
     try (InputStream content = WebFiles.class.getClassLoader().getResourceAsStream(name)) {
       if (content == null) {
         throw new IOException("the program has no file " + name);
@@ -218,16 +214,14 @@ final class WebFiles implements AutoCloseable {
   /// Lists what the page's service worker keeps. Other contents have another version.
   private byte[] list() throws IOException {
     List<String> tags = new ArrayList<>();
-    for (String path : resources().keySet()) {
+    for (String path : paths()) {
       tags.add(path + require(path).tag());
     }
     return bytes(
         "{\"version\":\"%s\",\"files\":[%s]}"
             .formatted(
                 tag(bytes(String.join("\n", tags))),
-                resources().keySet().stream()
-                    .map(path -> "\"" + path + "\"")
-                    .collect(Collectors.joining(","))));
+                paths().stream().map(path -> "\"" + path + "\"").collect(Collectors.joining(","))));
   }
 
   private static String text(byte[] bytes) {

@@ -167,6 +167,7 @@ public final class ReadHandler {
         consistency.confirmed(() -> attempt.check(login));
         responder.ok(new OkPayload.Ticket(loginHandler.tickets().issue(login)));
       }
+      case ClientRequest.QrCode code -> responder.ok(inTurn(reader, () -> QrCodes.of(code.text())));
       case ClientRequest.MessageRead read ->
           responder.ok(
               consistency.confirmed(() -> inTurn(reader, () -> queries.answer(read, login))));

@@ -5,7 +5,6 @@ import { client, sentence } from './client.js';
 import { ticketLink } from './address.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
-import { qrCode } from './qr.js';
 
 const VALID_MS = 60_000; // As the servers have it.
 const QUIET = 4; // Empty modules around a QR code, without which cameras do not find it.
@@ -53,11 +52,19 @@ export function Phone({ children }) {
     </section>`;
 }
 
+/** The QR code of a link, which the server encodes. A server of version 1.0 cannot: then the link stands alone. */
 function Code({ text }) {
-  const rows = qrCode(text);
+  const [rows, setRows] = useState(null);
+  useEffect(() => {
+    client.request('QR_CODE', { text }).then(
+      answer => setRows(answer.rows),
+      () => setRows(null),
+    );
+  }, [text]);
+  if (!rows) return null;
   const size = rows.length + 2 * QUIET;
   const path = rows
-    .flatMap((row, y) => row.map((dark, x) => (dark ? `M${x + QUIET} ${y + QUIET}h1v1h-1z` : '')))
+    .flatMap((row, y) => [...row].map((module, x) => (module === '1' ? `M${x + QUIET} ${y + QUIET}h1v1h-1z` : '')))
     .join('');
   return html`<svg class="qr" viewBox="0 0 ${size} ${size}" role="img" aria-label="QR code of the link below"><path d=${path} /></svg>`;
 }
