@@ -301,6 +301,11 @@ class IrcExtensionsTest {
       assertTrue(client.until("I have it").getLast().endsWith(":I have it (@" + asker + ")"));
       json.ok("SEND", "{'to':'%s','text':'@%s come','reply_to':1}".formatted(room, asker));
       assertTrue(client.until(" come").getLast().endsWith(" come"));
+      // A long text is encoded once for all receivers.
+      String text = "word ".repeat(200) + "end";
+      json.ok("SEND", "{'to':'%s','text':'%s','reply_to':1}".formatted(room, text));
+      assertTrue(client.until(" end").getLast().endsWith(" end"));
+      assertTrue(client.until("PRIVMSG").getLast().endsWith("(@" + asker + ")"));
     }
   }
 }

@@ -36,6 +36,10 @@ record EventLines(
           Capability.MULTILINE,
           Capability.SERVER_TIME);
 
+  /// A room's message with more characters is encoded once for all receivers. What only one of them
+  /// sees follows it in lines of its own.
+  private static final int PERSONAL_CHARS_MAX = 400;
+
   /// Lines for the clients of one account.
   static EventLines of(IrcClient client) {
     return new EventLines(
@@ -50,12 +54,35 @@ record EventLines(
   /// The most widely shared format that shows `message` correctly. Links are signed for a session,
   /// and direct messages and messages that notify the receiver name it.
   EventLines sharedFor(ServerEvent.Message message) {
+    if (isLong(message)) {
+      return forAnybody();
+    }
     if (!message.files().isEmpty()) {
       return this;
     }
-    return message.conversation().startsWith("#") && !message.all() && !message.isFor(nick)
+    return message.conversation().startsWith("#") && !message.isFor(nick)
         ? forAnybody()
         : new EventLines(shared, nick, capabilities, Optional.empty());
+  }
+
+  private static boolean isLong(ServerEvent.Message message) {
+    return message.conversation().startsWith("#") && message.text().length() > PERSONAL_CHARS_MAX;
+  }
+
+  /// The lines that follow `sharedFor(message)` for this account: links, and its name as an alert.
+  List<ServerLine> personalLines(ServerEvent.Message message) {
+    if (!isLong(message) || (message.files().isEmpty() && !message.isFor(nick))) {
+      return List.of();
+    }
+    List<String> texts = links(message.files());
+    if (message.isFor(nick)) {
+      texts.add("(@" + nick + ")");
+    }
+    String command = message.notice() ? "NOTICE" : "PRIVMSG";
+    return texts.stream()
+        .flatMap(text -> plain(message.conversation(), message.sender(), command, text).stream())
+        .map(line -> line.tagged(timeTag(message.time())))
+        .toList();
   }
 
   @Override
@@ -73,12 +100,12 @@ record EventLines(
                   m.conversation(),
                   m.seq(),
                   m.sender(),
-                  withFiles(m.text(), m.files()),
+                  isLong(m) ? m.text() : withFiles(m.text(), m.files()),
                   m.time(),
                   m.replyTo(),
                   m.guest(),
                   m.notice(),
-                  m.isFor(nick)));
+                  !nick.isEmpty() && m.isFor(nick)));
       case ServerEvent.Room room -> room(room);
       case ServerEvent.Announcement a ->
           plain("@" + server, server, "NOTICE", a.text()).stream()
@@ -205,8 +232,14 @@ record EventLines(
       return text;
     }
     List<String> lines = new ArrayList<>(OkPayload.FileInfo.caption(text, files).stream().toList());
-    files.forEach(file -> lines.add(file.line(session.flatMap(own -> own.fileLink(file.file())))));
+    lines.addAll(links(files));
     return String.join("\n", lines);
+  }
+
+  private List<String> links(List<OkPayload.FileInfo> files) {
+    List<String> lines = new ArrayList<>();
+    files.forEach(file -> lines.add(file.line(session.flatMap(own -> own.fileLink(file.file())))));
+    return lines;
   }
 
   /// One line for each of the message's own, and more for long ones. Several lines are a batch for

@@ -101,7 +101,12 @@ final class EventStream {
     if (message.deleted() || isShownAlready(message)) {
       return NOTHING;
     }
-    byte[] lines = show(event, message.cursor(), EventLines.of(client).sharedFor(message));
+    EventLines format = EventLines.of(client);
+    byte[] lines = show(event, message.cursor(), format.sharedFor(message));
+    List<ServerLine> personal = format.personalLines(message);
+    if (!personal.isEmpty()) {
+      lines = join(lines, show(message.cursor(), personal));
+    }
     if (client.has(Capability.CHATHISTORY)) {
       // It keeps its place itself.
       return lines;
