@@ -161,6 +161,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
           ErrorCode.UNKNOWN_TYPE,
           "a command of the log is of a type that this server does not know: update it");
     }
+    if (type == Command.Send.class) {
+      return body.bind(CommandFields.SendFields.class).command(head.count("time"));
+    }
     if (type == Command.Found.class) {
       FoundFields found = body.bind(FoundFields.class);
       byte[] tokenKey =

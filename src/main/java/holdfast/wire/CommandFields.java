@@ -1,6 +1,9 @@
 package holdfast.wire;
 
 import holdfast.api.InvalidRequestException;
+import holdfast.chat.Command;
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -62,6 +65,33 @@ final class CommandFields {
         throw new InvalidRequestException("`direct` must be two accounts, the lower one first");
       }
       return new ConversationId(direct.getFirst(), direct.getLast());
+    }
+  }
+
+  /// The fields of SEND, the most frequent command. Jackson binds them faster than those of a
+  /// record with stand-ins, which it has to buffer.
+  record SendFields(
+      Optional<Long> account,
+      Optional<String> username,
+      String requestId,
+      Digest digest,
+      Optional<Long> since,
+      Optional<Long> room,
+      @As(As.Form.UNLESS_ZERO) List<Long> direct,
+      String text,
+      Optional<Long> replyTo,
+      @As(As.Form.UNLESS_ZERO) boolean notice,
+      @As(As.Form.UNLESS_ZERO) List<Attachment> files,
+      Optional<Audience> audience) {
+    Command.Send command(long time) throws FrameException {
+      try {
+        RequestKey request = new KeyFields(account, username, requestId, digest, since).value();
+        ConversationId conversation = new ConversationFields(room, direct).value();
+        return new Command.Send(
+            time, request, conversation, text, replyTo, notice, files, audience);
+      } catch (RuntimeException e) {
+        throw FrameException.badRequest(e.getMessage());
+      }
     }
   }
 

@@ -25,11 +25,13 @@ import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
 import holdfast.util.Since;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -202,6 +204,19 @@ public class CommandCodecTest {
     assertEquals(write, CommandCodec.decode(stamped));
     assertEquals(OptionalLong.of(TIME), CommandCodec.timeOf(stamped));
     assertTrue(new CommandCodec().membershipOf(new LogEntry(5, 1, stamped)).isEmpty());
+  }
+
+  /// A component that is missing there would be dropped without an error.
+  @Test
+  void sendIsReadWithAllItsComponents() {
+    List<String> read = componentNames(CommandFields.SendFields.class);
+    List<String> unread = new ArrayList<>(componentNames(Command.Send.class));
+    unread.removeAll(read);
+    assertEquals(List.of("time", "request", "conversation"), unread);
+  }
+
+  private static List<String> componentNames(Class<?> record) {
+    return Stream.of(record.getRecordComponents()).map(RecordComponent::getName).toList();
   }
 
   @Test
