@@ -31,6 +31,7 @@
     <logback.version>1.6.6</logback.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <acme4j.version>4.0.0</acme4j.version>
+    <jose4j.version>0.9.6</jose4j.version>
     <jetty.version>12.1.15</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
@@ -126,6 +127,11 @@
       <groupId>org.shredzone.acme4j</groupId>
       <artifactId>acme4j-client</artifactId>
       <version>${acme4j.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
+      <version>${jose4j.version}</version>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>

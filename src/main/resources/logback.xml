@@ -17,6 +17,8 @@
   <!-- Jetty's warnings quote what strangers send. -->
   <logger name="org.eclipse.jetty" level="${holdfast.log.jetty:-ERROR}"/>
   <logger name="org.jline" level="OFF"/>
+  <!-- It may quote tokens. -->
+  <logger name="org.jose4j" level="OFF"/>
   <logger name="org.sqlite" level="WARN"/>
   <root level="${holdfast.log:-${HOLDFAST_LOG:-INFO}}">
     <appender-ref ref="queue"/>

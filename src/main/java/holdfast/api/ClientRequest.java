@@ -80,6 +80,9 @@ public sealed interface ClientRequest {
   /// A read about rooms.
   sealed interface RoomRead extends Read {}
 
+  /// A request of single sign-on.
+  sealed interface SingleSignOn extends ClientRequest {}
+
   /// A request by an operator. All but ADMIN are FORBIDDEN before the proof, except that
   /// administrators may make those that are [UserAdmin.Delegated].
   sealed interface Operator extends Open permits Admin, ServerAdmin, UserAdmin {}
@@ -204,6 +207,45 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// Begins a single sign-on. The client keeps `state` and `verifier`, both random, until the
+  /// provider sends the browser back to `redirectUri`.
+  ///
+  /// @param reauthenticate the provider must ask for credentials, even if it has a session
+  record SsoUrl(
+      RequestHeader header,
+      @As(secret = true) String state,
+      @As(secret = true) String verifier,
+      String redirectUri,
+      @As(UNLESS_ZERO) boolean reauthenticate)
+      implements SingleSignOn, Open {
+    public SsoUrl {
+      Rules.ssoState(state);
+      Rules.ssoFlow(verifier, redirectUri);
+    }
+  }
+
+  /// Exchanges the provider's authorization code for a login token.
+  ///
+  /// @param username for a new account, in place of the name that the provider has
+  /// @param link the connection's account switches from its password to single sign-on
+  record SsoToken(
+      RequestHeader header,
+      @As(secret = true) String code,
+      @As(secret = true) String verifier,
+      String redirectUri,
+      Optional<String> username,
+      @As(UNLESS_ZERO) boolean link)
+      implements SingleSignOn, Open {
+    public SsoToken {
+      Rules.ssoCode(code);
+      Rules.ssoFlow(verifier, redirectUri);
+      username = username.map(name -> Rules.newAccount("username", name));
+    }
+  }
+
+  /// Generates a password for clients that cannot use single sign-on.
+  record AppPassword(RequestHeader header) implements SingleSignOn {}
+
   /// With neither `all` nor `end` it concerns this connection only and is no write. `end` voids the
   /// token of this login, `all` those of all.
   record Logout(
@@ -231,10 +273,15 @@ public sealed interface ClientRequest {
     }
   }
 
-  record DeleteAccount(RequestHeader header, @As(secret = true) String password)
+  /// With single sign-on, a recent sign-in replaces `password`.
+  record DeleteAccount(RequestHeader header, @As(secret = true) Optional<String> password)
       implements AccountWrite {
     public DeleteAccount {
-      Rules.oldPassword("password", password);
+      password.ifPresent(given -> Rules.oldPassword("password", given));
+    }
+
+    public DeleteAccount(RequestHeader header, String password) {
+      this(header, Optional.of(password));
     }
   }
 
@@ -670,9 +717,11 @@ public sealed interface ClientRequest {
   /// The key to subscribe with, and the push subscription of this login session.
   record Push(RequestHeader header) implements Read {}
 
-  record Ticket(RequestHeader header, @As(secret = true) String password) implements Read {
+  /// `password` as in `DeleteAccount`.
+  record Ticket(RequestHeader header, @As(secret = true) Optional<String> password)
+      implements Read {
     public Ticket {
-      Rules.oldPassword("password", password);
+      password.ifPresent(given -> Rules.oldPassword("password", given));
     }
   }
 

@@ -10,8 +10,10 @@ public enum ErrorCode {
   BAD_CREDENTIALS(false),
   /// The password is right, but good only for SET_PASSWORD.
   PASSWORD_EXPIRED(false),
-  /// An administrator's change needs a more recent sign-in.
+  /// The request needs a more recent sign-in.
   SIGN_IN_AGAIN(false),
+  /// The provider of single sign-on cannot be reached, or is set up wrongly.
+  PROVIDER_FAILED(false),
   USERNAME_TAKEN(false),
   /// Accounts are made by invitation only, or the invite code given is not valid.
   INVITE_CODE_NEEDED(false),

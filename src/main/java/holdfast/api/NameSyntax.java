@@ -14,7 +14,15 @@ public final class NameSyntax {
   /// What the name of a guest who has left ends with.
   private static final Pattern LEFT = Pattern.compile("^[^~]*~[0-9a-z]{1,13}$");
 
+  private static final Pattern IRC_SERVICE =
+      Pattern.compile("(auth|bot|chan|group|host|info|memo|nick|oper|sasl)serv");
+
   private NameSyntax() {}
+
+  /// Whether IRC clients send passwords to this name. No new account may have it.
+  public static boolean isIrcService(String account) {
+    return IRC_SERVICE.matcher(account).matches();
+  }
 
   /// The account's name, folded; empty if it is none.
   public static Optional<String> account(String text) {

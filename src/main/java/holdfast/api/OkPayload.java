@@ -30,7 +30,8 @@ public sealed interface OkPayload {
 
   record HelpText(String text) implements OkPayload {}
 
-  /// `guests`, which is left out when false: one may enter without a password.
+  /// `guests`, which is left out when false: one may enter without a password. `sso`: the host name
+  /// of the provider of single sign-on, if there is one.
   record Hello(
       int protocol,
       String cluster,
@@ -42,7 +43,8 @@ public sealed interface OkPayload {
       boolean solo,
       Optional<String> index,
       @As(UNLESS_ZERO) boolean guests,
-      Optional<String> registration)
+      Optional<String> registration,
+      Optional<String> sso)
       implements OkPayload {
     /// A server that takes no guests, and does not say who may sign up.
     public Hello(
@@ -66,6 +68,7 @@ public sealed interface OkPayload {
           solo,
           index,
           false,
+          Optional.empty(),
           Optional.empty());
     }
   }
@@ -173,12 +176,13 @@ public sealed interface OkPayload {
       boolean reset,
       Optional<List<Announcement>> announcements,
       @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean administrator)
+      @As(UNLESS_ZERO) boolean administrator,
+      @As(UNLESS_ZERO) boolean sso)
       implements OkPayload {
     /// An account's login without announcements.
     public LoggedIn(
         String username, String token, String cursor, Unread unread, long lastSeen, boolean reset) {
-      this(username, token, cursor, unread, lastSeen, reset, Optional.empty(), false, false);
+      this(username, token, cursor, unread, lastSeen, reset, Optional.empty(), false, false, false);
     }
   }
 
@@ -198,6 +202,14 @@ public sealed interface OkPayload {
 
   /// A QR code. `rows` run from the top, with `1` for each dark module and `0` for each light one
   record QrCode(List<String> rows) implements OkPayload {}
+
+  /// Where the browser signs in.
+  record SsoUrl(String url) implements OkPayload {}
+
+  /// A token for LOGIN.
+  record SsoToken(String username, String token) implements OkPayload {}
+
+  record AppPassword(String password) implements OkPayload {}
 
   /// By name.
   record Preferences(Map<String, String> preferences) implements OkPayload {}
@@ -284,6 +296,7 @@ public sealed interface OkPayload {
       @As(UNLESS_ZERO) boolean guest,
       @As(UNLESS_ZERO) boolean online,
       @As(UNLESS_ZERO) boolean administrator,
+      @As(UNLESS_ZERO) boolean sso,
       Optional<String> name) {}
 
   /// `invited`: the rooms that the account is invited to.

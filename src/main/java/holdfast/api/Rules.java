@@ -31,8 +31,6 @@ final class Rules {
   private static final int TOPIC_CHARACTERS_MAX = 512;
   private static final int REASON_CHARACTERS_MAX = 512;
 
-  private static final Pattern IRC_SERVICE =
-      Pattern.compile("(auth|bot|chan|group|host|info|memo|nick|oper|sasl)serv");
   private static final int PASSWORD_CHARACTERS_MIN = 8;
   private static final int PASSWORD_CHARACTERS_MAX = 256;
   private static final int TOKEN_CHARACTERS_MAX = 1_024;
@@ -44,6 +42,12 @@ final class Rules {
 
   private static final int INVITE_CODE_CHARACTERS_MIN = 16;
   private static final int INVITE_CODE_CHARACTERS_MAX = 64;
+  private static final int SSO_CODE_CHARACTERS_MAX = 4_096;
+  private static final int REDIRECT_URI_CHARACTERS_MAX = 512;
+
+  /// RFC 7636, §4.1.
+  private static final Pattern CODE_VERIFIER = Pattern.compile("[A-Za-z0-9._~-]{43,128}");
+
   private static final Pattern WEBHOOK_SECRET = Pattern.compile("[A-Za-z0-9_-]{32,64}");
   private static final Pattern WEBHOOK_ID = Pattern.compile("[0-9a-f]{16}");
 
@@ -142,7 +146,7 @@ final class Rules {
   /// send passwords to them.
   static String newAccount(String field, String name) {
     String account = account(field, name);
-    if (IRC_SERVICE.matcher(account).matches()) {
+    if (NameSyntax.isIrcService(account)) {
       throw invalid(
           "`%s` cannot be %s: IRC clients send passwords to that name".formatted(field, account));
     }
@@ -388,6 +392,22 @@ final class Rules {
 
   static void qrText(String text) {
     TextRules.checkSecret("text", text, 1, QR_CHARACTERS_MAX);
+  }
+
+  /// Checks the fields that both steps of a single sign-on have.
+  static void ssoFlow(String verifier, String redirectUri) {
+    if (!CODE_VERIFIER.matcher(verifier).matches()) {
+      throw invalid("`verifier` must have 43 to 128 random letters, digits, `.`, `_`, `~` or `-`");
+    }
+    TextRules.checkLine("redirect_uri", redirectUri, 1, REDIRECT_URI_CHARACTERS_MAX);
+  }
+
+  static void ssoState(String state) {
+    TextRules.checkSecret("state", state, 1, TOKEN_CHARACTERS_MAX);
+  }
+
+  static void ssoCode(String code) {
+    TextRules.checkSecret("code", code, 1, SSO_CODE_CHARACTERS_MAX);
   }
 
   static void proof(Optional<String> proof) {

@@ -205,6 +205,50 @@ final class AccountRules {
     return change.done();
   }
 
+  /// Creates or links the account of an identity.
+  Outcome addIdentity(ChatChange change, long account, Command.SsoWrite write) {
+    Optional<Account> owner = state.accountOf(write.identity());
+    if (owner.isPresent()) {
+      return change.refused(
+          Refusal.FORBIDDEN,
+          "this single sign-on already belongs to the account " + owner.get().username());
+    }
+    return switch (write) {
+      case Command.SsoRegister register -> registerIdentity(change, register);
+      case Command.SsoLink link -> linkIdentity(change, account, link);
+    };
+  }
+
+  private Outcome registerIdentity(ChatChange change, Command.SsoRegister register) {
+    Optional<Outcome> taken = takenRefusal(change, register.username());
+    if (taken.isPresent()) {
+      return taken.get();
+    }
+    boolean isFirst = !state.hasPasswords();
+    add(change, register.username(), register.identity().credential(), false);
+    if (!register.name().isEmpty()) {
+      Profile.Changes changes = new Profile.Changes(change.time(), 0, 0);
+      state.putProfile(
+          new Profile(change.id(), register.name(), register.folded(), "", 0, changes));
+    }
+    rooms.enterGeneral(change, change.id(), isFirst);
+    return change.done();
+  }
+
+  private Outcome linkIdentity(ChatChange change, long account, Command.SsoLink link) {
+    Account before = state.account(account).orElseThrow();
+    if (before.isGuest() || before.isSso()) {
+      return change.refused(Refusal.FORBIDDEN, "only an account with a password can be linked");
+    }
+    if (!matchesPassword(account, link.verified())) {
+      return passwordChanged(change);
+    }
+    state.setPassword(account, link.identity().credential());
+    state.setInvited(account);
+    invalidateTokens(change, account, change.id(), false);
+    return change.done();
+  }
+
   Outcome enterAsGuest(ChatChange change, Command.EnterAsGuest enter) {
     if (invites.registration() != Registration.GUESTS) {
       return change.refused(Refusal.FORBIDDEN, Registration.NO_GUESTS);

@@ -76,6 +76,11 @@ final class AdministratorRules {
   }
 
   private Optional<Outcome> resetRefusal(ChatChange change, long account) {
+    // A password would let the administrator bypass the provider, and its second factor.
+    if (state.account(account).filter(Account::isSso).isPresent()) {
+      return forbidden(
+          change, "that account uses single sign-on; its password is reset at the provider");
+    }
     return state.resetsByAdministrators(account) < RESETS_MAX
         ? Optional.empty()
         : Optional.of(

@@ -82,6 +82,7 @@ final class ChatRules {
     return switch (write) {
       case Command.Register register -> accounts.register(change, register);
       case Command.EnterAsGuest enter -> accounts.enterAsGuest(change, enter);
+      case Command.SsoWrite sso -> accounts.addIdentity(change, actor, sso);
       case Command.LogoutAll _ -> accounts.logoutAll(change, actor);
       case Command.EndSession end -> accounts.endSession(change, actor, end.session(), end.own());
       case Command.UseTicket use -> accounts.useTicket(change, actor, use);

@@ -6,6 +6,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
@@ -59,6 +60,9 @@ public interface ChatState {
   Optional<Account> account(long id);
 
   Optional<Account> accountNamed(String username);
+
+  /// The account that signs in as `identity`.
+  Optional<Account> accountOf(Identity identity);
 
   void addAccount(Account account);
 

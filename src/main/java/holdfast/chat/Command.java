@@ -6,6 +6,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
@@ -119,6 +120,29 @@ public sealed interface Command {
     public String username() {
       return request.username().orElseThrow();
     }
+  }
+
+  /// Creates the account of a person's first single sign-on. `oidc.allow` has admitted them, so the
+  /// cluster's `Registration` does not apply. `name` and `folded` as in `SetProfile`; they may be
+  /// empty.
+  @Since(VERSION_1_1)
+  record SsoRegister(long time, RequestKey request, Identity identity, String name, String folded)
+      implements SsoWrite {
+    /// The account's name, by which the request is known.
+    public String username() {
+      return request.username().orElseThrow();
+    }
+  }
+
+  /// Replaces the account's password with single sign-on, and invalidates all tokens. `verified` as
+  /// in `SetPassword`.
+  @Since(VERSION_1_1)
+  record SsoLink(long time, RequestKey request, Identity identity, Digest verified)
+      implements SsoWrite {}
+
+  /// Gives an identity its account. Refused if it has one.
+  sealed interface SsoWrite extends Write {
+    Identity identity();
   }
 
   /// Invalidates all tokens of the account by raising its generation.

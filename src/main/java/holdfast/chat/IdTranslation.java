@@ -48,6 +48,7 @@ public final class IdTranslation {
     return switch (command) {
       case Command.Register c -> register(c, key);
       case Command.EnterAsGuest c -> Optional.of(new Command.EnterAsGuest(c.time(), key));
+      case Command.SsoWrite c -> Optional.of(ssoWrite(c, key));
       case Command.LogoutAll c -> Optional.of(new Command.LogoutAll(c.time(), key));
       case Command.EndSession c ->
           Optional.of(new Command.EndSession(c.time(), key, c.session(), c.own()));
@@ -137,6 +138,14 @@ public final class IdTranslation {
           Command.SetReadOnly _,
           Command.Announce _ ->
           Optional.empty();
+    };
+  }
+
+  private static Command.Write ssoWrite(Command.SsoWrite command, RequestKey key) {
+    return switch (command) {
+      case Command.SsoRegister c ->
+          new Command.SsoRegister(c.time(), key, c.identity(), c.name(), c.folded());
+      case Command.SsoLink c -> new Command.SsoLink(c.time(), key, c.identity(), c.verified());
     };
   }
 

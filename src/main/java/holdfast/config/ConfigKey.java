@@ -29,6 +29,10 @@ enum ConfigKey {
   PRIMARY_PREFERENCE("primary.preference", Kind.ORDER, "off", 1, ServerId.MAX),
   SURVIVOR_TAKEOVER("survivor.takeover", Kind.DURATION_OR_OFF, "off", 100, 3_600_000),
   LOG_FORMAT("log.format", Kind.LOG_FORMAT, "text", 0, 1),
+  OIDC_ISSUER("oidc.issuer", Kind.ISSUER, "", 1, 1),
+  OIDC_CLIENT("oidc.client", Kind.TEXT, "", 1, 256),
+  OIDC_SECRET_FILE("oidc.secret.file", Kind.FILE, "", 1, 4096),
+  OIDC_ALLOW("oidc.allow", Kind.ALLOW_LIST, "", 1, 1),
 
   // Not for operators: the defaults suit every cluster, but tests need other values.
 
@@ -53,6 +57,10 @@ enum ConfigKey {
     URL,
     /// The address of a page without a path, with `{N}` for the server's number.
     URL_OF_EACH,
+    /// The URL of an OpenID provider.
+    ISSUER,
+    /// See [AllowList].
+    ALLOW_LIST,
     /// A port, or `off`.
     PORT_OR_OFF,
     DURATION,
@@ -119,6 +127,9 @@ enum ConfigKey {
       case ADDRESS_OR_OFF -> "off, HOST or HOST:PORT";
       case URL -> "like https://chat.example.org or https://chat.example.org:8443, without a path";
       case URL_OF_EACH -> "like https://s{N}.chat.example.org, with {N} for the server's number";
+      case ISSUER -> "the provider's HTTPS URL, like https://login.example.org/realms/staff";
+      case ALLOW_LIST ->
+          "any, or CLAIM=VALUE pairs separated by commas, like groups=staff or email=*@example.org";
       case PORT_OR_OFF -> "off, or a port from " + min + " to " + max;
       case DURATION_OR_OFF -> "off, or " + durationAllowed();
       case DURATION -> durationAllowed();

@@ -43,6 +43,7 @@ import org.slf4j.LoggerFactory;
 /// @param logKeepBytes bytes of commands kept in the log after every member has them
 /// @param filesLimitBytes the space for the files of messages; 0: no uploads
 /// @param tokenLifetime the lifetime of a login token since the password was given
+/// @param oidc single sign-on; empty: none
 /// @param primaryPreference the operator's preferred primary
 /// @param survivorTakeover how long the last two servers must not hear each other before one of
 ///   them goes on alone; empty: never
@@ -67,6 +68,7 @@ public record ServerConfig(
     long logKeepBytes,
     long filesLimitBytes,
     Duration tokenLifetime,
+    Optional<OidcConfig> oidc,
     PrimaryPreference primaryPreference,
     Optional<Duration> survivorTakeover,
     int connectionsMax,
@@ -222,6 +224,7 @@ public record ServerConfig(
           size(ConfigKey.LOG_KEEP),
           size(ConfigKey.FILES_LIMIT),
           duration(ConfigKey.TOKEN_LIFETIME),
+          oidc(),
           preference(),
           takeover(election[1]),
           count(ConfigKey.CONNECTIONS_MAX),
@@ -289,6 +292,39 @@ public record ServerConfig(
         throw notAllowed(entry, ConfigKey.WEB_URL);
       }
       return Optional.of(url);
+    }
+
+    private Optional<OidcConfig> oidc() throws ConfigException {
+      Optional<String> anyKey =
+          all.keySet().stream().filter(key -> key.startsWith("oidc.")).sorted().findFirst();
+      if (anyKey.isEmpty()) {
+        return Optional.empty();
+      }
+      for (ConfigKey required :
+          List.of(ConfigKey.OIDC_ISSUER, ConfigKey.OIDC_CLIENT, ConfigKey.OIDC_ALLOW)) {
+        if (!all.containsKey(required.key())) {
+          throw all.get(anyKey.get())
+              .refused(
+                  "single sign-on also needs %s: %s".formatted(required.key(), required.allowed()));
+        }
+      }
+      ConfigValue issuer = given(ConfigKey.OIDC_ISSUER);
+      if (!OidcConfig.isSecureUrl(issuer.value())) {
+        throw notAllowed(issuer, ConfigKey.OIDC_ISSUER);
+      }
+      ConfigValue client = given(ConfigKey.OIDC_CLIENT);
+      if (!isAllowed(ConfigKey.OIDC_CLIENT, client.value().length())) {
+        throw notAllowed(client, ConfigKey.OIDC_CLIENT);
+      }
+      ConfigValue secret = given(ConfigKey.OIDC_SECRET_FILE);
+      ConfigValue allow = given(ConfigKey.OIDC_ALLOW);
+      return Optional.of(
+          new OidcConfig(
+              issuer.value(),
+              client.value(),
+              all.containsKey(secret.key()) ? Optional.of(path(secret)) : Optional.empty(),
+              AllowList.parse(allow.value())
+                  .orElseThrow(() -> notAllowed(allow, ConfigKey.OIDC_ALLOW))));
     }
 
     private OptionalInt ircPort() throws ConfigException {

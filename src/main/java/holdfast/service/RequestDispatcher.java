@@ -20,6 +20,7 @@ import holdfast.service.files.FileService;
 import holdfast.service.login.AccountWrites;
 import holdfast.service.login.LoginHandler;
 import holdfast.service.login.LoginWrites;
+import holdfast.service.login.SsoHandler;
 import holdfast.service.push.WebPush;
 import holdfast.service.read.ReadHandler;
 import holdfast.service.request.Audiences;
@@ -58,6 +59,7 @@ final class RequestDispatcher implements ChatService {
   private final ReadHandler readHandler;
   private final WriteHandler writeHandler;
   private final LoginWrites loginWrites;
+  private final SsoHandler sso;
   private final AccountWrites accountWrites;
   private final WebhookPosts webhookPosts;
   private final WriteCommands commands;
@@ -88,6 +90,8 @@ final class RequestDispatcher implements ChatService {
     this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
     this.writeHandler = new WriteHandler(node, clients, loginHandler::token);
     this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);
+    this.sso =
+        new SsoHandler(info.provider(), info.clusterName(), node, loginHandler, writeHandler);
     this.accountWrites = new AccountWrites(node, clients, loginHandler, writeHandler, webPush);
     this.webhookPosts = new WebhookPosts(node, clients, writeHandler, audiences);
   }
@@ -151,6 +155,8 @@ final class RequestDispatcher implements ChatService {
         connection.closeAfterFlush();
       }
       case ClientRequest.Login login -> connection.runInBackground(() -> login(responder, login));
+      case ClientRequest.SingleSignOn step ->
+          connection.runInBackground(() -> answerSso(responder, step));
       case ClientRequest.Operator operator ->
           connection.runInBackground(() -> answerOperator(responder, operator));
       case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing));
@@ -182,6 +188,13 @@ final class RequestDispatcher implements ChatService {
       } else {
         loginHandler.login(responder, request);
       }
+    });
+  }
+
+  private void answerSso(Responder responder, ClientRequest.SingleSignOn request) {
+    responder.answer(() -> {
+      gate.refuseWhenStopping();
+      responder.ok(sso.answer(responder.connection(), request));
     });
   }
 

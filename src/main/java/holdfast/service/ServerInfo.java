@@ -7,6 +7,7 @@ import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
+import holdfast.service.oidc.OidcProvider;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,14 +27,20 @@ final class ServerInfo {
       """;
 
   private final String clusterName;
+  private final Optional<OidcProvider> provider;
   private final String serverId;
   private final ClusterViews views;
   private final ReadConsistency consistency;
   private final Supplier<List<String>> ownWarnings;
 
   /// @param ownWarnings this server's warnings for STATUS, in addition to those about the cluster
-  ServerInfo(String clusterName, Node node, Supplier<List<String>> ownWarnings) {
+  ServerInfo(
+      String clusterName,
+      Optional<OidcProvider> provider,
+      Node node,
+      Supplier<List<String>> ownWarnings) {
     this.clusterName = clusterName;
+    this.provider = provider;
     this.serverId = node.self().toString();
     this.views = node.views();
     this.consistency = node.consistency();
@@ -42,6 +49,11 @@ final class ServerInfo {
 
   String clusterName() {
     return clusterName;
+  }
+
+  /// The provider of single sign-on, if one is configured.
+  Optional<OidcProvider> provider() {
+    return provider;
   }
 
   OkPayload pong() {
@@ -66,7 +78,8 @@ final class ServerInfo {
         view.solo(),
         applied(),
         views.registration() == Registration.GUESTS,
-        Optional.of(views.registration().text()));
+        Optional.of(views.registration().text()),
+        provider.map(OidcProvider::host));
   }
 
   /// What this server has applied, for clients to send as `since`.

@@ -12,6 +12,7 @@ import holdfast.service.files.FileService;
 import holdfast.service.login.KnownAddresses;
 import holdfast.service.login.LoginHandler;
 import holdfast.service.login.PasswordHasher;
+import holdfast.service.oidc.OidcProvider;
 import holdfast.service.purge.MessagePurge;
 import holdfast.service.push.PushSender;
 import holdfast.service.push.WebPush;
@@ -23,7 +24,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,8 +39,9 @@ public final class Services {
   private final AdminHandler admin;
   private final MessagePurge purge;
   private final PushSender push;
+  private final Optional<OidcProvider> provider;
   private final RequestDispatcher dispatcher;
-  private List<Workers.Worker> workers = List.of();
+  private final List<Workers.Worker> workers = new ArrayList<>();
 
   /// The configuration, and what tests replace.
   ///
@@ -89,7 +93,8 @@ public final class Services {
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
     push = new PushSender(node, clients, webPush, settings.push().unread(), config.tokenLifetime());
-    ServerInfo info = new ServerInfo(config.clusterName(), node, ownWarnings);
+    provider = config.oidc().map(oidc -> new OidcProvider(oidc, settings.wallClock()));
+    ServerInfo info = new ServerInfo(config.clusterName(), provider, node, ownWarnings);
     dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
   }
 
@@ -115,13 +120,20 @@ public final class Services {
 
   /// The services' warnings for STATUS.
   public List<String> warnings() {
-    return Stream.concat(push.warning().stream(), files.warnings().stream()).toList();
+    return Stream.of(
+            push.warning().stream(),
+            provider.flatMap(OidcProvider::warning).stream(),
+            files.warnings().stream())
+        .flatMap(each -> each)
+        .toList();
   }
 
   /// Starts the background work. Only for a server that has its database.
   public void start() throws IOException {
     files.start();
-    workers = List.of(WorkerThread.start("purge", purge), WorkerThread.start("push", push));
+    workers.add(WorkerThread.start("purge", purge));
+    workers.add(WorkerThread.start("push", push));
+    provider.ifPresent(poll -> workers.add(WorkerThread.start("oidc", poll)));
   }
 
   /// Ends the background work, which needs the replica thread.

@@ -7,6 +7,9 @@ package holdfast.session;
 /// @param session the id of the login session, which ends with its token; 0: none
 /// @param begin when the session began, ms since the epoch
 public record Login(long account, String username, long generation, long session, long begin) {
+  /// How long a sign-in counts as recent, which sensitive requests require.
+  public static final long RECENT_MS = 10 * 60_000;
+
   /// Nobody is logged in.
   public static final Login NONE = new Login(0, "", 0);
 

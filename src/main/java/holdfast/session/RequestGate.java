@@ -3,6 +3,7 @@ package holdfast.session;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// Refuses requests while the server stops or its replica thread is blocked, and requests that need
 /// a login. Thread-safe.
@@ -61,6 +62,16 @@ public final class RequestGate {
       throw loginFirst();
     }
     return login.get();
+  }
+
+  /// Refuses with SIGN_IN_AGAIN unless the login's sign-in is recent at the cluster's time `now`.
+  public static void requireRecent(Login login, long now) throws RequestRefused {
+    if (now - login.begin() > Login.RECENT_MS) {
+      throw new RequestRefused(
+          ErrorCode.SIGN_IN_AGAIN,
+          "not done: this needs a sign-in from the last %d minutes; sign in again, not with a token"
+              .formatted(TimeUnit.MILLISECONDS.toMinutes(Login.RECENT_MS)));
+    }
   }
 
   public static RequestRefused loginFirst() {

@@ -307,6 +307,7 @@ public final class SessionRegistry implements LocalClients {
           "whoever runs the servers has reset the password of this account;"
               + " log in with the one-time password";
       case Command.SetPassword _ -> "your password was changed; log in with the new one";
+      case Command.SsoLink _ -> "this account now uses single sign-on; sign in with that";
       case Command.Write _ -> "this account was signed out everywhere; log in with the password";
     };
   }

@@ -5,6 +5,7 @@ import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
@@ -224,6 +225,11 @@ public final class Reads {
 
   public Optional<Account> accountNamed(String username) {
     return read(main -> new ChatRows(main).accountNamed(username));
+  }
+
+  /// The account that signs in as `identity`.
+  public Optional<Account> accountOf(Identity identity) {
+    return read(main -> new ChatRows(main).accountOf(identity));
   }
 
   /// The room with this id, open or closed.

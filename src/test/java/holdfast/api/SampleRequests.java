@@ -140,8 +140,12 @@ public final class SampleRequests {
 
   private static List<ClientRequest> reads(RequestHeader header, String cursor) {
     return List.of(
-        new ClientRequest.Ticket(header, "correct horse"),
+        new ClientRequest.Ticket(header, Optional.of("correct horse")),
         new ClientRequest.QrCode(header, "a link"),
+        new ClientRequest.SsoUrl(header, "state", "v".repeat(43), "https://a/", true),
+        new ClientRequest.SsoToken(
+            header, "code", "v".repeat(43), "https://a/", Optional.of("anna"), true),
+        new ClientRequest.AppPassword(header),
         new ClientRequest.Search(header, "a b* \"c d\"", none(), none(), 50),
         ClientRequest.Login.asGuest(header, "anna"),
         new ClientRequest.Users(header, "al*", Optional.of("alf"), 200),

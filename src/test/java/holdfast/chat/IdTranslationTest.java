@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
@@ -32,6 +33,8 @@ final class IdTranslationTest {
     ConversationId room = ConversationId.room(3 + more);
     long message = 4L + more;
     return List.of(
+        new Command.SsoRegister(9, by, new Identity("https://a", "7"), "Anna", "anna"),
+        new Command.SsoLink(9, by, new Identity("https://a", "7"), by.payload()),
         new Command.LogoutAll(9, by),
         new Command.SetPassword(9, by, "hash", DIGEST),
         new Command.DeleteAccount(9, by, DIGEST),
@@ -138,6 +141,8 @@ final class IdTranslationTest {
     List<Long> somebodyInRoom = List.of(1L, 2L, 3L);
     assertEquals(
         List.of(
+            self,
+            self,
             self,
             self,
             self,

@@ -4,6 +4,7 @@ import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
@@ -211,6 +212,13 @@ public final class MemoryChatState extends MemorySmallRows {
   @Override
   public Optional<Account> accountNamed(String username) {
     return Optional.ofNullable(accountIds.get(username)).map(accounts::get);
+  }
+
+  @Override
+  public Optional<Account> accountOf(Identity identity) {
+    return accounts.values().stream()
+        .filter(account -> account.passwordHash().equals(identity.credential()))
+        .findFirst();
   }
 
   @Override

@@ -101,6 +101,7 @@ public final class FakeCluster implements AutoCloseable {
             reset,
             Optional.empty(),
             login.guest(),
+            false,
             false));
     if (login.cursor().isPresent() && !reset) {
       for (ServerEvent.Message missed : messages.subList(place(login), messages.size())) {

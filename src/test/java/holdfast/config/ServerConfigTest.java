@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.config.ServerConfig.EncryptionConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Facts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -109,6 +110,18 @@ final class ServerConfigTest {
   })
   void sizesAreParsedInEveryUnit(String text, long bytes) throws Exception {
     assertEquals(bytes, load(ONE + "log.keep=" + text + "\n").logKeepBytes());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "oidc.issuer=https://a.example.org oidc.client=c, oidc.allow",
+    "oidc.allow=any oidc.client=c, oidc.issuer",
+    "oidc.issuer=http://a.example.org oidc.client=c oidc.allow=any, HTTPS",
+    "oidc.issuer=https://a.example.org oidc.client=c oidc.allow=staff, groups=staff",
+    "oidc.issuer=https://a.example.org oidc.client=c oidc.allow=, groups=staff"
+  })
+  void singleSignOnNeedsASecureIssuerAndAnAllowList(String lines, String hint) {
+    Facts.assertMentions(refusal(ONE + lines.replace(' ', '\n')), hint);
   }
 
   @Test

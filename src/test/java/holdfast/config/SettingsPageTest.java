@@ -22,15 +22,26 @@ final class SettingsPageTest {
   /// for all.
   private static final int SETTINGS_MAX = 20;
 
+  /// Only operators who set up single sign-on meet these.
+  private static final int OIDC_SETTINGS_MAX = 4;
+
   @Test
   void settingsAreThoseOfThePage() throws IOException {
     List<List<String>> rows = new ArrayList<>();
+    List<List<String>> oidcRows = new ArrayList<>();
     for (ConfigKey setting : ConfigKey.documented().toList()) {
-      String byDefault = setting.byDefault().isEmpty() ? "–" : "`" + setting.byDefault() + "`";
-      rows.add(List.of("`" + setting.key() + "`", byDefault));
+      String key = "`" + setting.key() + "`";
+      if (setting.key().startsWith("oidc.")) {
+        oidcRows.add(List.of(key));
+      } else {
+        rows.add(
+            List.of(key, setting.byDefault().isEmpty() ? "–" : "`" + setting.byDefault() + "`"));
+      }
     }
     assertTrue(rows.size() <= SETTINGS_MAX, "settings beside server.N");
+    assertTrue(oidcRows.size() <= OIDC_SETTINGS_MAX, "settings of single sign-on");
     GeneratedTable.update("docs/OPERATING.md", "settings", rows);
+    GeneratedTable.update("docs/OPERATING.md", "single sign-on", oidcRows);
   }
 
   @Test

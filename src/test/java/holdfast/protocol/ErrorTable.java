@@ -404,6 +404,13 @@ public final class ErrorTable {
       TICKET | alice | {} | BAD_REQUEST
       TICKET | alice | {'password':'not it'} | BAD_CREDENTIALS
 
+      SSO_URL | nobody | {'state':'s','verifier':'short','redirect_uri':'https://a/'} | BAD_REQUEST
+      SSO_URL | nobody | {'state':'s','verifier':'0123456789012345678901234567890123456789012','redirect_uri':'https://a/'} | FORBIDDEN
+      SSO_TOKEN | nobody | {'code':'c','verifier':'short','redirect_uri':'https://a/'} | BAD_REQUEST
+      SSO_TOKEN | nobody | {'code':'c','verifier':'0123456789012345678901234567890123456789012','redirect_uri':'https://a/'} | FORBIDDEN
+      APP_PASSWORD | alice | [] | BAD_REQUEST
+      APP_PASSWORD | alice | {} | FORBIDDEN
+
       END_SESSION | alice | {} | BAD_REQUEST
       END_SESSION | alice | {'session':7} | BAD_REQUEST
 

@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Every kind of request, sent before, during and after the death of the primary of three servers.
 final class EveryRequestAcrossADeathTest {
-  /// Operators' requests concern one server and have their own tests, and so have END_SESSION and
-  /// POST_WEBHOOK; QUIT ends the connection.
+  /// Operators' requests concern one server and have their own tests, and so have END_SESSION,
+  /// POST_WEBHOOK and single sign-on; QUIT ends the connection.
   private static final Set<String> ELSEWHERE =
       Set.of(
           "QUIT",
@@ -34,6 +34,9 @@ final class EveryRequestAcrossADeathTest {
           "ENABLE_ACCOUNT",
           "END_SESSION",
           "POST_WEBHOOK",
+          "SSO_URL",
+          "SSO_TOKEN",
+          "APP_PASSWORD",
           "ACCOUNT_SESSIONS",
           "END_ACCOUNT_SESSION",
           "ANNOUNCE",

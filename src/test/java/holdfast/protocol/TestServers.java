@@ -101,11 +101,13 @@ public final class TestServers implements AutoCloseable {
   }
 
   /// Starts a server for each of the wall clocks.
-  static TestServers startWithClocks(Path folder, List<InstantSource> clocks) throws Exception {
+  static TestServers startWithClocks(Path folder, List<InstantSource> clocks, String... sets)
+      throws Exception {
     return start(
         folder,
         FreePorts.take(2 * clocks.size()),
-        clocks.stream().map(clock -> with(clock, ChatLimits.defaults())).toList());
+        clocks.stream().map(clock -> with(clock, ChatLimits.defaults())).toList(),
+        sets);
   }
 
   static TestServers startWithLimits(Path folder, int count, ChatLimits limits, String... sets)

@@ -148,6 +148,9 @@ class ClientCodecTest {
         new OkPayload.HelpText("one\ntwo"),
         new OkPayload.Ticket("t1.x"),
         new OkPayload.QrCode(List.of("10", "01")),
+        new OkPayload.SsoUrl("https://login.example.org/auth?state=x"),
+        new OkPayload.SsoToken("anna", "h1.t"),
+        new OkPayload.AppPassword("h1.t"),
         elections(),
         new OkPayload.Pong(Optional.of("i2.x")),
         new OkPayload.Hello(1, "c", "2", "BACKUP", 7, Optional.of("1"), one, false, none()),
@@ -174,7 +177,8 @@ class ClientCodecTest {
         new OkPayload.Users(List.of(new OkPayload.User("bob", true, 5, true)), true),
         new OkPayload.Accounts(
             List.of(
-                new OkPayload.AccountState("bob", 4, 5, true, true, false, false, false, none())),
+                new OkPayload.AccountState(
+                    "bob", 4, 5, true, true, false, false, false, false, none())),
             false),
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
@@ -380,7 +384,8 @@ class ClientCodecTest {
             false,
             none(),
             true,
-            Optional.of("guests")),
+            Optional.of("guests"),
+            none()),
         new OkPayload.LoggedIn(
             "anna",
             "h1.t",
@@ -390,12 +395,14 @@ class ClientCodecTest {
             false,
             Optional.empty(),
             true,
+            false,
             false),
         new OkPayload.Users(
             List.of(new OkPayload.User("anna", true, 5, false, true, none())), false),
         new OkPayload.Accounts(
             List.of(
-                new OkPayload.AccountState("anna", 4, 5, false, false, true, true, false, none())),
+                new OkPayload.AccountState(
+                    "anna", 4, 5, false, false, true, true, false, false, none())),
             false),
         new OkPayload.Members(
             List.of(new OkPayload.MemberInfo("anna", "member", true, true)), false),
@@ -565,6 +572,8 @@ class ClientCodecTest {
             "POST_WEBHOOK",
             "REGISTER",
             "LOGIN",
+            "SSO_URL",
+            "SSO_TOKEN",
             "SET_PASSWORD",
             "ADMIN",
             "ADD_SERVER",

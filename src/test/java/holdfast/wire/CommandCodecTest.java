@@ -12,6 +12,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
@@ -23,6 +24,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
+import holdfast.util.RecordShape;
 import holdfast.util.Since;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
 import java.lang.reflect.RecordComponent;
@@ -91,6 +93,13 @@ public class CommandCodecTest {
         new Command.Send(TIME, PLAIN, room, "`@bob`", Optional.empty(), false, List.of(), nobody),
         new Command.Send(TIME, PLAIN, room, "@all", Optional.of(7L), false, List.of(), some),
         new Command.PostWebhook(TIME, PLAIN, DIGEST, "down", some),
+        new Command.SsoRegister(
+            TIME,
+            new RequestKey(0, Optional.of("anna"), "r", DIGEST),
+            new Identity("https://a", "7"),
+            "Anna",
+            "anna"),
+        new Command.SsoLink(TIME, PLAIN, new Identity("https://a", "7"), DIGEST),
         new Command.MarkSeen(TIME, PLAIN, room, List.of(7L, LARGE_ID)),
         new Command.MuteThread(TIME, PLAIN, room, LARGE_ID, true),
         new Command.SetAdministrator(TIME, BY_OPERATOR, LARGE_ID, false),
@@ -223,13 +232,7 @@ public class CommandCodecTest {
   void everyKindOfWriteIsTested() {
     TreeSet<String> tested = new TreeSet<>();
     writes().forEach(write -> tested.add(write.getClass().getName()));
-    int kinds =
-        Command.Write.class.getPermittedSubclasses().length
-            + Command.OperatorWrite.class.getPermittedSubclasses().length
-            + Command.InviteWrite.class.getPermittedSubclasses().length
-            + Command.WebhookWrite.class.getPermittedSubclasses().length
-            - 3;
-    assertEquals(kinds, tested.size());
+    assertEquals(RecordShape.records(Command.Write.class).size(), tested.size());
   }
 
   @Test

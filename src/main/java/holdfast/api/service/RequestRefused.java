@@ -61,6 +61,7 @@ public final class RequestRefused extends Exception {
           NOT_LOGGED_IN,
           PASSWORD_EXPIRED,
           SIGN_IN_AGAIN,
+          PROVIDER_FAILED,
           USERNAME_TAKEN,
           INVITE_CODE_NEEDED,
           ROOM_EXISTS,

@@ -4,7 +4,7 @@ package holdfast.chat.model;
 ///
 /// @param id the id of its REGISTER
 /// @param username folded to lower case, never assigned again; a guest's name is free after its end
-/// @param passwordHash Argon2id string; empty if deleted, and for a guest
+/// @param passwordHash Argon2id string, or `Identity.credential`; empty if deleted, and for a guest
 /// @param generation raised to invalidate all tokens, each of which carries the generation it was
 ///   made in; never above the id of the command that raised it
 /// @param created time of the REGISTER
@@ -27,6 +27,9 @@ public record Account(
     boolean uninvited) {
   /// Separates the name of a guest who has left from what makes it unique. In no other name.
   private static final char LEFT = '~';
+
+  /// The provider does not report whom it has disabled, so single sign-on is repeated this often.
+  private static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
 
   /// What the user of a disabled account is told.
   public static final String DISABLED = "this account is disabled; ask whoever runs the servers";
@@ -67,6 +70,16 @@ public record Account(
   /// Whether the user has entered without a password. The account is deleted when they leave.
   public boolean isGuest() {
     return passwordHash.isEmpty() && !isDeleted();
+  }
+
+  /// Whether the user signs in through single sign-on, and has no password.
+  public boolean isSso() {
+    return passwordHash.startsWith(Identity.PREFIX);
+  }
+
+  /// The lifetime of this account's login tokens, given the setting `token.lifetime`.
+  public long tokenLifetimeMs(long configuredMs) {
+    return isSso() ? Math.min(configuredMs, SSO_TOKEN_LIFETIME_MS_MAX) : configuredMs;
   }
 
   /// The name that a guest's account has from its end on, like `anna~3f`: `username` is free again,

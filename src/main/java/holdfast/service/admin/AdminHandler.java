@@ -22,6 +22,7 @@ import holdfast.service.request.AuditLog;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
 import holdfast.session.Login;
+import holdfast.session.RequestGate;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SqliteStore;
 import java.security.SecureRandom;
@@ -48,9 +49,6 @@ public final class AdminHandler {
 
   /// Time for this server to apply the log up to the index to be checked.
   private static final Duration APPLIED_MAX = Duration.ofSeconds(2);
-
-  /// Time after a sign-in within which an administrator may make changes.
-  private static final Duration SIGN_IN_AGE_MAX = Duration.ofMinutes(10);
 
   private static final Duration POLL = Duration.ofMillis(5);
   private static final int NONCE_BYTES = 32;
@@ -137,12 +135,8 @@ public final class AdminHandler {
     if (!store.reads().isAdministrator(login.get().account())) {
       throw new RequestRefused(ErrorCode.FORBIDDEN, Account.NO_ADMINISTRATOR);
     }
-    if (request instanceof UserAdmin.Change
-        && views.time() - login.get().begin() > SIGN_IN_AGE_MAX.toMillis()) {
-      throw new RequestRefused(
-          ErrorCode.SIGN_IN_AGAIN,
-          "not done: this change needs a sign-in from the last %d minutes; LOGIN again, not with a token"
-              .formatted(SIGN_IN_AGE_MAX.toMinutes()));
+    if (request instanceof UserAdmin.Change) {
+      RequestGate.requireRecent(login.get(), views.time());
     }
     return login.get();
   }

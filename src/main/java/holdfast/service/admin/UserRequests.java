@@ -210,6 +210,7 @@ final class UserRequests {
         account.isGuest(),
         presence.isOnline(account.id()),
         row.administrator(),
+        account.isSso(),
         row.name());
   }
 

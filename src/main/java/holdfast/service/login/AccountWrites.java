@@ -160,7 +160,10 @@ public final class AccountWrites {
       throws RequestRefused, InterruptedException {
     Optional<Account> found =
         consistency.confirmed(
-            () -> reads.accountNamed(username).filter(a -> !a.isDeleted() && !a.isGuest()),
+            () ->
+                reads
+                    .accountNamed(username)
+                    .filter(a -> !a.isDeleted() && !a.isGuest() && !a.isSso()),
             Optional::isEmpty);
     if (found.isEmpty()) {
       passwords.compareWithNobody(set.old(), username, origin);
@@ -174,13 +177,13 @@ public final class AccountWrites {
 
   private void deleteAccount(Responder responder, ClientRequest.DeleteAccount delete, Login login)
       throws RequestRefused, InterruptedException {
-    PasswordVerifier.Attempt attempt =
-        passwords.attempt(delete.password(), responder.connection().origin());
+    PasswordVerifier.Confirmation owner =
+        passwords.confirmation(delete.password(), responder.connection().origin());
     writeHandler.submit(
         responder,
         delete,
         login,
-        key -> new Command.DeleteAccount(UNSTAMPED, key, attempt.check(login).passwordDigest()));
+        key -> new Command.DeleteAccount(UNSTAMPED, key, owner.check(login).passwordDigest()));
     WriteHandler.awaitAnswered(responder.connection().lastWrite());
   }
 

@@ -84,7 +84,7 @@ public final class LoginHandler {
     this.consistency = node.consistency();
     this.views = node.views();
     this.throttle = new LoginThrottle(known, System::nanoTime);
-    this.passwords = new PasswordVerifier(reads, hasher, throttle);
+    this.passwords = new PasswordVerifier(reads, hasher, throttle, views::time);
     this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
     this.tokens = new LoginTokens(tokenKeys);
     this.tickets = new LoginTickets(tokens, throttle, reads, consistency, views);
@@ -106,6 +106,17 @@ public final class LoginHandler {
 
   public RegistrationGate registrations() {
     return registrations;
+  }
+
+  LoginThrottle throttle() {
+    return throttle;
+  }
+
+  /// Issues the token of a new login session that began at `begin`.
+  String newToken(Account account, long begin) throws RequestRefused {
+    return tokens.issue(
+        tokenKey(),
+        new LoginTokens.Claims(account.id(), account.generation(), begin, tokens.newSession()));
   }
 
   /// Issues a token to a client that has just given the password.
@@ -141,11 +152,12 @@ public final class LoginHandler {
     }
   }
 
-  private void loginOrRefuse(Responder responder, ClientRequest.Login request)
+  private void loginOrRefuse(Responder responder, ClientRequest.Login given)
       throws RequestRefused, InterruptedException {
     if (reads.clusterId().isEmpty()) {
       throw notFounded();
     }
+    ClientRequest.Login request = resolveAppPassword(given);
     Optional<EventCursor.Position> cursor =
         request.cursor().flatMap(text -> EventCursor.positionIn(reads.clusterId(), text));
     if (request.header().minIndex().isPresent()) {
@@ -155,10 +167,20 @@ public final class LoginHandler {
       consistency.awaitApplied(cursor.get().id(), ReadConsistency.CATCH_UP);
     }
     Account account = authenticate(request, responder.connection().origin());
-    boolean loggedIn = inSlot(() -> logIn(responder, request, cursor, account));
-    if (!loggedIn) {
+    boolean isNamed = given.username().map(account.username()::equals).orElse(true);
+    if (!isNamed || !inSlot(() -> logIn(responder, request, cursor, account))) {
       throw badCredentials();
     }
+  }
+
+  /// Turns a login with an app password into a login by token, which is what that password is.
+  private ClientRequest.Login resolveAppPassword(ClientRequest.Login request)
+      throws RequestRefused {
+    Optional<String> password = request.password();
+    return password.isPresent() && tokens.verify(tokenKey(), password.get()).isPresent()
+        ? new ClientRequest.Login(
+            request.header(), Optional.empty(), Optional.empty(), password, request.cursor())
+        : request;
   }
 
   /// A part of a login that does work but does not wait for the cluster.
@@ -222,7 +244,8 @@ public final class LoginHandler {
             request.cursor().isPresent() && resumed.isEmpty(),
             Optional.of(announcements).filter(found -> !found.isEmpty()),
             account.isGuest(),
-            reads.isAdministrator(account.id()));
+            reads.isAdministrator(account.id()),
+            account.isSso());
     return replicaExecutor.call((_, sessions) ->
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
@@ -350,17 +373,19 @@ public final class LoginHandler {
     return request
         .username()
         .flatMap(reads::accountNamed)
-        .filter(account -> !account.isDeleted() && !account.isGuest());
+        .filter(account -> !account.isDeleted() && !account.isGuest() && !account.isSso());
   }
 
   private Optional<Account> byToken(String token) throws RequestRefused {
     Optional<LoginTokens.Claims> claims = tokens.verify(tokenKey(), token);
-    if (claims.isEmpty() || views.time() - claims.get().begin() > tokenLifetimeMs) {
+    if (claims.isEmpty()) {
       return Optional.empty();
     }
+    long ageMs = views.time() - claims.get().begin();
     return reads
         .account(claims.get().account())
-        .filter(account -> account.generation() == claims.get().generation());
+        .filter(account -> account.generation() == claims.get().generation())
+        .filter(account -> ageMs <= account.tokenLifetimeMs(tokenLifetimeMs));
   }
 
   /// The refusal of a wrong name, password, token or ticket. It does not say which.

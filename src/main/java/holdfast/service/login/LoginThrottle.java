@@ -29,6 +29,9 @@ final class LoginThrottle {
   /// and a whole class may have one address.
   private static final int WRONG_CODES_MAX = 100;
 
+  /// Failed single sign-ons from one address within the window.
+  private static final int SSO_FAILURES_MAX = 30;
+
   /// Wrong passwords for one account within the window from all addresses that are not known.
   private static final int FAILURES_OF_STRANGERS_MAX = 20;
 
@@ -43,8 +46,9 @@ final class LoginThrottle {
 
   private static final String STRANGERS = "strangers";
 
-  /// No name of an account.
+  // Neither is the name of an account.
   private static final String CODES = "invite codes";
+  private static final String SSO = "single sign-on";
 
   /// At most one line about refused logins in this time.
   private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
@@ -60,13 +64,23 @@ final class LoginThrottle {
   /// Guarded by `lock`.
   private final Map<Source, Count> counts = new HashMap<>();
 
-  /// @param username whose password it is; `CODES` for invite codes
+  /// @param username whose password it is; or `CODES`, or `SSO`
   /// @param origin as `ClientChannel.origin`, or `STRANGERS`
   private record Source(String username, String origin) {
     int failuresMax() {
-      return username.equals(CODES)
-          ? WRONG_CODES_MAX
-          : origin.equals(STRANGERS) ? FAILURES_OF_STRANGERS_MAX : FAILURES_MAX;
+      return switch (username) {
+        case CODES -> WRONG_CODES_MAX;
+        case SSO -> SSO_FAILURES_MAX;
+        default -> origin.equals(STRANGERS) ? FAILURES_OF_STRANGERS_MAX : FAILURES_MAX;
+      };
+    }
+
+    String failures() {
+      return switch (username) {
+        case CODES -> "wrong invite codes from your address";
+        case SSO -> "failed single sign-ons from your address";
+        default -> "failed logins for this name";
+      };
     }
   }
 
@@ -169,6 +183,11 @@ final class LoginThrottle {
     return begin(List.of(new Source(CODES, origin)));
   }
 
+  /// Begins an attempt with a provider's authorization code. These are counted per address, too.
+  Attempt beginSso(String origin) throws RequestRefused, InterruptedException {
+    return begin(List.of(new Source(SSO, origin)));
+  }
+
   private Attempt begin(List<Source> sources) throws RequestRefused, InterruptedException {
     long left = WAIT_MAX_NANOS;
     lock.lockInterruptibly();
@@ -235,9 +254,7 @@ final class LoginThrottle {
                 more));
     return new RequestRefused(
         ErrorCode.RATE_LIMITED,
-        source.username().equals(CODES)
-            ? "too many wrong invite codes from your address; repeat after retry_after_ms"
-            : "too many failed logins for this name; repeat after retry_after_ms",
+        "too many %s; repeat after retry_after_ms".formatted(source.failures()),
         TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
   }
 }

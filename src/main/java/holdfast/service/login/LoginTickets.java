@@ -2,10 +2,13 @@ package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.RequestKey;
 import holdfast.node.ReadConsistency;
 import holdfast.node.status.ClusterViews;
 import holdfast.service.token.LoginTokens;
+import holdfast.service.write.WriteHandler;
 import holdfast.session.Login;
 import holdfast.storage.Reads;
 import java.nio.ByteBuffer;
@@ -55,6 +58,12 @@ public final class LoginTickets {
   /// @param asker id of the login session that asked for it
   public record Ticket(
       long account, long generation, long begin, long until, long session, long asker) {
+    /// Returns the command that uses this ticket for a session of the program `client`.
+    Command.Write use(RequestKey key, String client) {
+      return new Command.UseTicket(
+          WriteHandler.UNSTAMPED, key, generation, session, asker, until, client);
+    }
+
     private static Ticket of(byte[] fields) {
       ByteBuffer from = ByteBuffer.wrap(fields);
       return new Ticket(

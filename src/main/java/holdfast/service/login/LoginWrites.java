@@ -157,15 +157,7 @@ public final class LoginWrites {
       long begun)
       throws RequestRefused, InterruptedException {
     RequestKey key = writeHandler.key(request, ticket.account(), Optional.empty());
-    Command.Write command =
-        new Command.UseTicket(
-            WriteHandler.UNSTAMPED,
-            key,
-            ticket.generation(),
-            ticket.session(),
-            ticket.asker(),
-            ticket.until(),
-            connection.client());
+    Command.Write command = ticket.use(key, connection.client());
     if (writeHandler.submitAndWait(connection, request.header(), key, command, begun).outcome()
         instanceof Outcome.Refused refused) {
       // The refusal of a deleted account speaks to a client that is signed in.

@@ -4,8 +4,10 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.Account;
 import holdfast.session.Login;
+import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /// Compares passwords with those of accounts, and counts the wrong ones. Thread-safe; blocks the
 /// calling virtual thread.
@@ -18,8 +20,11 @@ public final class PasswordVerifier {
   private final Reads reads;
   private final PasswordHasher hasher;
   private final LoginThrottle throttle;
+  private final LongSupplier time;
 
-  PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle) {
+  /// @param time the cluster's time, ms since the epoch
+  PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle, LongSupplier time) {
+    this.time = time;
     this.reads = reads;
     this.hasher = hasher;
     this.throttle = throttle;
@@ -67,6 +72,28 @@ public final class PasswordVerifier {
     return new Attempt(password, origin);
   }
 
+  /// Confirms that the user of a login is the account's owner.
+  public interface Confirmation {
+    /// Returns the account, or refuses.
+    Account check(Login login) throws RequestRefused, InterruptedException;
+  }
+
+  /// Creates a check as `attempt` does, except that an account with single sign-on needs a recent
+  /// sign-in in place of the password.
+  public Confirmation confirmation(Optional<String> password, String origin) {
+    Optional<Attempt> attempt = password.map(given -> attempt(given, origin));
+    return login -> {
+      Optional<Account> sso = reads.account(login.account()).filter(Account::isSso);
+      if (sso.isPresent()) {
+        RequestGate.requireRecent(login, time.getAsLong());
+        return sso.get();
+      }
+      return attempt
+          .orElseThrow(() -> new RequestRefused(ErrorCode.BAD_REQUEST, "`password` is missing"))
+          .check(login);
+    };
+  }
+
   /// A password to check; see `attempt`.
   public final class Attempt {
     private final String password;
@@ -84,6 +111,10 @@ public final class PasswordVerifier {
       Optional<Account> account = reads.account(login.account()).filter(a -> !a.isDeleted());
       if (account.filter(Account::isGuest).isPresent()) {
         throw new RequestRefused(ErrorCode.FORBIDDEN, Account.NO_PASSWORD);
+      }
+      if (account.filter(Account::isSso).isPresent()) {
+        throw new RequestRefused(
+            ErrorCode.FORBIDDEN, "this account uses single sign-on, and has no password");
       }
       Optional<String> hash = account.map(Account::passwordHash);
       // The password is not compared with an unchanged hash a second time.

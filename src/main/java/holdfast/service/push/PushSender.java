@@ -260,8 +260,13 @@ public final class PushSender implements Workers.Work {
     Set<Long> served = new HashSet<>(notification.served());
     Optional<Duration> retryAfter = Optional.empty();
     boolean hasFailed = false;
+    long lifetimeMs =
+        reads
+            .account(receiver.account())
+            .map(account -> account.tokenLifetimeMs(tokenLifetime.toMillis()))
+            .orElse(0L);
     for (LoginSession session : reads.sessions(receiver.account())) {
-      boolean isExpired = views.time() - session.begin() > tokenLifetime.toMillis();
+      boolean isExpired = views.time() - session.begin() > lifetimeMs;
       if (session.subscription().isEmpty() || isExpired || served.contains(session.id())) {
         continue;
       }

@@ -162,9 +162,11 @@ public final class ReadHandler {
                   reader,
                   () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login))));
       case ClientRequest.Ticket ticket -> {
-        PasswordVerifier.Attempt attempt =
-            loginHandler.passwords().attempt(ticket.password(), responder.connection().origin());
-        consistency.confirmed(() -> attempt.check(login));
+        PasswordVerifier.Confirmation owner =
+            loginHandler
+                .passwords()
+                .confirmation(ticket.password(), responder.connection().origin());
+        consistency.confirmed(() -> owner.check(login));
         responder.ok(new OkPayload.Ticket(loginHandler.tickets().issue(login)));
       }
       case ClientRequest.QrCode code -> responder.ok(inTurn(reader, () -> QrCodes.of(code.text())));

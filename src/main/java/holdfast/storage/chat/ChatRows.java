@@ -3,6 +3,7 @@ package holdfast.storage.chat;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
@@ -101,6 +102,17 @@ public sealed class ChatRows permits AccountRelations {
         .first(
             row -> new RoomOptions(row.getString(1), RoomOptions.Posting.valueOf(row.getString(2))))
         .orElse(RoomOptions.DEFAULT);
+  }
+
+  /// Compares the row, too: one wrong bit in the index must not sign a person in as another.
+  public Optional<Account> accountOf(Identity identity) {
+    return main.query(
+            "SELECT id FROM account INDEXED BY account_by_identity"
+                + " WHERE password_hash = ? AND password_hash GLOB 'oidc *'")
+        .set(1, identity.credential())
+        .first(row -> row.getLong(1))
+        .flatMap(this::account)
+        .filter(found -> found.passwordHash().equals(identity.credential()));
   }
 
   public Optional<Room> room(long id) {

@@ -145,6 +145,8 @@ final class SchemaSteps {
       CREATE TABLE room_option(room INTEGER PRIMARY KEY, title TEXT NOT NULL,
         posting TEXT NOT NULL) STRICT;
 
+      -- See Identity.credential.
+      CREATE INDEX account_by_identity ON account(password_hash) WHERE password_hash GLOB 'oidc *';
       -- See ReplyIndex.
       CREATE TABLE reply(low INTEGER NOT NULL, high INTEGER NOT NULL, seq INTEGER NOT NULL,
         root_seq INTEGER NOT NULL, sender INTEGER NOT NULL,

@@ -1,0 +1,212 @@
+package holdfast.service.login;
+
+import static holdfast.service.write.WriteHandler.UNSTAMPED;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.InvalidRequestException;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.PayloadDigest;
+import holdfast.api.RequestHeader;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.Identity;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RequestKey;
+import holdfast.node.Node;
+import holdfast.node.ReadConsistency;
+import holdfast.node.status.ClusterViews;
+import holdfast.service.oidc.OidcProvider;
+import holdfast.service.oidc.Person;
+import holdfast.service.write.WriteHandler;
+import holdfast.session.ClientConnection;
+import holdfast.session.Login;
+import holdfast.session.RequestGate;
+import holdfast.storage.Reads;
+import java.util.Optional;
+
+/// Handles single sign-on: finds, creates or links the account of a person whom the provider has
+/// authenticated, and issues an ordinary token. Thread-safe; blocks the calling virtual thread.
+///
+/// A code can be redeemed only once, so these requests have no repeats. After a lost answer the
+/// client starts over, and finds the account if it was created or linked.
+public final class SsoHandler {
+  /// The name of an app password's session in SESSIONS.
+  private static final String APP_PASSWORD_CLIENT = "password for IRC and the console";
+
+  private final Optional<OidcProvider> provider;
+  private final String clusterName;
+  private final LoginHandler logins;
+  private final WriteHandler writeHandler;
+  private final Reads reads;
+  private final ReadConsistency consistency;
+  private final ClusterViews views;
+
+  /// @param provider empty if single sign-on is not configured
+  public SsoHandler(
+      Optional<OidcProvider> provider,
+      String clusterName,
+      Node node,
+      LoginHandler logins,
+      WriteHandler writeHandler) {
+    this.provider = provider;
+    this.clusterName = clusterName;
+    this.logins = logins;
+    this.writeHandler = writeHandler;
+    this.reads = node.reads();
+    this.consistency = node.consistency();
+    this.views = node.views();
+  }
+
+  /// Runs a request and returns its answer.
+  public OkPayload answer(ClientConnection connection, ClientRequest.SingleSignOn request)
+      throws RequestRefused, InterruptedException {
+    return switch (request) {
+      case ClientRequest.SsoUrl url -> new OkPayload.SsoUrl(provider().authorizationUrl(url));
+      case ClientRequest.SsoToken token -> token(connection, token);
+      case ClientRequest.AppPassword password -> appPassword(connection, password);
+    };
+  }
+
+  private OidcProvider provider() throws RequestRefused {
+    return provider.orElseThrow(
+        () -> new RequestRefused(ErrorCode.FORBIDDEN, "this server has no single sign-on"));
+  }
+
+  private OkPayload token(ClientConnection connection, ClientRequest.SsoToken request)
+      throws RequestRefused, InterruptedException {
+    // Checked first, so that a refusal does not spend the code.
+    Optional<Account> toLink =
+        request.link() ? Optional.of(recentlySignedIn(connection)) : Optional.empty();
+    Person person = redeem(request, connection.origin());
+    if (toLink.isPresent()) {
+      link(connection, request, toLink.get(), person.identity());
+    }
+    // This server may lag behind the creation of the account, or behind its enabling.
+    Optional<Account> known =
+        consistency.confirmed(
+            () -> reads.accountOf(person.identity()),
+            found -> found.map(Account::isDisabled).orElse(true));
+    Account account = known.isPresent() ? known.get() : register(connection, request, person);
+    if (account.isDisabled()) {
+      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.DISABLED);
+    }
+    return new OkPayload.SsoToken(account.username(), logins.newToken(account, begin(person)));
+  }
+
+  /// The begin of the login session. A sign-in for which the provider asked nothing, because it
+  /// still had a session of its own, does not count as recent.
+  private long begin(Person person) {
+    long now = views.time();
+    return Math.clamp(person.authenticatedAt().orElse(now), now - Login.RECENT_MS - 1, now);
+  }
+
+  /// Counts every failure against the client's address, since each is a request to the provider.
+  private Person redeem(ClientRequest.SsoToken request, String origin)
+      throws RequestRefused, InterruptedException {
+    OidcProvider configured = provider();
+    try (LoginThrottle.Attempt attempt = logins.throttle().beginSso(origin)) {
+      try {
+        return configured.redeem(request);
+      } catch (RequestRefused e) {
+        attempt.failed();
+        throw e;
+      }
+    }
+  }
+
+  private Account recentlySignedIn(ClientConnection connection) throws RequestRefused {
+    Login login = RequestGate.requireLogin(connection);
+    RequestGate.requireRecent(login, views.time());
+    return reads.account(login.account()).orElseThrow(LoginHandler::badCredentials);
+  }
+
+  private void link(
+      ClientConnection connection, ClientRequest request, Account account, Identity identity)
+      throws RequestRefused, InterruptedException {
+    RequestKey key = newKey(request, account.id(), Optional.empty());
+    submit(connection, new Command.SsoLink(UNSTAMPED, key, identity, account.passwordDigest()));
+  }
+
+  private Account register(
+      ClientConnection connection, ClientRequest.SsoToken request, Person person)
+      throws RequestRefused, InterruptedException {
+    String username =
+        request
+            .username()
+            .or(() -> person.username().flatMap(SsoHandler::accountName))
+            .filter(name -> !name.equals(NameSyntax.fold(clusterName)))
+            .orElseThrow(() ->
+                new RequestRefused(
+                    ErrorCode.USERNAME_TAKEN,
+                    "this name cannot be used here; choose another name"));
+    String name = person.realName().flatMap(SsoHandler::realName).orElse("");
+    RequestKey key = newKey(request, 0, Optional.of(username));
+    try {
+      submit(
+          connection,
+          new Command.SsoRegister(
+              UNSTAMPED, key, person.identity(), name, NameSyntax.sought(name)));
+    } catch (RequestRefused e) {
+      // A concurrent sign-in of the same person may have created the account.
+      return reads.accountOf(person.identity()).orElseThrow(() -> e);
+    }
+    return reads.accountOf(person.identity()).orElseThrow(LoginHandler::badCredentials);
+  }
+
+  /// Derives an account's name from the provider's: `Jörg Meier` and `jorg.meier@example.org` both
+  /// become `jorg.meier`.
+  private static Optional<String> accountName(String given) {
+    String local = given.replaceFirst("@.*", "");
+    return NameSyntax.account(NameSyntax.sought(local).strip().replaceAll("[^a-z0-9_.-]+", "."))
+        .filter(name -> !NameSyntax.isIrcService(name));
+  }
+
+  /// Returns the name if SET_PROFILE would accept it.
+  private static Optional<String> realName(String given) {
+    try {
+      return new ClientRequest.SetProfile(RequestHeader.PLAIN, Optional.of(given), Optional.empty())
+          .name();
+    } catch (InvalidRequestException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// An app password is the token of a session that the caller signs in with a ticket. So it is
+  /// listed, ends and expires like any other device's.
+  private OkPayload appPassword(ClientConnection connection, ClientRequest request)
+      throws RequestRefused, InterruptedException {
+    Login login = RequestGate.requireLogin(connection);
+    if (reads.account(login.account()).filter(Account::isSso).isEmpty()) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "this account has no single sign-on; use its password");
+    }
+    RequestGate.requireRecent(login, views.time());
+    RequestKey key = newKey(request, login.account(), Optional.empty());
+    LoginTickets tickets = logins.tickets();
+    return new OkPayload.AppPassword(
+        tickets.redeem(
+            tickets.issue(login),
+            connection.origin(),
+            ticket -> submit(connection, ticket.use(key, APP_PASSWORD_CLIENT))));
+  }
+
+  private RequestKey newKey(ClientRequest request, long account, Optional<String> username) {
+    return new RequestKey(
+        account, username, writeHandler.newRequestId(), PayloadDigest.of(request));
+  }
+
+  private void submit(ClientConnection connection, Command.Write command)
+      throws RequestRefused, InterruptedException {
+    Outcome outcome =
+        writeHandler
+            .submitAndWait(
+                connection, RequestHeader.PLAIN, command.request(), command, System.nanoTime())
+            .outcome();
+    if (outcome instanceof Outcome.Refused refused) {
+      throw RequestRefused.of(refused);
+    }
+  }
+}

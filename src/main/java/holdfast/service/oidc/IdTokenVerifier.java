@@ -1,0 +1,101 @@
+package holdfast.service.oidc;
+
+import static org.jose4j.jwa.AlgorithmConstraints.ConstraintType.PERMIT;
+
+import holdfast.config.OidcConfig;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.ErrorCodes;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
+
+/// Verifies ID tokens with jose4j (OpenID Connect Core, §3.1.3.7). Thread-safe.
+final class IdTokenVerifier {
+  private static final int CLOCK_SKEW_SECONDS_MAX = 60;
+
+  /// OpenID Connect Core, §2.
+  private static final int SUBJECT_CHARACTERS_MAX = 255;
+
+  /// Public-key algorithms only: neither `none` nor an HMAC.
+  private static final String[] ALGORITHMS = {
+    "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
+  };
+
+  private static final String BAD_SIGNATURE = "its signature matches none of the provider's keys";
+
+  private final OidcConfig config;
+  private final InstantSource clock;
+
+  /// An ID token is invalid. Unlike the message of jose4j, this one does not contain the token.
+  static final class InvalidTokenException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private InvalidTokenException(String reason) {
+      super(reason, null, false, false);
+    }
+
+    /// Whether the token may be valid with newer keys.
+    boolean isBadSignature() {
+      return getMessage().equals(BAD_SIGNATURE);
+    }
+  }
+
+  IdTokenVerifier(OidcConfig config, InstantSource clock) {
+    this.config = config;
+    this.clock = clock;
+  }
+
+  /// Returns the claims of a valid token. They include `sub`.
+  Map<String, Object> verify(String token, String nonce, List<JsonWebKey> keys)
+      throws InvalidTokenException {
+    JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(keys);
+    resolver.setDisambiguateWithVerifySignature(true);
+    JwtClaims claims;
+    try {
+      claims =
+          new JwtConsumerBuilder()
+              .setJwsAlgorithmConstraints(PERMIT, ALGORITHMS)
+              .setVerificationKeyResolver(resolver)
+              .setExpectedIssuer(config.issuer())
+              .setExpectedAudience(config.clientId())
+              .setRequireSubject()
+              .setRequireExpirationTime()
+              .setEvaluationTime(NumericDate.fromMilliseconds(clock.millis()))
+              .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS_MAX)
+              .build()
+              .processToClaims(token);
+    } catch (InvalidJwtException e) {
+      throw new InvalidTokenException(reason(e));
+    }
+    if (!nonce.equals(claims.getClaimValue("nonce"))) {
+      throw new InvalidTokenException("its nonce is that of another sign-in");
+    }
+    if (claims.hasClaim("azp") && !config.clientId().equals(claims.getClaimValue("azp"))) {
+      throw new InvalidTokenException("its authorized party is not oidc.client");
+    }
+    int length = claims.getClaimValueAsString("sub").length();
+    if (length == 0 || length > SUBJECT_CHARACTERS_MAX) {
+      throw new InvalidTokenException("its subject is empty or too long");
+    }
+    return claims.getClaimsMap();
+  }
+
+  private static String reason(InvalidJwtException e) {
+    int code = e.getErrorDetails().stream().mapToInt(d -> d.getErrorCode()).findFirst().orElse(0);
+    return switch (code) {
+      case ErrorCodes.EXPIRED, ErrorCodes.NOT_YET_VALID ->
+          "it has expired, or is not valid yet; check the clocks";
+      case ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING ->
+          "its audience is not oidc.client";
+      case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING -> "its issuer is not oidc.issuer";
+      case ErrorCodes.EXPIRATION_MISSING, ErrorCodes.SUBJECT_MISSING, ErrorCodes.MALFORMED_CLAIM ->
+          "a required claim is missing or malformed";
+      default -> BAD_SIGNATURE;
+    };
+  }
+}

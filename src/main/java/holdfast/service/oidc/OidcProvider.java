@@ -1,0 +1,286 @@
+package holdfast.service.oidc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.Digest;
+import holdfast.config.OidcConfig;
+import holdfast.node.host.Workers;
+import holdfast.service.oidc.Discovery.Metadata;
+import holdfast.service.oidc.IdTokenVerifier.InvalidTokenException;
+import holdfast.util.FileOwner;
+import holdfast.util.LogThrottle;
+import holdfast.util.TextFile;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The configured OpenID provider: the authorization code flow with PKCE (RFC 7636). Keeps nothing
+/// about a sign-in in progress. The client holds the code verifier, from which the challenge and
+/// the nonce are derived, so any server can finish what another one began.
+///
+/// As background work it polls the provider, so that STATUS warns before a sign-in fails.
+/// Thread-safe; blocks the calling virtual thread.
+public final class OidcProvider implements Workers.Work {
+  private static final Duration METADATA_LIFETIME = Duration.ofMinutes(5);
+
+  /// Time between polls while the provider fails.
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(30);
+
+  /// Codes that this server redeems at the same time, and how long further ones wait.
+  private static final int CONCURRENT_MAX = 32;
+
+  private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(2);
+
+  /// The `max_age` of a reauthentication. Not 0, which some providers ignore.
+  private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofSeconds(1);
+
+  private static final Duration LOG_PAUSE = Duration.ofMinutes(1);
+
+  /// What fits into an HTTP header (RFC 6749, appendix A.12).
+  private static final Pattern ACCESS_TOKEN = Pattern.compile("[ -~]+");
+
+  private static final Logger log = LoggerFactory.getLogger(OidcProvider.class);
+
+  private final OidcConfig config;
+  private final ProviderHttp http = new ProviderHttp();
+  private final Discovery discovery;
+  private final IdTokenVerifier idTokens;
+  private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
+  private final LogThrottle failureLog = new LogThrottle(LOG_PAUSE);
+  private final LogThrottle refusalLog = new LogThrottle(LOG_PAUSE);
+
+  /// The last failure, until a poll or a sign-in succeeds.
+  private volatile Optional<String> warning = Optional.empty();
+
+  /// The response of the token endpoint.
+  private record Tokens(String id, String access) {}
+
+  public OidcProvider(OidcConfig config, InstantSource wallClock) {
+    this.config = config;
+    this.discovery = new Discovery(config.issuer(), http);
+    this.idTokens = new IdTokenVerifier(config, wallClock);
+  }
+
+  /// The provider's host name.
+  public String host() {
+    return config.host();
+  }
+
+  /// The warning for STATUS while the provider fails.
+  public Optional<String> warning() {
+    return warning;
+  }
+
+  /// Returns the URL at which a browser signs in.
+  public String authorizationUrl(ClientRequest.SsoUrl request)
+      throws RequestRefused, InterruptedException {
+    Metadata metadata;
+    try {
+      metadata = discovery.metadata(METADATA_LIFETIME);
+    } catch (ProviderException e) {
+      throw onFailure(e);
+    }
+    boolean needsGroups = config.allow().uses("groups") && metadata.scopes().contains("groups");
+    Map<String, String> query = new LinkedHashMap<>();
+    query.put("response_type", "code");
+    // A fragment is not sent to servers, so the code stays out of the access logs of proxies.
+    query.put("response_mode", "fragment");
+    query.put("client_id", config.clientId());
+    query.put("redirect_uri", request.redirectUri());
+    query.put("scope", "openid profile email" + (needsGroups ? " groups" : ""));
+    query.put("state", request.state());
+    query.put("nonce", nonce(request.verifier()));
+    query.put("code_challenge", sha256(request.verifier()));
+    query.put("code_challenge_method", "S256");
+    if (request.reauthenticate()) {
+      query.put("max_age", Long.toString(AUTHENTICATION_AGE_MAX.toSeconds()));
+    }
+    URI endpoint = metadata.authorization();
+    return endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + encode(query);
+  }
+
+  /// Redeems an authorization code, and returns the person to whom it was issued.
+  ///
+  /// @throws RequestRefused BAD_CREDENTIALS for an invalid code or ID token, FORBIDDEN if
+  ///   `oidc.allow` excludes the person, PROVIDER_FAILED, or BUSY
+  public Person redeem(ClientRequest.SsoToken request) throws RequestRefused, InterruptedException {
+    if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new RequestRefused(ErrorCode.BUSY, "too many sign-ins at once; repeat in a moment");
+    }
+    try {
+      Metadata metadata = discovery.metadata(METADATA_LIFETIME);
+      Tokens tokens = exchange(metadata.token(), request);
+      Map<String, Object> claims = verify(tokens.id(), nonce(request.verifier()), metadata);
+      Person person = admit(claims, metadata, tokens.access());
+      warning = Optional.empty();
+      return person;
+    } catch (ProviderException e) {
+      throw onFailure(e);
+    } catch (InvalidTokenException e) {
+      logRefusal("invalid ID token: " + e.getMessage());
+      throw new RequestRefused(
+          ErrorCode.BAD_CREDENTIALS, "the provider's ID token is invalid: " + e.getMessage());
+    } finally {
+      slots.release();
+    }
+  }
+
+  private Tokens exchange(URI endpoint, ClientRequest.SsoToken request)
+      throws RequestRefused, ProviderException, InterruptedException {
+    Map<String, String> form = new LinkedHashMap<>();
+    form.put("grant_type", "authorization_code");
+    form.put("code", request.code());
+    form.put("code_verifier", request.verifier());
+    form.put("redirect_uri", request.redirectUri());
+    HttpRequest.Builder post =
+        HttpRequest.newBuilder(endpoint)
+            .header("Content-Type", "application/x-www-form-urlencoded");
+    clientAuthorization()
+        .ifPresentOrElse(
+            value -> post.header("Authorization", value),
+            () -> form.put("client_id", config.clientId()));
+    ProviderHttp.Response response =
+        http.send(post.POST(HttpRequest.BodyPublishers.ofString(encode(form))));
+    if (response.isError("invalid_client") || response.isError("unauthorized_client")) {
+      throw new ProviderException("it rejects oidc.client, or the secret in oidc.secret.file");
+    }
+    // Anyone can send a malformed code, and that must not raise the warning.
+    if (response.isError("invalid_grant") || response.isError("invalid_request")) {
+      throw new RequestRefused(
+          ErrorCode.BAD_CREDENTIALS, "the provider's code is used or invalid; sign in again");
+    }
+    Map<String, Object> json = response.json();
+    if (json.get("id_token") instanceof String id
+        && json.get("access_token") instanceof String access
+        && ACCESS_TOKEN.matcher(access).matches()) {
+      return new Tokens(id, access);
+    }
+    throw new ProviderException(endpoint + " does not answer with an ID token and an access token");
+  }
+
+  /// The `Authorization` header with the client secret (RFC 6749, §2.3.1), if there is one.
+  private Optional<String> clientAuthorization() throws ProviderException {
+    if (config.secretFile().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      String secret = TextFile.read(config.secretFile().get()).strip();
+      byte[] pair = (encode(config.clientId()) + ":" + encode(secret)).getBytes(UTF_8);
+      return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
+    } catch (IOException e) {
+      throw new ProviderException("oidc.secret.file cannot be read: " + FileOwner.sentence(e));
+    }
+  }
+
+  /// Fetches the keys again if none matches, since the provider may have rotated them. Only a
+  /// response of the provider can cause that, and never a client's input.
+  private Map<String, Object> verify(String idToken, String nonce, Metadata metadata)
+      throws InvalidTokenException, ProviderException, InterruptedException {
+    try {
+      return idTokens.verify(idToken, nonce, metadata.keys());
+    } catch (InvalidTokenException e) {
+      if (!e.isBadSignature()) {
+        throw e;
+      }
+      return idTokens.verify(idToken, nonce, discovery.metadata(Duration.ZERO).keys());
+    }
+  }
+
+  /// Applies `oidc.allow`. Some providers have names and groups only at their UserInfo endpoint.
+  private Person admit(Map<String, Object> idClaims, Metadata metadata, String accessToken)
+      throws RequestRefused, ProviderException, InterruptedException {
+    Map<String, Object> claims = new HashMap<>();
+    boolean isAllowed = config.allow().admits(idClaims);
+    if (metadata.userinfo().isPresent() && !(isAllowed && idClaims.containsKey("name"))) {
+      HttpRequest.Builder get = HttpRequest.newBuilder(metadata.userinfo().get());
+      claims.putAll(http.send(get.header("Authorization", "Bearer " + accessToken)).json());
+      if (!idClaims.get("sub").equals(claims.get("sub"))) {
+        throw new ProviderException("its UserInfo is about another subject than its ID token");
+      }
+      isAllowed |= config.allow().admits(claims);
+    }
+    claims.putAll(idClaims);
+    if (!isAllowed) {
+      logRefusal(
+          "oidc.allow does not admit subject %s, who has the claims %s"
+              .formatted(claims.get("sub"), claims.keySet()));
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN,
+          "your account at %s has no access to this chat; ask its operator".formatted(host()));
+    }
+    return Person.of(config.issuer(), claims);
+  }
+
+  private void logRefusal(String reason) {
+    refusalLog
+        .next(System.nanoTime())
+        .ifPresent(more -> log.warn("single sign-on refused: {}{}", reason, more));
+  }
+
+  private RequestRefused onFailure(ProviderException failure) {
+    warn(failure);
+    return new RequestRefused(
+        ErrorCode.PROVIDER_FAILED,
+        "signing in with %s is not possible right now; try again later".formatted(host()));
+  }
+
+  private void warn(ProviderException failure) {
+    String text = "single sign-on with %s fails: %s".formatted(host(), failure.getMessage());
+    warning = Optional.of(text);
+    failureLog.next(System.nanoTime()).ifPresent(more -> log.warn("{}{}", text, more));
+  }
+
+  @Override
+  public long step() throws InterruptedException {
+    try {
+      clientAuthorization();
+      discovery.metadata(RETRY_PAUSE);
+      warning = Optional.empty();
+      return METADATA_LIFETIME.toNanos();
+    } catch (ProviderException e) {
+      warn(e);
+      return RETRY_PAUSE.toNanos();
+    }
+  }
+
+  @Override
+  public void close() {
+    http.close();
+  }
+
+  private static String nonce(String verifier) {
+    return sha256("nonce " + verifier);
+  }
+
+  private static String sha256(String text) {
+    byte[] digest = Digest.sha256().digest(text.getBytes(UTF_8));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+  }
+
+  private static String encode(Map<String, String> fields) {
+    return fields.entrySet().stream()
+        .map(field -> field.getKey() + "=" + encode(field.getValue()))
+        .collect(joining("&"));
+  }
+
+  private static String encode(String value) {
+    return URLEncoder.encode(value, UTF_8);
+  }
+}

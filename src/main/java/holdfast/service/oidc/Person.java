@@ -1,0 +1,32 @@
+package holdfast.service.oidc;
+
+import holdfast.chat.model.Identity;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// A person whom the provider has authenticated, and who may enter.
+///
+/// @param username the name or e-mail address that the provider has; not necessarily unique
+/// @param authenticatedAt when the provider last asked for credentials, ms since the epoch; empty
+///   if it does not say
+public record Person(
+    Identity identity,
+    Optional<String> username,
+    Optional<String> realName,
+    Optional<Long> authenticatedAt) {
+  /// Reads the standard claims (OpenID Connect Core, §5.1).
+  static Person of(String issuer, Map<String, Object> claims) {
+    return new Person(
+        new Identity(issuer, text(claims, "sub").orElseThrow()),
+        text(claims, "preferred_username").or(() -> text(claims, "email")),
+        text(claims, "name"),
+        claims.get("auth_time") instanceof Number seconds
+            ? Optional.of(TimeUnit.SECONDS.toMillis(seconds.longValue()))
+            : Optional.empty());
+  }
+
+  private static Optional<String> text(Map<String, Object> claims, String name) {
+    return claims.get(name) instanceof String text ? Optional.of(text) : Optional.empty();
+  }
+}

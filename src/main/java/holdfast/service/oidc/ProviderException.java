@@ -1,0 +1,11 @@
+package holdfast.service.oidc;
+
+/// The provider cannot be reached, or its response is unusable. The message never contains a token
+/// or a code. There is no cause, because the libraries' exceptions quote their input.
+final class ProviderException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  ProviderException(String message) {
+    super(message, null, false, false);
+  }
+}

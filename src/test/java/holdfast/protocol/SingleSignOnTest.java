@@ -1,0 +1,415 @@
+package holdfast.protocol;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.AppenderBase;
+import holdfast.protocol.FakeProvider.Fault;
+import holdfast.protocol.FakeProvider.Signature;
+import holdfast.protocol.TestServers.Person;
+import holdfast.util.Facts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/// Single sign-on over the protocol. Each sign-in begins at server 1, and most end at another one.
+final class SingleSignOnTest {
+  private static final String FLOW = "'verifier':'%s','redirect_uri':'https://chat.example.org/'";
+
+  @TempDir static Path folder;
+
+  /// How far all clocks are ahead, ms.
+  private static final AtomicLong ahead = new AtomicLong();
+
+  private static final InstantSource clock = () -> Instant.now().plusMillis(ahead.get());
+
+  /// What any thread has logged, with stack traces.
+  private static final Queue<String> logged = new ConcurrentLinkedQueue<>();
+
+  private static final AppenderBase<ILoggingEvent> appender =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          logged.add(
+              event.getFormattedMessage() + ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        }
+      };
+
+  private static FakeProvider provider;
+  private static TestServers servers;
+
+  @BeforeAll
+  static void start() throws Exception {
+    appender.start();
+    rootLogger().addAppender(appender);
+    provider = new FakeProvider(clock);
+    Files.writeString(secretFile(), FakeProvider.SECRET + "\n");
+    servers =
+        TestServers.startWithClocks(
+            folder,
+            Collections.nCopies(3, clock),
+            "oidc.issuer=" + provider.issuer(),
+            "oidc.client=" + FakeProvider.CLIENT,
+            "oidc.secret.file=" + secretFile(),
+            "oidc.allow=groups=staff, email=*@example.org");
+  }
+
+  private static Path secretFile() {
+    return folder.resolve("oidc.secret");
+  }
+
+  private static Logger rootLogger() {
+    return (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+  }
+
+  @AfterEach
+  void noTokenOrCodeWasLogged() {
+    provider.fault = Fault.NONE;
+    for (String line = logged.poll(); line != null; line = logged.poll()) {
+      assertFalse(line.contains(FakeProvider.SECRET), line);
+      assertFalse(provider.secrets.stream().anyMatch(line::contains), line);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    rootLogger().detachAppender(appender);
+    servers.close();
+    provider.close();
+  }
+
+  /// The claims of a new member of the staff.
+  private static Map<String, Object> staff(String name) {
+    return new HashMap<>(
+        Map.of(
+            "sub",
+            "id-" + UUID.randomUUID(),
+            "preferred_username",
+            name,
+            "groups",
+            List.of("staff")));
+  }
+
+  /// Visits the provider, and returns the fields of SSO_TOKEN.
+  private static String visit(
+      Map<String, Object> claims, Map<String, Object> userinfo, Signature signature)
+      throws Exception {
+    String verifier = "verifier-" + UUID.randomUUID();
+    provider.secrets.add(verifier);
+    String flow = FLOW.formatted(verifier);
+    try (RawClient page = servers.client(1)) {
+      String url = page.ok("SSO_URL", "{'state':'s',%s}".formatted(flow)).path("url").asString();
+      assertFalse(url.contains(verifier));
+      return "'code':'%s',%s".formatted(provider.authorize(url, claims, userinfo, signature), flow);
+    }
+  }
+
+  private static String visit(Map<String, Object> claims) throws Exception {
+    return visit(claims, Map.of(), Signature.VALID);
+  }
+
+  private static Person finish(String fields) throws IOException {
+    try (RawClient page = servers.client(2)) {
+      JsonNode answer = page.ok("SSO_TOKEN", "{" + fields + "}");
+      provider.secrets.add(answer.path("token").asString());
+      return new Person(answer.path("username").asString(), answer.path("token").asString());
+    }
+  }
+
+  private static JsonNode refuse(String code, String fields) throws IOException {
+    try (RawClient page = servers.client(2)) {
+      return page.error(code, "SSO_TOKEN", "{" + fields + "}");
+    }
+  }
+
+  private static String token(Person person) {
+    return "{'token':'%s'}".formatted(person.token());
+  }
+
+  private static String password(String name, String password) {
+    return "{'username':'%s','password':'%s'}".formatted(name, password);
+  }
+
+  /// Advances all clocks, and waits until the cluster's time has followed at server 3.
+  private static void advance(Duration time) throws IOException {
+    long wanted = clock.millis() + time.toMillis();
+    ahead.addAndGet(time.toMillis());
+    Person witness = servers.person("witness");
+    try (RawClient client = servers.as(witness, 3)) {
+      String note = "{'to':'@%s','text':'tick'}".formatted(servers.person("other").name());
+      await().until(() -> client.ok("SEND", note).path("time").asLong() >= wanted);
+    }
+  }
+
+  @Test
+  void theFirstSignInCreatesTheAccountAndLaterOnesFindItUnderAnyName() throws Exception {
+    Map<String, Object> claims = staff("Jörg Meier@example.org");
+    String fields = visit(claims, Map.of("name", "Jörg Meier"), Signature.VALID);
+    Person first = finish(fields);
+    assertEquals("jorg.meier", first.name());
+    refuse("BAD_CREDENTIALS", fields);
+    claims.put("preferred_username", "renamed");
+    assertEquals("jorg.meier", finish(visit(claims)).name());
+    try (RawClient client = servers.client(3)) {
+      assertEquals("127.0.0.1", client.ok("HELLO", "{}").path("sso").asString());
+      assertTrue(client.ok("LOGIN", token(first)).path("sso").asBoolean());
+      Facts.assertMentions(
+          client.ok("PROFILES", "{'usernames':['jorg.meier']}").toString(), "Jörg Meier");
+      client.error("FORBIDDEN", "SET_PASSWORD", "{'old':'x','new':'one that lasts'}");
+      String credential = "oidc %s %s".formatted(provider.issuer(), claims.get("sub"));
+      client.error("BAD_CREDENTIALS", "LOGIN", password("jorg.meier", credential));
+    }
+  }
+
+  @Test
+  void aStrangerWithTheNameOfAnAccountMustChooseAnother() throws Exception {
+    Map<String, Object> claims = staff(servers.person("anna").name());
+    refuse("USERNAME_TAKEN", visit(claims));
+    for (String name : List.of("holdfast", "NickServ", "山田")) {
+      refuse("USERNAME_TAKEN", visit(staff(name)));
+    }
+    assertEquals("anna.b", finish(visit(claims) + ",'username':'anna.b'").name());
+    refuse("USERNAME_TAKEN", visit(staff("anna.b")));
+  }
+
+  static Stream<Arguments> invalidTokens() {
+    return Stream.of(
+        arguments("audience", Map.of("aud", "another-client"), Signature.VALID),
+        arguments(
+            "party", Map.of("aud", List.of("chat", "other"), "azp", "other"), Signature.VALID),
+        arguments("issuer", Map.of("iss", "https://elsewhere.example.org"), Signature.VALID),
+        arguments("nonce", Map.of("nonce", "of another sign-in"), Signature.VALID),
+        arguments(
+            "expired", Map.of("exp", clock.instant().getEpochSecond() - 120), Signature.VALID),
+        arguments("subject", Map.of("sub", ""), Signature.VALID),
+        arguments("signature", Map.of(), Signature.OTHER_KEY),
+        arguments("signature", Map.of(), Signature.NONE),
+        arguments("signature", Map.of(), Signature.HMAC));
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalidTokens")
+  void anInvalidIdTokenIsRefused(String reason, Map<String, Object> wrong, Signature signature)
+      throws Exception {
+    Map<String, Object> claims = staff("forger");
+    claims.putAll(wrong);
+    JsonNode error = refuse("BAD_CREDENTIALS", visit(claims, Map.of(), signature));
+    Facts.assertMentions(error.path("message").asString(), reason);
+    try (RawClient client = servers.client(2)) {
+      assertFalse(client.ok("EXISTS", "{'username':'forger'}").path("exists").asBoolean());
+    }
+  }
+
+  @Test
+  void aStolenCodeIsUselessWithoutItsVerifier() throws Exception {
+    refuse("BAD_CREDENTIALS", visit(staff("victim")).replace("verifier-", "guessing-"));
+  }
+
+  @Test
+  void aRotatedKeyIsFetched() throws Exception {
+    Map<String, Object> claims = staff("rotating");
+    finish(visit(claims));
+    provider.rotateKey();
+    assertEquals("rotating", finish(visit(claims)).name());
+  }
+
+  @Test
+  void onlyPeopleWhomTheOperatorAllowsEnterEvenWhileRegistrationIsClosed() throws Exception {
+    Map<String, Object> claims = staff("visitor");
+    claims.put("groups", List.of("staffers"));
+    try (RawClient operator = servers.operator(1)) {
+      operator.ok("SET_REGISTRATION", "{'registration':'closed'}");
+      for (Map<String, Object> userinfo :
+          List.<Map<String, Object>>of(
+              Map.of(),
+              Map.of("email", "v@example.org"),
+              Map.of("email", "v@example.org", "email_verified", false),
+              Map.of("email", "v@notexample.org", "email_verified", true))) {
+        refuse("FORBIDDEN", visit(claims, userinfo, Signature.VALID));
+      }
+      refuse("PROVIDER_FAILED", visit(claims, staff("other"), Signature.VALID));
+      finish(
+          visit(claims, Map.of("email", "V@Example.org", "email_verified", true), Signature.VALID));
+      // An account is no admission.
+      refuse("FORBIDDEN", visit(claims));
+      operator.ok("SET_REGISTRATION", "{'registration':'open'}");
+    }
+  }
+
+  @Test
+  void aDisabledAccountStaysLockedOut() throws Exception {
+    Map<String, Object> claims = staff("leaver");
+    finish(visit(claims));
+    try (RawClient operator = servers.operator(2)) {
+      operator.ok("DISABLE_ACCOUNT", "{'username':'leaver'}");
+    }
+    refuse("FORBIDDEN", visit(claims));
+  }
+
+  @Test
+  void linkingReplacesThePasswordUntilAnOperatorResetsIt() throws Exception {
+    Person owner = servers.person("owner");
+    Map<String, Object> claims = staff(owner.name());
+    refuse("NOT_LOGGED_IN", visit(claims) + ",'link':true");
+    try (RawClient page = servers.as(owner, 2);
+        RawClient second = servers.as(servers.person("second"), 2);
+        RawClient operator = servers.operator(2)) {
+      String link = "{%s,'link':true}";
+      JsonNode linked = page.ok("SSO_TOKEN", link.formatted(visit(claims)));
+      page.error("BAD_CREDENTIALS", "LOGIN", token(owner));
+      page.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(owner.name()));
+      page.ok("LOGIN", "{'token':'%s'}".formatted(linked.path("token").asString()));
+      assertEquals(owner.name(), finish(visit(claims)).name());
+      second.error("FORBIDDEN", "SSO_TOKEN", link.formatted(visit(claims)));
+      page.error("FORBIDDEN", "SSO_TOKEN", link.formatted(visit(staff("another"))));
+
+      operator.ok("RESET_PASSWORD", password(owner.name(), "one-time password"));
+      refuse("USERNAME_TAKEN", visit(claims));
+    }
+  }
+
+  @Test
+  void sensitiveRequestsNeedARecentAuthentication() throws Exception {
+    Map<String, Object> claims = staff("careful");
+    claims.put("auth_time", clock.instant().getEpochSecond() - 3_600);
+    try (RawClient page = servers.as(finish(visit(claims)), 3)) {
+      for (String type : List.of("TICKET", "APP_PASSWORD", "DELETE_ACCOUNT")) {
+        page.error("SIGN_IN_AGAIN", type, "{}");
+      }
+      claims.put("auth_time", clock.instant().getEpochSecond());
+      page.ok("LOGIN", token(finish(visit(claims))));
+      page.ok("TICKET", "{}");
+      page.ok("DELETE_ACCOUNT", "{}");
+    }
+    assertEquals("reborn", finish(visit(claims) + ",'username':'reborn'").name());
+  }
+
+  @Test
+  void anAdministratorReauthenticatesAtTheProviderAndResetsNoSingleSignOn() throws Exception {
+    Map<String, Object> claims = staff("chief");
+    claims.put("auth_time", clock.instant().getEpochSecond() - 3_600);
+    Person chief = finish(visit(claims));
+    Map<String, Object> colleague = staff("colleague");
+    finish(visit(colleague));
+    try (RawClient operator = servers.operator(3);
+        RawClient page = servers.as(chief, 3)) {
+      operator.ok("SET_ADMINISTRATOR", "{'username':'chief'}");
+      String reset = password(servers.person("forgetful").name(), "one-time password");
+      page.error("SIGN_IN_AGAIN", "RESET_PASSWORD", reset);
+      claims.put("auth_time", clock.instant().getEpochSecond());
+      page.ok("LOGIN", token(finish(visit(claims))));
+      page.ok("RESET_PASSWORD", reset);
+      page.error("FORBIDDEN", "RESET_PASSWORD", password("colleague", "one-time password"));
+      assertEquals("colleague", finish(visit(colleague)).name());
+      page.ok("DISABLE_ACCOUNT", "{'username':'colleague'}");
+    }
+  }
+
+  @Test
+  void anAppPasswordCanBeEndedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
+    Person person = finish(visit(staff("irc.user")));
+    Person withPassword = servers.person("lasting");
+    try (RawClient page = servers.as(person, 3);
+        RawClient app = servers.client(3)) {
+      String ended = page.ok("APP_PASSWORD", "{}").path("password").asString();
+      app.error("BAD_CREDENTIALS", "LOGIN", password(withPassword.name(), ended));
+      app.ok("LOGIN", password("irc.user", ended));
+      app.ok("LOGOUT", "{'end':true}");
+      app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", ended));
+
+      String kept = page.ok("APP_PASSWORD", "{}").path("password").asString();
+      provider.secrets.add(kept);
+      advance(Duration.ofDays(13));
+      app.ok("LOGIN", password("irc.user", kept));
+      app.error("SIGN_IN_AGAIN", "APP_PASSWORD", "{}");
+      advance(Duration.ofDays(2));
+      app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", kept));
+      app.error("BAD_CREDENTIALS", "LOGIN", token(person));
+      app.ok("LOGIN", token(withPassword));
+      app.error("SIGN_IN_AGAIN", "SSO_TOKEN", "{%s,'link':true}".formatted(visit(staff("late"))));
+    }
+  }
+
+  @Test
+  void whileTheProviderFailsOnlyNewSignInsFailAndStatusWarns() throws Exception {
+    Map<String, Object> claims = staff("patient");
+    Person person = finish(visit(claims));
+    try (RawClient client = servers.client(2)) {
+      for (Fault fault : List.of(Fault.DISCONNECTS, Fault.HUGE_BODY, Fault.ENDLESS_BODY)) {
+        provider.fault = fault;
+        refuse("PROVIDER_FAILED", visit(claims));
+        client.ok("LOGIN", token(person));
+      }
+      Facts.assertMentions(warning(client), provider.issuer());
+      provider.fault = Fault.NONE;
+      Files.writeString(secretFile(), "an old secret");
+      refuse("PROVIDER_FAILED", visit(claims));
+      Facts.assertMentions(warning(client), "oidc.secret.file");
+      Files.writeString(secretFile(), FakeProvider.SECRET);
+      finish(visit(claims));
+      assertFalse(warning(client).contains("sign-on"));
+    }
+  }
+
+  private static String warning(RawClient client) throws IOException {
+    return client.ok("STATUS", "{}").path("warning").asString("");
+  }
+
+  @Test
+  void aServerStartsWithoutItsProvider(@TempDir Path other) throws Exception {
+    String issuer = "http://127.0.0.1:" + FreePorts.take(1).getFirst();
+    try (TestServers single =
+            TestServers.start(
+                other, 1, "oidc.issuer=" + issuer, "oidc.client=c", "oidc.allow=any");
+        RawClient client = single.as(single.person("anna"), 1)) {
+      await().until(() -> warning(client).contains(issuer));
+      client.error(
+          "PROVIDER_FAILED",
+          "SSO_URL",
+          "{'state':'s',%s}".formatted(FLOW.formatted("v".repeat(43))));
+    }
+  }
+
+  @Test
+  void aStrangerCausesALimitedNumberOfRequestsAndLocksOutNobodyElse() throws Exception {
+    String flow = FLOW.formatted("v".repeat(43));
+    int before = provider.requests.get();
+    try (RawClient stranger = RawClient.connectFrom("127.0.0.9", servers.port(2))) {
+      for (int i = 0; i < 100; i++) {
+        stranger.ok("SSO_URL", "{'state':'s',%s}".formatted(flow));
+        stranger.ask("SSO_TOKEN", "{'code':'guess',%s}".formatted(flow));
+      }
+      stranger.error("RATE_LIMITED", "SSO_TOKEN", "{'code':'guess',%s}".formatted(flow));
+    }
+    assertTrue(provider.requests.get() - before < 50);
+    finish(visit(staff("bystander")));
+  }
+}
