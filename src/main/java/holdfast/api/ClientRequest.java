@@ -393,7 +393,7 @@ public sealed interface ClientRequest {
   /// Asks for the paths at which the caller gets files.
   record Links(RequestHeader header, List<String> files) implements ClientRequest {
     public Links {
-      files = Rules.linked(files);
+      files = Rules.fileIds(files);
     }
   }
 

@@ -474,7 +474,7 @@ public sealed interface OkPayload {
       @As(UNLESS_ZERO) boolean unfinished)
       implements OkPayload {}
 
-  /// A file of a message. `file` and `preview` are ids, for LINKS.
+  /// A file of a message. `file` and `preview` are ids, for LINKS. `removed`: they are deleted.
   record FileInfo(
       String file,
       String name,
@@ -482,7 +482,8 @@ public sealed interface OkPayload {
       long size,
       Optional<String> preview,
       @As(UNLESS_ZERO) int width,
-      @As(UNLESS_ZERO) int height) {
+      @As(UNLESS_ZERO) int height,
+      @As(UNLESS_ZERO) boolean removed) {
     /// The files of a message as clients see them.
     public static List<FileInfo> of(List<Attachment> files) {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
@@ -499,6 +500,9 @@ public sealed interface OkPayload {
     ///
     /// @param link the address of a server and the path from LINKS; empty if there is no web port
     public String line(Optional<String> link) {
+      if (removed) {
+        return name + " (removed by an administrator)";
+      }
       // Some IRC clients show a picture if its address ends like one.
       String ending = type.startsWith("image/") ? "/file." + type.substring("image/".length()) : "";
       return name
@@ -516,7 +520,8 @@ public sealed interface OkPayload {
           file.content().size(),
           file.preview().map(StoredFile::id),
           file.width(),
-          file.height());
+          file.height(),
+          file.removed());
     }
   }
 
@@ -525,6 +530,31 @@ public sealed interface OkPayload {
   /// @param held bytes that this server has: the next piece begins there
   /// @param copies voters that have the whole file on disk; SEND takes it once there are `needed`
   record Uploaded(long held, int pieceMax, int copies, int needed) implements OkPayload {}
+
+  /// The space that the files of messages take on each server.
+  ///
+  /// @param limit `files.limit` in bytes
+  /// @param accounts those that use most, the largest first
+  record FileUsage(long count, long bytes, long limit, List<AccountUsage> accounts)
+      implements OkPayload {}
+
+  record AccountUsage(String username, long count, long bytes) {}
+
+  /// A page of files, newest first.
+  ///
+  /// @param count with `bytes`: of this page and all that follow; only on the first page
+  record StoredFiles(
+      List<StoredFileInfo> files, Optional<Long> count, Optional<Long> bytes, Optional<String> next)
+      implements OkPayload {}
+
+  /// `bytes` includes the preview. `name` and `conversation`: only if the caller may read them.
+  record StoredFileInfo(
+      String file,
+      String sender,
+      long time,
+      long bytes,
+      Optional<String> name,
+      Optional<String> conversation) {}
 
   record Links(List<Link> links) implements OkPayload {}
 

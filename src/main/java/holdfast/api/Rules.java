@@ -110,7 +110,7 @@ final class Rules {
     return List.copyOf(files);
   }
 
-  static List<String> linked(List<String> files) {
+  static List<String> fileIds(List<String> files) {
     if (files.isEmpty() || files.size() > ClientRequest.LINKS_MAX) {
       throw invalid("`files` must have 1 to " + ClientRequest.LINKS_MAX + " ids");
     }

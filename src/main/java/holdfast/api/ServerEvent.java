@@ -99,6 +99,10 @@ public sealed interface ServerEvent {
   record MessageEdited(String conversation, long seq, String text, long edited, String cursor)
       implements ServerEvent {}
 
+  /// An operator or administrator has removed `files` (ids) from a message.
+  record FilesRemoved(String conversation, long seq, List<String> files, String cursor)
+      implements ServerEvent {}
+
   /// `by`: who deleted them.
   record MessageDeleted(
       String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)

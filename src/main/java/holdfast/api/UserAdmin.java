@@ -6,6 +6,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.InviteCode;
 import holdfast.util.As;
 import holdfast.util.Since;
+import java.util.List;
 import java.util.Optional;
 
 /// An operator's request about users and rooms.
@@ -140,6 +141,37 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     public ExportAccount {
       username = Rules.account("username", username);
       after.ifPresent(token -> IndexToken.check("after", token));
+    }
+  }
+
+  /// Asks which accounts use the space for files.
+  record FileUsage(RequestHeader header) implements Delegated {}
+
+  /// Lists the files that match all given filters, newest first.
+  ///
+  /// @param username the sender
+  /// @param sentBefore ms since the epoch
+  /// @param file an id
+  /// @param before the `next` of the previous page
+  record StoredFiles(
+      RequestHeader header,
+      Optional<String> username,
+      Optional<Long> sentBefore,
+      Optional<String> file,
+      Optional<String> before)
+      implements Delegated {
+    public StoredFiles {
+      username = username.map(name -> Rules.account("username", name));
+      Rules.count("sent_before", sentBefore);
+      file.ifPresent(id -> Rules.fileId("file", id));
+      before.ifPresent(SearchToken::parse);
+    }
+  }
+
+  /// Deletes `files` (ids) from all servers. Their messages stay.
+  record RemoveFiles(RequestHeader header, List<String> files) implements Change, Delegated {
+    public RemoveFiles {
+      files = Rules.fileIds(files);
     }
   }
 

@@ -55,7 +55,10 @@ final class AdministratorRules {
       case Command.DisableAccount disable -> targetRefusal(change, disable.account());
       case Command.EndAccountSession end -> targetRefusal(change, end.account());
       case Command.GiveRoom give -> roomRefusal(change, actor, give.room());
-      case Command.CreateAccount _, Command.SetRegistration _, Command.Announce _ ->
+      case Command.CreateAccount _,
+          Command.SetRegistration _,
+          Command.RemoveFiles _,
+          Command.Announce _ ->
           Optional.empty();
       case Command.SetAdministrator _, Command.SetReadOnly _ ->
           forbidden(change, "only an operator can do that");
@@ -153,6 +156,8 @@ final class AdministratorRules {
               c.remove() ? Kind.DISMISS_ADMINISTRATOR : Kind.APPOINT_ADMINISTRATOR, c.account());
       case Command.SetRegistration c -> new Entry(Kind.SET_REGISTRATION, c.registration().text());
       case Command.GiveRoom c -> new Entry(Kind.GIVE_ROOM, c.account(), c.room(), "");
+      case Command.RemoveFiles c ->
+          new Entry(Kind.REMOVE_FILES, Integer.toString(c.files().size()));
       case Command.Announce c -> new Entry(Kind.ANNOUNCE, excerpt(c.text()));
       case Command.SetReadOnly c ->
           new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");

@@ -104,6 +104,26 @@ public sealed interface ChatEvent {
           notified);
     }
 
+    /// This event for a message whose files with these ids were removed.
+    public MessageSent withFilesRemoved(List<String> ids) {
+      return new MessageSent(
+          id,
+          part,
+          conversation,
+          seq,
+          sender,
+          time,
+          text,
+          replyTo,
+          requestId,
+          edited,
+          deleted,
+          kind,
+          Attachment.markRemoved(files, ids),
+          root,
+          notified);
+    }
+
     /// This event for a deleted message.
     public MessageSent asTombstone() {
       return new MessageSent(
@@ -142,6 +162,12 @@ public sealed interface ChatEvent {
       return new MessageEdited(id, part, conversation, seq, message, newText, time);
     }
   }
+
+  /// The `files` (ids) of the message with the id `message` were removed. Sent to both parties, or
+  /// to the room's members.
+  record FilesRemoved(
+      long id, int part, ConversationId conversation, long seq, long message, List<String> files)
+      implements ChatEvent {}
 
   /// `account` deleted messages for everyone; sent to both parties, or to the room's members. With
   /// `hidden`, they are only hidden from `account`, which alone gets the event. `seqs` and

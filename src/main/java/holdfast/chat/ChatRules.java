@@ -96,6 +96,7 @@ final class ChatRules {
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> rooms.give(change, give);
+      case Command.RemoveFiles remove -> messages.removeFiles(change, actor, remove.files());
       case Command.Announce announce -> announce(change, announce);
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);
       case Command.SetPreference set -> accounts.setPreference(change, actor, set);

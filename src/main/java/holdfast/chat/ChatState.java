@@ -4,6 +4,7 @@ import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
@@ -282,6 +283,12 @@ public interface ChatState {
   Optional<Long> lastMentionOfAll(ConversationId room);
 
   void editMessage(long message, String text, long edited);
+
+  /// The message that the file `id` was sent with, unless it is purged.
+  Optional<Message> messageWithFile(String id);
+
+  /// Replaces the descriptions of a message's files.
+  void setFiles(long message, List<Attachment> files);
 
   /// Replaces the message with a tombstone, without text, files and reactions.
   void deleteMessage(long message);

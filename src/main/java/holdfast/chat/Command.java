@@ -216,6 +216,15 @@ public sealed interface Command {
   record GiveRoom(long time, RequestKey request, long room, @As(name = "whom") long account)
       implements OperatorWrite {}
 
+  /// Deletes the files with these ids, with their previews. Their messages stay. Ids of files that
+  /// do not exist are ignored.
+  @Since(VERSION_1_1)
+  record RemoveFiles(long time, RequestKey request, List<String> files) implements OperatorWrite {
+    public RemoveFiles {
+      files = List.copyOf(files);
+    }
+  }
+
   /// Shows a text to everybody.
   ///
   /// @param seconds for how long also to those who come later; 0: as long as any

@@ -18,6 +18,7 @@ public record EventFilter(long account, Map<Long, Long> joined) {
   public boolean accepts(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent m -> accepts(m.conversation(), m.id());
+      case ChatEvent.FilesRemoved e -> accepts(e.conversation(), e.id());
       case ChatEvent.MessageEdited e -> accepts(e.conversation(), e.id());
       case ChatEvent.MessagesDeleted d ->
           (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());

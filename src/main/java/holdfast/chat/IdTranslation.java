@@ -126,6 +126,7 @@ public final class IdTranslation {
       case Command.EndAccountSession c ->
           ids.apply(c.account())
               .map(whom -> new Command.EndAccountSession(c.time(), key, whom, c.session()));
+      case Command.RemoveFiles c -> Optional.of(new Command.RemoveFiles(c.time(), key, c.files()));
       case Command.CreateAccount c ->
           Optional.of(new Command.CreateAccount(c.time(), key, c.username(), c.passwordHash()));
       case Command.GiveRoom c ->

@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
@@ -11,6 +12,8 @@ import holdfast.chat.model.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -136,6 +139,42 @@ final class MessageRules {
             actor,
             kind == Kind.HIDDEN,
             reason));
+  }
+
+  /// Removes files from their messages, which may be in any conversation.
+  Outcome removeFiles(ChatChange change, long actor, List<String> ids) {
+    SortedMap<Long, Message> messages = new TreeMap<>();
+    ids.forEach(
+        id -> state.messageWithFile(id).ifPresent(found -> messages.put(found.id(), found)));
+    for (Message message : messages.values()) {
+      List<String> removed =
+          message.files().stream()
+              .filter(file -> !file.removed())
+              .map(file -> file.content().id())
+              .filter(ids::contains)
+              .toList();
+      if (!removed.isEmpty()) {
+        state.setFiles(message.id(), Attachment.markRemoved(message.files(), removed));
+        ChatEvent event =
+            change.emit(part ->
+                new ChatEvent.FilesRemoved(
+                    change.id(),
+                    part,
+                    message.conversation(),
+                    message.seq(),
+                    message.id(),
+                    removed));
+        state.addChange(
+            changeOf(
+                change.id(),
+                event.part(),
+                Kind.FILES_REMOVED,
+                message,
+                actor,
+                String.join(" ", removed)));
+      }
+    }
+    return change.done();
   }
 
   Outcome react(ChatChange change, long actor, Command.React react) {

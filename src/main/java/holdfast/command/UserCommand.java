@@ -39,6 +39,7 @@ import picocli.CommandLine.Unmatched;
       "Exit status: 0 done, 4 refused, 1 result unknown or no server answers.",
       "Examples: user reset bob        user invite --uses 20 --room '#welcome'"
     },
+    subcommands = UserFilesCommand.class,
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
@@ -69,7 +70,7 @@ final class UserCommand extends ConfiguredCommand {
     return OperatorClient.repeatable();
   }
 
-  private static String account(String name) {
+  static String account(String name) {
     return name.startsWith("@") ? name.substring(1) : name;
   }
 

@@ -110,7 +110,10 @@ final class Events implements ChatClient.Listener {
         chat.out.info("Announcement, " + chat.dates().dayAndTime(time) + ": " + text);
         chat.alert("Announcement: " + text);
       }
-      case ServerEvent.Presence _, ServerEvent.Profile _, ServerEvent.Cluster _ -> {}
+      case ServerEvent.Presence _,
+          ServerEvent.Profile _,
+          ServerEvent.FilesRemoved _,
+          ServerEvent.Cluster _ -> {}
     }
     chat.refresh();
   }

@@ -84,6 +84,10 @@ public final class EventEncoder {
                   e.text(),
                   e.edited(),
                   cursor));
+      case ChatEvent.FilesRemoved e ->
+          shared(
+              new ServerEvent.FilesRemoved(
+                  conversationName(e.conversation(), receiver), e.seq(), e.files(), cursor));
       case ChatEvent.MessagesDeleted d ->
           shared(
               new ServerEvent.MessageDeleted(

@@ -85,6 +85,7 @@ final class EventIndex {
   static List<Party> parties(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent m -> parties(m.conversation());
+      case ChatEvent.FilesRemoved e -> parties(e.conversation());
       case ChatEvent.MessageEdited e -> parties(e.conversation());
       case ChatEvent.MessagesDeleted d ->
           d.hidden() ? List.of(Party.account(d.account())) : parties(d.conversation());

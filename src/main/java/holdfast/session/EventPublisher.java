@@ -199,6 +199,10 @@ final class EventPublisher {
             toParties(event, d.conversation(), NOBODY);
           }
         }
+        case ChatEvent.FilesRemoved e -> {
+          recent.revise(e.message(), sent -> sent.withFilesRemoved(e.files()));
+          toParties(event, e.conversation(), NOBODY);
+        }
         case ChatEvent.Reacted r -> toParties(event, r.conversation(), NOBODY);
         case ChatEvent.ReadMoved r -> {
           if (r.conversation().isRoom()) {

@@ -263,6 +263,13 @@ public final class Reads {
     return read(main -> new ChatRows(main).sessions(account));
   }
 
+  /// Whether `account` is a member of the room, or one of the two of a direct conversation.
+  public boolean isParty(long account, ConversationId conversation) {
+    return conversation.isRoom()
+        ? member(conversation.roomId(), account).isPresent()
+        : conversation.isDirectOf(account);
+  }
+
   /// Whether the login session `session` of `account` has been ended.
   public boolean isSessionEnded(long account, long session) {
     return read(main ->

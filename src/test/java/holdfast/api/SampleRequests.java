@@ -123,6 +123,14 @@ public final class SampleRequests {
     return List.of(
         new ClientRequest.CreateGroup(header, "#anna-bob", "Anna, Bob", List.of("anna", "bob")),
         new ClientRequest.SetRoom(header, "#r", Optional.of("Büro"), Optional.of("moderators")),
+        new UserAdmin.FileUsage(header),
+        new UserAdmin.StoredFiles(
+            header,
+            Optional.of("bob"),
+            Optional.of(5L),
+            Optional.of(FILE),
+            Optional.of(SearchToken.text(7))),
+        new UserAdmin.RemoveFiles(header, List.of(FILE)),
         new UserAdmin.SetAdministrator(header, "bob", false),
         new UserAdmin.Accounts(header, "*", none(), 50, Optional.of("mül")),
         new UserAdmin.AdminActions(header, Optional.of(SearchToken.text(7)), 10));

@@ -530,6 +530,16 @@ public final class MemoryChatState extends MemorySmallRows {
   }
 
   @Override
+  public Optional<Message> messageWithFile(String id) {
+    return Optional.ofNullable(sentFiles.get(id)).flatMap(this::message);
+  }
+
+  @Override
+  public void setFiles(long message, List<Attachment> files) {
+    replace(existing(messageById, message).withFiles(files));
+  }
+
+  @Override
   public void deleteMessage(long message) {
     Message old = existing(messageById, message);
     Check.that(!old.deleted(), "%s is deleted twice", old);

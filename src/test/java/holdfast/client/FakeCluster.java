@@ -129,7 +129,7 @@ public final class FakeCluster implements AutoCloseable {
         send.files().stream()
             .map(file ->
                 new OkPayload.FileInfo(
-                    file.file(), file.name(), "text/plain", 1, Optional.empty(), 0, 0))
+                    file.file(), file.name(), "text/plain", 1, Optional.empty(), 0, 0, false))
             .toList();
     ServerEvent.Message message =
         add(send.to(), sender, send.text(), Optional.of(requestId), files, List.of());

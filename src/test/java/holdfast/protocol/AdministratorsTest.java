@@ -45,6 +45,9 @@ final class AdministratorsTest {
       ISSUE_INVITE_CODE | {'invite_code':'kibomu-tasole-refina'}
       ALL_INVITE_CODES | {}
       ANNOUNCE | {'text':'hello'}
+      FILE_USAGE | {}
+      STORED_FILES | {}
+      REMOVE_FILES | {'files':['0123456789abcdef0123456789abcdef']}
       ADMIN_ACTIONS | {}
       """;
 

@@ -508,6 +508,13 @@ public final class ErrorTable {
       SET_ADMINISTRATOR | alice | {'username':'alice'} | FORBIDDEN
       SET_ADMINISTRATOR | operator | {} | BAD_REQUEST
       SET_ADMINISTRATOR | operator | {'username':'gone'} | NO_SUCH_USER
+      FILE_USAGE | operator | [] | BAD_REQUEST
+      FILE_USAGE | alice | {} | FORBIDDEN
+      STORED_FILES | alice | {} | FORBIDDEN
+      STORED_FILES | operator | {'file':'x'} | BAD_REQUEST
+      STORED_FILES | operator | {'username':'no-such'} | NO_SUCH_USER
+      REMOVE_FILES | alice | {'files':['0123456789abcdef0123456789abcdef']} | FORBIDDEN
+      REMOVE_FILES | operator | {'files':[]} | BAD_REQUEST
       ADMIN_ACTIONS | alice | {} | FORBIDDEN
       ADMIN_ACTIONS | operator | {'limit':0} | BAD_REQUEST
       ANNOUNCE | alice | {'text':'x'} | FORBIDDEN

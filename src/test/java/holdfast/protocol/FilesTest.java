@@ -238,6 +238,56 @@ final class FilesTest {
   }
 
   @Test
+  void anAdministratorRemovesFilesThatTheyCannotReadAndTheMessagesStay() throws Exception {
+    Person spammer = servers.person("spammer");
+    Person admin = servers.person("admin");
+    String own = "{'username':'%s'}".formatted(spammer.name());
+    try (RawClient operator = servers.operator(1);
+        RawClient sender = servers.as(spammer, 1);
+        RawClient client = servers.as(admin, 2)) {
+      operator.ok("SET_ADMINISTRATOR", "{'username':'%s'}".formatted(admin.name()));
+      String secret = send(sender, "@" + spammer.name(), picture(1_000));
+      String spam = send(sender, "@" + admin.name(), picture(2_000));
+      String path = link(sender, spam);
+      JsonNode shown = client.ok("STORED_FILES", own);
+      assertEquals(
+          List.of(2, 3_000), List.of(shown.path("count").asInt(), shown.path("bytes").asInt()));
+      assertEquals(List.of(spam, secret), shown.findValuesAsString("file"));
+      assertEquals(List.of("photo.png"), shown.findValuesAsString("name"));
+      assertEquals(List.of("@" + spammer.name()), shown.findValuesAsString("conversation"));
+      assertEquals(2, operator.ok("STORED_FILES", own).findValues("name").size());
+      String later = send(sender, "@" + admin.name(), picture(3_000));
+
+      for (int sent = 0; sent < 3; sent++) {
+        sender.event("MESSAGE");
+      }
+      client.ok("REMOVE_FILES", "{'files':['%s','%s']}".formatted(spam, secret));
+      JsonNode first = sender.event("FILES_REMOVED");
+      assertEquals(secret, first.at("/files/0").asString());
+      assertEquals(spam, sender.event("FILES_REMOVED").at("/files/0").asString());
+      JsonNode messages =
+          sender.ok("HISTORY", "{'conversation':'@%s'}".formatted(admin.name())).path("messages");
+      assertEquals("look", messages.at("/0/text").asString());
+      assertTrue(messages.at("/0/files/0/removed").asBoolean());
+      assertEquals(List.of(later), client.ok("STORED_FILES", own).findValuesAsString("file"));
+      assertEquals(404, get(servers, 1, path).statusCode());
+      for (int number : List.of(1, 2, 3)) {
+        await()
+            .until(() ->
+                copyAt(servers, number, spam).isEmpty()
+                    && copyAt(servers, number, secret).isEmpty());
+      }
+      assertTrue(copyAt(servers, 1, later).isPresent());
+
+      // SYNC reads the database, and continues within the command.
+      try (RawClient back = servers.as(spammer, 3)) {
+        back.ok("SYNC", "{'cursor':'%s'}".formatted(first.path("cursor").asString()));
+        assertEquals(spam, back.event("FILES_REMOVED").at("/files/0").asString());
+      }
+    }
+  }
+
+  @Test
   void onlyTheUploaderSendsAFileAndOnlyOnce() throws Exception {
     Person alice = servers.person("alice");
     Person bob = servers.person("bob");

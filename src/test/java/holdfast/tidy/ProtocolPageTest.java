@@ -71,6 +71,8 @@ final class ProtocolPageTest {
           Map.entry("SAVED", Set.of(OkPayload.Found.class)),
           Map.entry("PINS", Set.of(OkPayload.Found.class)),
           Map.entry("ACCOUNTS", Set.of(OkPayload.Accounts.class)),
+          Map.entry("FILE_USAGE", Set.of(OkPayload.FileUsage.class)),
+          Map.entry("STORED_FILES", Set.of(OkPayload.StoredFiles.class)),
           Map.entry("ADMIN_ACTIONS", Set.of(OkPayload.AdminActions.class)),
           Map.entry("SEND", Set.of(OkPayload.Sent.class)),
           Map.entry("USERS", Set.of(OkPayload.Users.class)),

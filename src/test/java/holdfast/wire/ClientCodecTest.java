@@ -280,6 +280,15 @@ class ClientCodecTest {
             Optional.of("-5"),
             List.of(new OkPayload.TableRow(List.of("7"), Map.of("text", "'a'"))),
             true),
+        new OkPayload.FileUsage(
+            2, 900, 1 << 20, List.of(new OkPayload.AccountUsage("bob", 2, 900))),
+        new OkPayload.StoredFiles(
+            List.of(
+                new OkPayload.StoredFileInfo(
+                    "a".repeat(32), "bob", 5, 9, Optional.of("a.png"), Optional.of("#r"))),
+            Optional.of(2L),
+            Optional.of(900L),
+            Optional.of("s1.7")),
         new OkPayload.AdminActions(
             List.of(
                 new OkPayload.ActionInfo(
@@ -446,7 +455,14 @@ class ClientCodecTest {
             false,
             List.of(
                 new OkPayload.FileInfo(
-                    "a".repeat(32), "ä.png", "image/png", 9, Optional.of("b".repeat(32)), 4, 3)),
+                    "a".repeat(32),
+                    "ä.png",
+                    "image/png",
+                    9,
+                    Optional.of("b".repeat(32)),
+                    4,
+                    3,
+                    false)),
             none(0),
             List.of(),
             "c2.3fa9c012.h.0"),
@@ -494,6 +510,7 @@ class ClientCodecTest {
             List.of(),
             CURSOR),
         new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, CURSOR),
+        new ServerEvent.FilesRemoved("#r", 4, List.of("a".repeat(32)), CURSOR),
         new ServerEvent.MessageEdited("#r", 4, "hi!", 9, "c2.3fa9c012.5.0"),
         new ServerEvent.MessageDeleted("@bob", List.of(4L, 7L), "bob", none(), "c2.3fa9c012.5.0"),
         new ServerEvent.MessageDeleted(
@@ -594,6 +611,9 @@ class ClientCodecTest {
             "GIVE_ROOM",
             "SET_ADMINISTRATOR",
             "ADMIN_ACTIONS",
+            "FILE_USAGE",
+            "STORED_FILES",
+            "REMOVE_FILES",
             "ANNOUNCE",
             "EXPORT_ACCOUNT",
             "TRANSFER_PRIMARY",

@@ -102,6 +102,7 @@ public class CommandCodecTest {
         new Command.SsoLink(TIME, PLAIN, new Identity("https://a", "7"), DIGEST),
         new Command.MarkSeen(TIME, PLAIN, room, List.of(7L, LARGE_ID)),
         new Command.MuteThread(TIME, PLAIN, room, LARGE_ID, true),
+        new Command.RemoveFiles(TIME, BY_OPERATOR, List.of("a".repeat(32))),
         new Command.SetAdministrator(TIME, BY_OPERATOR, LARGE_ID, false),
         new Command.CreateGroup(TIME, PLAIN, "#anna-bob", "Anna, Bob", List.of(3L, LARGE_ID)),
         new Command.SetRoom(

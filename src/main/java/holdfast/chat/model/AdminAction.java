@@ -29,6 +29,8 @@ public record AdminAction(
     GIVE_ROOM,
     /// The detail is the beginning of the text.
     ANNOUNCE,
+    /// The detail is the number of files.
+    REMOVE_FILES,
     STOP_WRITES,
     RESUME_WRITES
   }

@@ -97,6 +97,24 @@ public record Message(
         files);
   }
 
+  /// This message with other descriptions of its files.
+  public Message withFiles(List<Attachment> newFiles) {
+    return new Message(
+        id,
+        conversation,
+        seq,
+        sender,
+        time,
+        text,
+        replyTo,
+        replyToSeq,
+        request,
+        edited,
+        deleted,
+        kind,
+        newFiles);
+  }
+
   /// The tombstone of this message.
   public Message asTombstone() {
     return new Message(

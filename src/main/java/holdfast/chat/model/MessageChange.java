@@ -6,8 +6,8 @@ package holdfast.chat.model;
 /// @param part numbers the rows of one command from 0
 /// @param message the message's id
 /// @param account who did it
-/// @param detail the emoji of a reaction; the reason of a deletion, in its first row; otherwise
-///   empty
+/// @param detail the emoji of a reaction; the reason of a deletion, in its first row; the ids of
+///   removed files, separated by spaces; otherwise empty
 public record MessageChange(
     long id,
     int part,
@@ -23,6 +23,7 @@ public record MessageChange(
     /// Hidden from the account only.
     HIDDEN,
     REACTED,
-    UNREACTED
+    UNREACTED,
+    FILES_REMOVED
   }
 }

@@ -75,7 +75,7 @@ final class EventStream {
                   new ServerLine(
                       client.shared().source(username), "SETNAME", name.orElse(username)))
               : NOTHING;
-      case ServerEvent.Cluster _ -> NOTHING;
+      case ServerEvent.FilesRemoved _, ServerEvent.Cluster _ -> NOTHING;
     };
   }
 

@@ -64,6 +64,7 @@ public final class AdminHandler {
   private final MemberRequests members;
   private final SurvivorRequests survivor;
   private final UserRequests users;
+  private final FileRequests storage;
   private final SecureRandom random = new SecureRandom();
   private final OperatorThread operatorThread = new OperatorThread();
   private final Semaphore checkSlot = new Semaphore(1);
@@ -91,6 +92,8 @@ public final class AdminHandler {
     this.backups = new BackupRequests(store, views, operatorThread);
     this.differences = new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
+    this.storage =
+        new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
     this.users =
         new UserRequests(
             replicaExecutor,
@@ -151,6 +154,8 @@ public final class AdminHandler {
       case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);
       case UserAdmin.AllInviteCodes codes -> users.inviteCodes(by, codes);
       case UserAdmin.AdminActions actions -> users.actions(by, actions);
+      case UserAdmin.FileUsage _ -> storage.usage();
+      case UserAdmin.StoredFiles list -> storage.list(by, list);
       case UserAdmin.Accounts accounts -> users.accounts(accounts);
       case ServerAdmin.MemberRequest change -> changeMembers(change);
       case ServerAdmin.BackupFile piece ->

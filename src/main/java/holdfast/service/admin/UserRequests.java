@@ -160,6 +160,8 @@ final class UserRequests {
               key,
               room(key.account(), give.room()),
               account(give.username()).id());
+      case UserAdmin.RemoveFiles remove ->
+          new Command.RemoveFiles(WriteHandler.UNSTAMPED, key, remove.files());
       case UserAdmin.Announce announce ->
           new Command.Announce(WriteHandler.UNSTAMPED, key, announce.text(), announce.seconds());
     };

@@ -286,6 +286,11 @@ public final class FileService {
 
   // ---- operators
 
+  /// The setting `files.limit`.
+  public long limitBytes() {
+    return settings.limitBytes();
+  }
+
   /// Reads a piece for a backup or another server. Empty if there is no copy, or it is damaged.
   public byte[] piece(StoredFile file, long at, int length) {
     try {

@@ -81,7 +81,10 @@ public final class AuditLog {
       case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
       case UserAdmin.SetAdministrator r ->
           Optional.of((r.remove() ? "dismiss" : "appoint") + " administrator " + r.username());
-      case UserAdmin.AdminActions _ -> Optional.empty();
+      case UserAdmin.AdminActions _, UserAdmin.FileUsage _ -> Optional.empty();
+      case UserAdmin.StoredFiles r ->
+          r.before().isPresent() ? Optional.empty() : Optional.of("list files");
+      case UserAdmin.RemoveFiles r -> Optional.of("remove files " + String.join(" ", r.files()));
       case UserAdmin.SetRegistration r -> Optional.of("set registration to " + r.registration());
       case UserAdmin.SetReadOnly r -> Optional.of(r.readOnly() ? "stop writes" : "resume writes");
       case UserAdmin.IssueInviteCode r ->

@@ -5,7 +5,6 @@ import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
-import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.ReadConsistency;
 import holdfast.node.status.ClusterViews;
@@ -124,7 +123,7 @@ public final class FileLinks {
             .isPresent();
     return reads
         .messageWithFile(claims.file())
-        .filter(message -> isSignedIn && isParty(claims.account(), message.conversation()))
+        .filter(message -> isSignedIn && reads.isParty(claims.account(), message.conversation()))
         .flatMap(message ->
             message.files().stream()
                 .flatMap(attachment -> named(attachment, claims.file()).stream())
@@ -137,11 +136,5 @@ public final class FileLinks {
         .filter(file -> file.id().equals(id))
         .findFirst()
         .map(file -> new Granted(file, attachment.name()));
-  }
-
-  private boolean isParty(long account, ConversationId conversation) {
-    return conversation.isRoom()
-        ? reads.member(conversation.roomId(), account).isPresent()
-        : conversation.isDirectOf(account);
   }
 }

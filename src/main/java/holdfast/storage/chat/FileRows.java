@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The files of messages, through one connection. The column `message.files` describes them, and is
@@ -18,12 +21,15 @@ public final class FileRows {
   /// Between the fields of an attachment in the column. Attachments are separated by newlines.
   private static final String TAB = "\t";
 
+  /// The last field of a removed attachment. No single wrong bit can produce it.
+  private static final String REMOVED = "removed";
+
   private final Sqlite main;
 
   /// A file that was sent.
   ///
   /// @param message the id of its message
-  /// @param live empty if the message is deleted, or its row is damaged
+  /// @param live empty if the message is deleted, the file is removed, or the row is damaged
   public record SentFile(String id, long message, Optional<StoredFile> live) {}
 
   /// What an account's files count against its quotas, in bytes.
@@ -31,6 +37,9 @@ public final class FileRows {
   /// @param stored of messages that exist
   /// @param recent sent since a given time, deleted or not
   public record Usage(long stored, long recent) {}
+
+  /// A file that takes space, with the id, sender and time of its message.
+  public record Held(long message, long account, long time, Attachment file) {}
 
   public FileRows(Sqlite main) {
     this.main = main;
@@ -83,10 +92,19 @@ public final class FileRows {
         });
   }
 
-  /// Whether the message of a file was deleted or purged. A file is deleted on this answer, so no
-  /// single wrong bit can make it true: the table must confirm its index, and a deletion must have
-  /// left its marks.
+  /// Whether a file was removed, or its message deleted or purged. A file is deleted on this
+  /// answer, so no single wrong bit can make it true.
   public boolean isDeleted(SentFile sent) {
+    return isMessageDeleted(sent)
+        || message(sent.id()).stream()
+            .flatMap(message -> message.files().stream())
+            .filter(Attachment::removed)
+            .flatMap(Attachment::sent)
+            .anyMatch(file -> file.id().equals(sent.id()));
+  }
+
+  /// The table must confirm its index, and a deletion must have left its marks.
+  private boolean isMessageDeleted(SentFile sent) {
     // kind 1: DELETED, see MessageRows.
     return main.query(
                 """
@@ -123,28 +141,56 @@ public final class FileRows {
 
   /// The first two characters of the ids of files that were sent or deleted after the command `id`.
   public List<String> prefixesChangedAfter(long id) {
-    // kind 1: DELETED, see MessageRows.
+    // kind 1: DELETED, 5: FILES_REMOVED; see MessageRows.
     return main.query(
             """
             SELECT substr(file, 1, 2) FROM file WHERE id > ?1
             UNION SELECT substr(file, 1, 2) FROM file
-              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind = 1)
+              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind IN (1, 5))
             """)
         .with(id)
         .list(row -> row.getString(1));
   }
 
   public Usage usage(long account, long recentSince) {
-    return main.query(
-            """
-            SELECT
-              total(max(size, ?3) * EXISTS (SELECT 1 FROM message WHERE id = file.id AND deleted = 0)),
-              total(max(size, ?3) * (time > ?2))
-              FROM file WHERE account = ?1
-            """)
-        .with(account, recentSince, StoredFile.CHARGE_BYTES_MIN)
-        .first(row -> new Usage(row.getLong(1), row.getLong(2)))
-        .orElseThrow();
+    LongAdder stored = new LongAdder();
+    visitHeld(
+        OptionalLong.of(account),
+        Long.MAX_VALUE,
+        Long.MAX_VALUE,
+        held -> {
+          held.file().stored().forEach(file -> stored.add(StoredFile.charge(file.size())));
+          return true;
+        });
+    long recent =
+        main.query("SELECT total(max(size, ?3)) FROM file WHERE account = ?1 AND time > ?2")
+            .with(account, recentSince, StoredFile.CHARGE_BYTES_MIN)
+            .number();
+    return new Usage(stored.sum(), recent);
+  }
+
+  /// Visits the files that take space, newest first, while `visitor` returns true.
+  ///
+  /// @param account only those of this sender
+  /// @param beforeId only those of messages with a lower id
+  /// @param beforeTime only those sent earlier
+  public void visitHeld(
+      OptionalLong account, long beforeId, long beforeTime, Predicate<Held> visitor) {
+    main.query(
+            "SELECT file.id, account, file.time, files FROM file CROSS JOIN message USING (id)"
+                + " WHERE part = 0 AND file.id < ?1 AND file.time < ?2 AND "
+                + (account.isPresent() ? "account = ?3" : "?3 = 0")
+                + " ORDER BY file.id DESC")
+        .with(beforeId, beforeTime, account.orElse(0))
+        .visit(row -> {
+          for (Attachment file : decode(row.getString(4))) {
+            if (!file.removed()
+                && !visitor.test(new Held(row.getLong(1), row.getLong(2), row.getLong(3), file))) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   /// Whether writes of another timeline may still be logged again at the time `now`, or were only
@@ -158,13 +204,14 @@ public final class FileRows {
     return files.stream()
         .map(file ->
             String.join(
-                TAB,
-                file.content().key(),
-                file.name(),
-                file.type(),
-                file.preview().map(StoredFile::key).orElse(""),
-                Integer.toString(file.width()),
-                Integer.toString(file.height())))
+                    TAB,
+                    file.content().key(),
+                    file.name(),
+                    file.type(),
+                    file.preview().map(StoredFile::key).orElse(""),
+                    Integer.toString(file.width()),
+                    Integer.toString(file.height()))
+                + (file.removed() ? TAB + REMOVED : ""))
         .collect(Collectors.joining("\n"));
   }
 
@@ -183,7 +230,8 @@ public final class FileRows {
               fields[2],
               StoredFile.ofKey(fields[3]),
               Integer.parseInt(fields[4]),
-              Integer.parseInt(fields[5])));
+              Integer.parseInt(fields[5]),
+              fields.length > 6 && fields[6].equals(REMOVED)));
     }
     return List.copyOf(files);
   }

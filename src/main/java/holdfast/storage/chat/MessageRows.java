@@ -30,7 +30,8 @@ final class MessageRows {
           MessageChange.Kind.DELETED,
           MessageChange.Kind.HIDDEN,
           MessageChange.Kind.REACTED,
-          MessageChange.Kind.UNREACTED);
+          MessageChange.Kind.UNREACTED,
+          MessageChange.Kind.FILES_REMOVED);
 
   private static final List<MessageFlag> FLAGS = List.of(MessageFlag.values());
 

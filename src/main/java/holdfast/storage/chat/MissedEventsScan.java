@@ -128,7 +128,7 @@ public final class MissedEventsScan {
                     + " AND (low = ?3 OR high = ?3"
                     + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5))))"
                     + " ORDER BY id, part LIMIT ?4")
-            .with(stretch.fromWhole(), stretch.to, filter.account(), rowsMax)
+            .with(stretch.fromUnfinished(), stretch.to, filter.account(), rowsMax)
             .set(5, rooms(filter))
             .list(MessageRows::readChange);
     if (found.size() == rowsMax) {
@@ -143,7 +143,10 @@ public final class MissedEventsScan {
         break;
       }
       int to = from + 1;
-      while (to < found.size() && found.get(to).id() == found.get(from).id()) {
+      // A removal of files has one event for each row.
+      while (to < found.size()
+          && found.get(to).id() == found.get(from).id()
+          && found.get(to).kind() != MessageChange.Kind.FILES_REMOVED) {
         to++;
       }
       if (filter.accepts(found.get(from).conversation(), found.get(from).id())) {
@@ -157,7 +160,7 @@ public final class MissedEventsScan {
     }
   }
 
-  /// The event for the rows of one command, with the present state of its messages.
+  /// The event for its rows, with the present state of its messages.
   private Optional<ChatEvent> eventOf(List<MessageChange> command) {
     MessageChange first = command.getFirst();
     if (!messages.isConfirmed(first.conversation(), first.seq(), first.message())) {
@@ -188,6 +191,15 @@ public final class MissedEventsScan {
                   first.account(),
                   first.kind() == MessageChange.Kind.HIDDEN,
                   first.detail()));
+      case FILES_REMOVED ->
+          Optional.of(
+              new ChatEvent.FilesRemoved(
+                  first.id(),
+                  first.part(),
+                  first.conversation(),
+                  first.seq(),
+                  first.message(),
+                  List.of(first.detail().split(" ", -1))));
       case REACTED, UNREACTED ->
           Optional.of(
               new ChatEvent.Reacted(
@@ -305,6 +317,11 @@ public final class MissedEventsScan {
     /// The first id after the position, for rows with only one part.
     long fromWhole() {
       return fromPart < 0 ? from : from + 1;
+    }
+
+    /// The first id that may have parts after the position.
+    long fromUnfinished() {
+      return fromPart == MissedEvents.WHOLE_COMMAND ? from + 1 : from;
     }
 
     /// Limits the range, because one kind of row was read no further than `id`.

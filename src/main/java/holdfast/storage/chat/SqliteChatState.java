@@ -4,6 +4,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
@@ -422,6 +423,19 @@ public final class SqliteChatState extends AccountRelations {
             .set(1, text)
             .set(2, edited)
             .set(3, message));
+  }
+
+  @Override
+  public Optional<Message> messageWithFile(String id) {
+    return files.message(id);
+  }
+
+  @Override
+  public void setFiles(long message, List<Attachment> newFiles) {
+    mustChange(
+        main.query("UPDATE message SET files = ? WHERE id = ?")
+            .set(1, FileRows.encode(newFiles))
+            .set(2, message));
   }
 
   @Override

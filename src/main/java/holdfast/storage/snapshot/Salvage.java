@@ -40,7 +40,7 @@ public final class Salvage {
               "invalid rows of table message_change, left out",
               "DELETE FROM message_change WHERE "
                   + MessageSalvage.INVALID_PLACE
-                  + " OR kind NOT BETWEEN 0 AND 4"),
+                  + " OR kind NOT BETWEEN 0 AND 5"),
           new Repair(
               "rooms whose pins are lost", "UPDATE room SET pins = '' WHERE pins GLOB '*[^0-9 ]*'"),
           new Repair(

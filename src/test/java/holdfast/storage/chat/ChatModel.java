@@ -59,6 +59,7 @@ public final class ChatModel {
   private boolean concerns(ChatEvent event, long account) {
     return switch (event) {
       case ChatEvent.MessageSent sent -> isShared(sent.conversation(), account, event);
+      case ChatEvent.FilesRemoved removed -> isShared(removed.conversation(), account, event);
       case ChatEvent.MessageEdited edited -> isShared(edited.conversation(), account, event);
       case ChatEvent.MessagesDeleted deleted ->
           isShared(deleted.conversation(), account, event)
@@ -374,6 +375,7 @@ public final class ChatModel {
                     message.edited()));
       }
       case ChatEvent.MessagesDeleted _,
+          ChatEvent.FilesRemoved _,
           ChatEvent.Reacted _,
           ChatEvent.ReadMoved _,
           ChatEvent.RoomChanged _,
