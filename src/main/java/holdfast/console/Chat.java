@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -121,8 +122,8 @@ final class Chat {
   private final Set<String> people = new ConcurrentSkipListSet<>();
   private final Set<String> rooms = new ConcurrentSkipListSet<>();
 
-  /// Accounts by their real names in lower case, if those have several words.
-  private final Map<String, String> realNames = new HashMap<>();
+  /// Real names in lower case, by account.
+  private final Map<String, String> realNames = new ConcurrentSkipListMap<>();
 
   /// Names of the preferences with lists of words, and the words.
   private final Map<String, List<String>> preferences = new HashMap<>();
@@ -201,7 +202,7 @@ final class Chat {
   /// @param follows goes on after the end of the input
   End read(boolean follows) {
     terminal.ifPresent(
-        full -> full.assist(new Completion(people, rooms), this::offer, this::onInput));
+        full -> full.assist(new Completion(people, realNames, rooms), this::offer, this::onInput));
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::ticks);
     while (end.isEmpty()) {
       Optional<String> line =
@@ -460,8 +461,8 @@ final class Chat {
     learn(people, listed.users().stream().map(OkPayload.User::username).toList());
     for (OkPayload.User user : listed.users()) {
       user.name()
-          .filter(name -> name.contains(" ") && realNames.size() < NAMES_MAX)
-          .ifPresent(name -> realNames.put(name.toLowerCase(Locale.ROOT), user.username()));
+          .filter(_ -> realNames.size() < NAMES_MAX)
+          .ifPresent(name -> realNames.put(user.username(), name.toLowerCase(Locale.ROOT)));
     }
   }
 
@@ -471,9 +472,10 @@ final class Chat {
   /// @throws Arguments.BadLineException naming the account that was probably meant
   synchronized void refuseRealName(String arguments) {
     String typed = arguments.toLowerCase(Locale.ROOT).replaceFirst("^@", "");
-    realNames.forEach((name, account) -> {
+    realNames.forEach((account, name) -> {
       boolean startsWithName =
-          typed.startsWith(name)
+          name.contains(" ")
+              && typed.startsWith(name)
               && (typed.length() == name.length()
                   || !Character.isLetterOrDigit(typed.charAt(name.length())));
       if (startsWithName && !account.equals(Arguments.Words.of(typed).first())) {

@@ -117,8 +117,9 @@ final class Commands {
               .alsoKnownAs("m", "dm", "w"),
           entry(
               "/query NAME",
-              opening((chat, rest) -> enter(chat, prefixed(given(rest), '@'))),
+              opening((chat, rest) -> query(chat, prefixed(given(rest), '@'))),
               "opens the conversation with a person",
+              "NAME is the account's name or the full real name. Tab completes either.",
               "Where no conversation is open, @bob hello opens it and sends hello."),
           entry(
                   "/room #ROOM",
@@ -725,6 +726,15 @@ final class Commands {
         throw e;
       }
     };
+  }
+
+  /// Opens the conversation with an account. What cannot be an account's name is a real name.
+  private static void query(Chat chat, String name) {
+    if (name.startsWith("@") && NameSyntax.conversation(name).isEmpty()) {
+      ProfileCommands.queryRealName(chat, name.substring(1));
+    } else {
+      enter(chat, name);
+    }
   }
 
   /// Opens a conversation. Further words are never sent: they may be the rest of a person's name.

@@ -5,18 +5,24 @@ import holdfast.util.Emoji;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
+import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
+import org.jline.reader.impl.CompletionMatcherImpl;
 
 /// Completes commands with their arguments, @accounts, #rooms and :emoji:.
 ///
 /// @param people names of accounts, and `rooms` of rooms; others add to them
-record Completion(Collection<String> people, Collection<String> rooms) implements Completer {
+/// @param realNames by account
+record Completion(
+    Collection<String> people, Map<String, String> realNames, Collection<String> rooms)
+    implements Completer {
   static final List<String> ROLES = List.of("owner", "moderator", "member");
 
   /// Maximum number of candidates.
@@ -37,7 +43,7 @@ record Completion(Collection<String> people, Collection<String> rooms) implement
       return commands(word.toLowerCase(Locale.ROOT));
     }
     if (word.startsWith("@")) {
-      return choices(people.stream().map("@"::concat), sought);
+      return accounts("@", sought.substring(1));
     }
     if (word.startsWith("#")) {
       return choices(rooms.stream(), sought);
@@ -52,7 +58,7 @@ record Completion(Collection<String> people, Collection<String> rooms) implement
       return arguments(first.substring(1), word);
     }
     // Names are completed without `@`, too.
-    return word.isEmpty() ? List.of() : choices(people.stream().map("@"::concat), "@" + sought);
+    return word.isEmpty() ? List.of() : accounts("@", sought);
   }
 
   private static List<Candidate> commands(String word) {
@@ -87,9 +93,22 @@ record Completion(Collection<String> people, Collection<String> rooms) implement
       case "room", "join" -> choices(rooms.stream(), "#" + word);
       default ->
           entry.filter(Commands.Entry::takesAccount).isPresent()
-              ? choices(people.stream(), word)
+              ? accounts("", NameSyntax.sought(word))
               : List.of();
     };
+  }
+
+  /// Accounts whose name begins with `sought`, or else those with such a word in their real name.
+  private List<Candidate> accounts(String prefix, String sought) {
+    List<Candidate> byName = choices(people.stream().map(prefix::concat), prefix + sought);
+    if (!byName.isEmpty()) {
+      return byName;
+    }
+    return choices(
+        realNames.entrySet().stream()
+            .filter(entry -> NameSyntax.sought(" " + entry.getValue()).contains(" " + sought))
+            .map(entry -> prefix + entry.getKey()),
+        "");
   }
 
   private static List<Candidate> choices(Stream<String> choices, String begin) {
@@ -99,6 +118,22 @@ record Completion(Collection<String> people, Collection<String> rooms) implement
         .limit(OFFERED_MAX)
         .map(choice -> candidate(choice, null))
         .toList();
+  }
+
+  /// Keeps all candidates if JLine's own matching finds none: an account's name need not resemble
+  /// the real name that was typed.
+  static final class Matcher extends CompletionMatcherImpl {
+    @Override
+    public void compile(
+        Map<LineReader.Option, Boolean> options,
+        boolean prefix,
+        CompletingParsedLine line,
+        boolean caseInsensitive,
+        int errors,
+        String originalGroupName) {
+      super.compile(options, prefix, line, caseInsensitive, errors, originalGroupName);
+      matchers.add(all -> all);
+    }
   }
 
   /// Finds the word at the cursor. Quotes have no meaning: `don't` is one word.

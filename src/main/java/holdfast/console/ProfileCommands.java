@@ -3,8 +3,10 @@ package holdfast.console;
 import static holdfast.console.Arguments.account;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import java.util.List;
 import java.util.Optional;
 
 /// The commands that show and set who somebody is.
@@ -49,5 +51,35 @@ final class ProfileCommands {
         _ ->
             chat.out.info(
                 name.isEmpty() ? "Your real name is removed." : "Your real name is set."));
+  }
+
+  /// Opens the conversation with the only account that has this real name. Otherwise lists the
+  /// accounts that may be meant. No conversation is open until the answer arrives.
+  static void queryRealName(Chat chat, String name) {
+    chat.open("");
+    chat.ask(
+        header ->
+            new ClientRequest.Users(
+                header, "*", Optional.empty(), Commands.ROWS, Optional.of(name)),
+        OkPayload.Users.class,
+        found -> {
+          chat.learn(found);
+          Optional<String> sought = Optional.of(NameSyntax.sought(name));
+          List<OkPayload.User> exact =
+              found.users().stream()
+                  .filter(user -> user.name().map(NameSyntax::sought).equals(sought))
+                  .toList();
+          if (exact.size() == 1 && !found.more() && chat.present().isEmpty()) {
+            chat.enter("@" + exact.getFirst().username());
+          } else if (found.users().isEmpty()) {
+            chat.error("Nobody is named %s. /msg NAME TEXT sends a message.".formatted(name));
+          } else {
+            chat.error("Give /query the account's name. These may be meant:");
+            chat.rows(
+                found.users().stream()
+                    .map(user -> "@" + user.username() + "  " + user.name().orElse(""))
+                    .toList());
+          }
+        });
   }
 }

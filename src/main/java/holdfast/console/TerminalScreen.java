@@ -105,6 +105,7 @@ final class TerminalScreen implements Screen {
   void assist(Completer completer, Function<String, String> offer, Runnable onKey) {
     editor.onKey = onKey;
     editor.setCompleter(completer);
+    editor.setCompletionMatcher(new Completion.Matcher());
     editor.offer = offer;
   }
 

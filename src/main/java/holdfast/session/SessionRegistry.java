@@ -304,7 +304,7 @@ public final class SessionRegistry implements LocalClients {
     return switch (cause) {
       case Command.DisableAccount _ -> Account.DISABLED;
       case Command.ResetPassword _ ->
-          "whoever runs the servers has reset the password of this account;"
+          "an administrator or operator has reset the password of this account;"
               + " log in with the one-time password";
       case Command.SetPassword _ -> "your password was changed; log in with the new one";
       case Command.SsoLink _ -> "this account now uses single sign-on; sign in with that";

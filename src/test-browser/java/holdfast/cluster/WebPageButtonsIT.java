@@ -27,7 +27,7 @@ final class WebPageButtonsIT {
   private static final String RECORDER =
       """
       const CONTROLS = 'button, a.icon-button, input[type=checkbox], input[type=radio]';
-      const LISTS = '.emoji-grid, .emoji-groups, .choose, .reactions';
+      const LISTS = '.emoji-grid, .emoji-groups, .choose, .reactions, .name-button';
       const seen = new Set();
       // Shown or not by the load: a busy server ends a search early.
       const used = new Set(['Older results']);
@@ -134,8 +134,12 @@ final class WebPageButtonsIT {
 
   private void writeToBob() {
     toList();
+    click("Add your real name");
+    click("Close");
     click("Write to somebody");
+    click("Several people");
     button("^bob").click();
+    click("Write");
     say("only for you");
     bob.page().getByRole(AriaRole.LINK, named("^alice, 1 unread")).click();
     bob.sees("only for you");
@@ -311,6 +315,24 @@ final class WebPageButtonsIT {
       flip(option);
       flip(option);
     }
+    for (String title : List.of("Städtchen", "")) {
+      alice.textbox("Title").fill(title);
+      click("Rename");
+      assertThat(bob.page().locator(".head h1")).hasText(title.isEmpty() ? "#town" : title);
+      assertThat(alice.page().locator(".head h1")).hasText(title.isEmpty() ? "#town" : title);
+    }
+    for (String option : List.of("Read-only", "Archived")) {
+      flip(option);
+      assertThat(bob.textbox("Message")).hasCount(0);
+      flip(option);
+      bob.textbox("Message").waitFor();
+    }
+    alice
+        .page()
+        .locator(".people .name-button", new Page.LocatorOptions().setHasText("bob"))
+        .click();
+    alice.page().getByText("Online now").waitFor();
+    click("Close");
     Locator lock = bob.page().getByTitle("Private");
     flip("Private");
     lock.waitFor();

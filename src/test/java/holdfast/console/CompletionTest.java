@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Emoji;
 import java.util.List;
+import java.util.Map;
 import org.jline.reader.Candidate;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
@@ -14,7 +15,8 @@ class CompletionTest {
   private static List<String> offered(String line) {
     ParsedLine parsed =
         new Completion.WordParser().parse(line, line.length(), Parser.ParseContext.COMPLETE);
-    return new Completion(List.of("bob", "bert"), List.of("#team", "#tea"))
+    return new Completion(
+            List.of("bob", "bert"), Map.of("bert", "hubert müller"), List.of("#team", "#tea"))
         .offered(parsed.words().getFirst(), parsed.wordIndex() == 0, parsed.word()).stream()
             .map(Candidate::value)
             .toList();
@@ -24,6 +26,12 @@ class CompletionTest {
   void commandsAreCompletedOnlyAtStartOfLine() {
     assertEquals(List.of("/search", "/send", "/server", "/sessions"), sorted(offered("/se")));
     assertEquals(List.of(), offered("either/or /j"));
+  }
+
+  @Test
+  void aRealNameIsCompletedToItsAccount() {
+    assertEquals(List.of("bert"), offered("/query Müll"));
+    assertEquals(List.of("@bert"), offered("thanks @hub"));
   }
 
   private static List<String> sorted(List<String> values) {

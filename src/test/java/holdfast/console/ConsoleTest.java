@@ -421,13 +421,28 @@ class ConsoleTest {
     });
     List<String> lines = new ArrayList<>(List.of("correct horse"));
     for (String slip :
-        List.of("/query Anna Müller", "/query Müller", "/room team two", "/join a b", "@Jörg hi")) {
+        List.of(
+            "/query Anna Müller hi", "/query Müller", "/room team two", "/join a b", "@Jörg hi")) {
       lines.addAll(List.of("/room #team", slip, "just between us"));
     }
     lines.addAll(List.of("/users", "/msg Anna Müller hello", "/msg bob the end"));
     run("alice", lines.toArray(String[]::new));
     assertEquals("the end", server.next(ClientRequest.Send.class).text());
     assertMentions(out.toString(), "real name of @amueller");
+  }
+
+  @Test
+  void queryFindsAPersonByTheirRealName() {
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Users) {
+        OkPayload.User bob =
+            new OkPayload.User("bob", true, 0, false, false, Optional.of("Robert Müller"));
+        peer.ok(request, new OkPayload.Users(List.of(bob), false));
+      }
+      return request instanceof ClientRequest.Users;
+    });
+    run("alice", "correct horse", "/query robert muller", "hello");
+    assertEquals("@bob", server.next(ClientRequest.Send.class).to());
   }
 
   @Test

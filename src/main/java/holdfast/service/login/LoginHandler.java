@@ -250,13 +250,14 @@ public final class LoginHandler {
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
 
-  /// The login that a sign-in renews, or `Login.NONE`. Giving the password again on a connection
-  /// keeps its login session, with its push subscription.
-  private static Login renewed(Responder responder, Account account) {
+  /// The login that a sign-in renews, or `Login.NONE`. Administrators often give the password again
+  /// on their connection. That keeps the login session, with its push subscription.
+  private Login renewed(Responder responder, Account account) {
     return responder
         .connection()
         .login()
         .filter(own -> own.account() == account.id() && own.generation() == account.generation())
+        .filter(own -> reads.isAdministrator(own.account()))
         .orElse(Login.NONE);
   }
 

@@ -143,17 +143,31 @@ class Client {
 
   // ---- account
 
-  async register(username, password, inviteCode = null) {
+  async register(username, password, inviteCode = null, realName = '') {
     await this.request(
       'REGISTER',
       { username, password, invite_code: inviteCode || undefined, general: true },
       { write: true },
     );
     await this.signIn(username, password);
+    // The account exists even if the real name is refused. The page then asks for it again.
+    if (realName) await this.setProfile({ name: realName }).catch(() => {});
+    this.#store.change({ isNew: true });
   }
 
   signIn(username, password) {
     return this.#signIn({ username, password });
+  }
+
+  // Gives the password again, as an administrator's changes require. The login session stays the same.
+  async renewSignIn(password) {
+    const { token } = await this.#requests.add({
+      type: 'LOGIN',
+      payload: { username: this.state.me, password, cursor: this.#session.cursor },
+      patience: READ_PATIENCE_MS,
+      pauseMax: LOGIN_PAUSE_MAX_MS,
+    });
+    this.#session.keepToken(token);
   }
 
   // Without a password: the account is deleted soon after the last page is closed.
@@ -183,6 +197,7 @@ class Client {
     });
     this.#session.begin(answer);
     this.#beginAccount();
+    this.#store.change({ isAdministrator: answer.administrator === true });
     this.#load(answer);
   }
 
@@ -274,7 +289,7 @@ class Client {
     if (!login) return;
     this.#files.forgetLinks();
     this.#session.keepToken(login.token, login.guest === true);
-    this.#store.change({ isGuest: this.#session.isGuest });
+    this.#store.change({ isGuest: this.#session.isGuest, isAdministrator: login.administrator === true });
     this.#profiles.refresh();
     if (!this.#session.cursor || login.reset) this.#load(login);
     else {

@@ -15,6 +15,9 @@ export const INITIAL = {
   me: null,
   // Signed in without a password.
   isGuest: false,
+  isAdministrator: false,
+  // The account was created on this page, and may still lack a real name.
+  isNew: false,
   // `takesGuests`: one may enter without a password. `noPrimarySince`: since when this server knows of no primary, so that writes wait; else null.
   connection: {
     status: 'connecting',
@@ -164,6 +167,8 @@ export function fromConversation(item, draft) {
     },
     peerReadSeq: item.peer_read_seq ?? null,
     isPrivate: item.private === true,
+    title: item.title ?? '',
+    posting: item.posting ?? 'members',
     draft,
   };
 }
@@ -337,9 +342,10 @@ function onDeleted(state, { conversation, seqs }) {
 function onRoom(before, event) {
   const { room: name, change: what, username } = event;
   const isPrivacy = what === 'private' || what === 'public';
-  const state = isPrivacy
-    ? changeConversation(before, name, each => ({ ...each, isPrivate: what === 'private' }))
-    : before;
+  const changes = isPrivacy
+    ? { isPrivate: what === 'private' }
+    : (what === 'title' || what === 'posting') && { [what]: event[what] };
+  const state = changes ? changeConversation(before, name, each => ({ ...each, ...changes })) : before;
   if (username === state.me && (what === 'left' || what === 'kicked')) {
     const next = withoutConversation(state, name);
     if (state.open?.name !== name) return next;

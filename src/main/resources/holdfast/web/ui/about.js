@@ -1,12 +1,14 @@
 // The panel about a room or a person.
 
 /** @import { Open } from '../core/state.js' */
+import { conversationOf } from '../core/state.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { conversationAddress, go, WIDE } from './address.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
+import { TITLE_MAX } from './rooms.js';
 import { moment } from './time.js';
 import { Webhooks } from './webhooks.js';
 
@@ -33,7 +35,7 @@ function AboutRoom({ open }) {
   return html`
     <${Topic} name=${name} room=${room} />
     <${Mute} name=${name} />
-    ${room?.role === 'owner' && html`<${Privacy} name=${name} isPrivate=${room.private} />`}
+    ${room?.role === 'owner' && html`<${Title} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
     ${canModerate(room) && html`
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
@@ -91,6 +93,36 @@ function Mute({ name }) {
     change=${on => attempt(client.setPreference(`mute.${name}`, on ? 'on' : undefined))} />
     ${isRoom(name) && !muted && html`<${Switch} label="All messages" hint="Notifications for every message here, not only for mentions."
       checked=${all} change=${on => attempt(client.setPreference(`notify.${name}`, on ? 'all' : undefined))} />`}</section>`;
+}
+
+const setRoom = (room, options) => attempt(client.request('SET_ROOM', { room, ...options }, { write: true }));
+
+function Title({ name }) {
+  const saved = useChat(state => conversationOf(state, name)?.title ?? '');
+  const save = event => {
+    event.preventDefault();
+    setRoom(name, { title: new FormData(event.target).get('title') });
+  };
+  return html`
+    <section>
+      <h3>Title</h3>
+      <form class="with-button" onSubmit=${save}>
+        <input key=${saved} class="input" name="title" aria-label="Title" placeholder=${name} dir="auto" maxlength=${TITLE_MAX}
+          autocomplete="off" defaultValue=${saved} />
+        <button class="button">Rename</button>
+      </form>
+    </section>`;
+}
+
+function Posting({ name }) {
+  const posting = useChat(state => conversationOf(state, name)?.posting);
+  const change = restricted => on => setRoom(name, { posting: on ? restricted : 'members' });
+  return html`
+    <section>
+      ${posting !== 'nobody' && html`<${Switch} label="Read-only" hint="Only moderators post. Everyone can react."
+        checked=${posting === 'moderators'} change=${change('moderators')} />`}
+      <${Switch} label="Archived" hint="Nobody posts. The history is kept." checked=${posting === 'nobody'} change=${change('nobody')} />
+    </section>`;
 }
 
 function Privacy({ name, isPrivate }) {

@@ -1,13 +1,13 @@
 // Addresses behind the '#': what is shown, so that links, the back key and reloading work.
 //   #/  #/town  #/@bob  #/town/123  #/town/about  #/town/pins  #/town/thread/120  #/town/thread/120/123
-//   #/-/mentions  #/join/CODE  #/ticket/TICKET  #/search/WORDS
+//   #/-/mentions  #/-/admin/people/bob  #/join/CODE  #/ticket/TICKET  #/search/WORDS
 
 import { useEffect, useState } from '/lib/preact.js';
 import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
 
 const PANELS = ['about', 'pins']; // What can be shown beside a conversation.
 
-/** Returns { page: 'list' | 'conversation' | 'join' | 'ticket' | 'search' | 'mentions', … }. */
+/** Returns { page: 'list' | 'conversation' | 'join' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
 export function parseAddress(hash) {
   const [first = '', second = '', root = '', reply = ''] = hash
     .replace(/^#?\/?/, '')
@@ -15,6 +15,7 @@ export function parseAddress(hash) {
     .map(decode);
   if (first === '') return { page: 'list' };
   if (first === '-' && second === 'mentions') return { page: 'mentions' };
+  if (first === '-' && second === 'admin') return { page: 'admin', section: root, item: reply };
   const name = first.startsWith('@') ? first : '#' + first;
   if (second === 'thread' && isSeq(root))
     return {
@@ -49,6 +50,8 @@ export const conversationAddress = (name, part = null) => `#/${encode(name)}${pa
 export const threadAddress = (name, root, reply = null) =>
   conversationAddress(name, `thread/${root}${reply ? '/' + reply : ''}`);
 export const MENTIONS_ADDRESS = '#/-/mentions';
+export const adminAddress = (section, item = '') => `#/-/admin/${section}${item && '/' + encodeURIComponent(item)}`;
+
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
 /** Whether this page's address leads other devices to themselves instead of here. */
 export const isOnlyHere = () => /^(localhost|.*\.localhost|127\..*|\[::1\])$/.test(location.hostname);

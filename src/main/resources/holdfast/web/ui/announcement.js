@@ -9,9 +9,10 @@ import { moment } from './time.js';
 const DISMISSED = 'announcements-dismissed'; // Storage key: time of the newest one dismissed, ms.
 
 export function Announcement() {
-  const newest = useChat(state => state.announcements.at(-1));
   const [dismissed, setDismissed] = useState(() => deviceStorage.get(DISMISSED) ?? 0);
-  if (!newest || newest.time <= dismissed) return null;
+  // The notice of a password reset comes last, even if it is older than others.
+  const newest = useChat(state => state.announcements.findLast(({ time }) => time > dismissed));
+  if (!newest) return null;
   const dismiss = () => {
     deviceStorage.set(DISMISSED, newest.time);
     setDismissed(newest.time);
@@ -19,7 +20,7 @@ export function Announcement() {
   return html`
     <aside class="announcement" aria-label="Announcement">
       <p dir="auto">${newest.text}</p>
-      <small>From the operators, ${moment(newest.time)}</small>
+      <small>Announced ${moment(newest.time)}</small>
       <${IconButton} icon="close" label="Dismiss" size=${16} onClick=${dismiss} />
     </aside>`;
 }

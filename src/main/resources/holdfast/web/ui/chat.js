@@ -6,7 +6,7 @@ import { client, isRoom, title, useChat } from './client.js';
 import { conversationAddress, go, WIDE } from './address.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
-import { Search } from './deferred.js';
+import { Admin, Search } from './deferred.js';
 import { askInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
 import { Mentions } from './mentions.js';
@@ -34,11 +34,13 @@ export function Chat({ address }) {
     state.conversations.reduce((sum, one) => sum + (isRoom(one.name) ? one.mentions : one.unread), 0),
   );
   const first = useChat(state => state.conversations[0]?.name);
+  const heading = useChat(() => name && title(name));
+  const showsOnlyList = page === 'list' && !WIDE.matches;
   usePush();
 
   useEffect(() => {
     if (page === 'join') askInvitation(code);
-    if (page === 'list' || page === 'mentions') client.close();
+    if (['list', 'mentions', 'admin'].includes(page)) client.close();
     if (page !== 'conversation') return;
     deviceStorage.set(LAST_OPEN, name);
     const { open } = client.state;
@@ -54,8 +56,8 @@ export function Chat({ address }) {
   }, [page, first]);
 
   useEffect(() => {
-    document.title = `${unread > 0 ? `(${unread}) ` : ''}${name ? title(name) + ' – ' : ''}Holdfast`;
-  }, [unread, name]);
+    document.title = `${unread > 0 ? `(${unread}) ` : ''}${heading ? heading + ' – ' : ''}Holdfast`;
+  }, [unread, heading]);
 
   useEffect(() => {
     document.addEventListener('keydown', handleKey);
@@ -70,13 +72,16 @@ export function Chat({ address }) {
 
   return html`
     <div class="app ${page === 'list' ? 'shows-list' : 'shows-main'}">
-      <${Sidebar} current=${page === 'conversation' ? name : null} isAlone=${page === 'list'} showsMentions=${page === 'mentions'} />
+      <${Sidebar} current=${page === 'conversation' ? name : null} page=${page}>
+        ${showsOnlyList && html`<${Announcement} />`}
+      <//>
       <div class="main">
-        <${Announcement} />
+        ${!showsOnlyList && html`<${Announcement} />`}
         <${Offer} />
         ${page === 'conversation' && html`<${Conversation} key=${name} name=${name} address=${address} />`}
         ${page === 'search' && html`<${Search} query=${address.query} />`}
         ${page === 'mentions' && html`<${Mentions} />`}
+        ${page === 'admin' && html`<${Admin} section=${address.section} item=${address.item} />`}
         ${page === 'list' && html`<${Welcome} />`}
       </div>
     </div>`;

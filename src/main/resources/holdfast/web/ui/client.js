@@ -2,6 +2,7 @@
 
 /** @import { State } from '../core/state.js' */
 import { own } from '../core/messages.js';
+import { conversationOf } from '../core/state.js';
 import { useLayoutEffect, useReducer, useRef } from '/lib/preact.js';
 import { createClient } from '../core/client.js';
 
@@ -43,8 +44,9 @@ export const isRoom = name => name.startsWith('#');
 /** The name of a message's sender as people read it: a guest who has left is anna~3f to the servers. */
 export const senderName = name => name.replace(/~.*/, '');
 
-/** The name as people read it: '#town' for a room, 'bob' for a person. */
-export const title = name => (isRoom(name) ? name : name.slice(1).replace(/~.*/, ' (has left)'));
+/** The name as people read it: a room's title or else '#town', and 'bob' for a person. */
+export const title = name =>
+  isRoom(name) ? conversationOf(client.state, name)?.title || name : name.slice(1).replace(/~.*/, ' (has left)');
 
 export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
 

@@ -8,6 +8,7 @@ import { Name } from './parts.js';
 import { folded } from './text.js';
 
 const CHOICES_MAX = 6;
+const PROFILES_MAX = 200; // Members of a room who can be found by their real names.
 const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 
 /** People of the open conversation: members if they are loaded, else who wrote. */
@@ -23,6 +24,17 @@ function people() {
   );
 }
 
+let loadedVisit = null;
+
+/** Loads the open room's members with their real names, once per visit, for the letters that follow. */
+async function loadMembers() {
+  const { visit } = client.state.open;
+  if (visit === loadedVisit) return;
+  loadedVisit = visit;
+  await client.loadMembers().catch(() => {});
+  client.state.open?.members?.slice(0, PROFILES_MAX).forEach(({ username }) => client.wantProfile(username));
+}
+
 /** People whose account's name begins with the word, then those with such a word in their real name. */
 function matching(word) {
   const all = people();
@@ -35,6 +47,7 @@ function matching(word) {
 export function complete(before) {
   const [, sign, word] = BEGUN.exec(before) ?? [];
   if (!sign || (sign === ':' && word.length < 2)) return null;
+  if (sign === '@') loadMembers();
   const small = folded(word);
   const begins = names => names.filter(name => name.startsWith(small) && name !== small).slice(0, CHOICES_MAX);
   const items =

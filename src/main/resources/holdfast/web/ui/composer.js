@@ -1,8 +1,9 @@
 // The box to write in.
 
 /** @import { Message } from '../core/messages.js' */
+import { conversationOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
-import { client, isRoom, senderName, title } from './client.js';
+import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { Completion, complete } from './completion.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
@@ -48,12 +49,23 @@ export function useWriting(messages, box) {
   return { replyTo, endReply: () => setReplyTo(null), editing, editLast, actions };
 }
 
+/** The message box, or the reason why the user cannot post in the room. */
+export function Composer(props) {
+  const posting = useChat(state => conversationOf(state, props.name)?.posting);
+  const moderates = useChat(state => canModerate(state.open?.room));
+  if (posting === 'nobody')
+    return html`<p class="no-posting">This room is archived. You can still read and search it.</p>`;
+  if (posting === 'moderators' && !moderates)
+    return html`<p class="no-posting">Only moderators can post here. You can react.</p>`;
+  return html`<${MessageBox} ...${props} />`;
+}
+
 /**
  * With `root`, it writes replies in that thread, and has a draft and attachments of its own.
  *
  * @param {{ id: string, name: string, root?: number, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
  */
-export function Composer({ id, name, root = null, typing, replyTo, endReply, editLast }) {
+function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast }) {
   const box = useRef();
   const place = root ? `${name}/${root}` : name;
   const [text, setText] = useState(() => client.draft(place));

@@ -25,6 +25,10 @@ export function Conversation({ name, address }) {
   useEffect(() => {
     if (isReady && !hasThread && hasMouse()) focusMessageBox();
   }, [isReady, hasThread]);
+  // Pinned messages are marked in the timeline.
+  useEffect(() => {
+    if (isReady) client.loadPins().catch(() => {});
+  }, [isReady, open?.visit]);
 
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">

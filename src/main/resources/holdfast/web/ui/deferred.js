@@ -36,6 +36,7 @@ const Missing = () =>
   html`<section class="empty"><p role="alert">This part of the page did not load. Reload the page.</p></section>`;
 
 export const About = deferred(async () => (await import('./about.js')).About);
+export const Admin = deferred(async () => (await import('./admin/admin.js')).Admin);
 export const Search = deferred(async () => (await import('./search.js')).Search);
 export const Settings = deferred(async () => (await import('./settings.js')).Settings);
 export const ThreadPanel = deferred(async () => (await import('./thread.js')).ThreadPanel);

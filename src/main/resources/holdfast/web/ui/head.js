@@ -17,14 +17,16 @@ export function Head({ name, open, panel }) {
   const presence =
     person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${moment(lastSeen)}` : '';
   const room = open?.room;
-  const below = person ? presence : room?.topic;
+  const heading = useChat(() => title(name));
+  // Titles are not unique, so the room's name stays in sight.
+  const below = person ? presence : [heading !== name && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">
       <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
       ${person ? html`<${Avatar} name=${person} online=${online} small />` : room?.private &&
         html`<span class="sign" title="Private"><${Icon} name="lock" size=${16} /></span>`}
       <div class="head-text">
-        <h1>${person ? html`<${Name} of=${person} otherwise=${title(name)} />` : name}</h1>
+        <h1>${person ? html`<${Name} of=${person} otherwise=${title(name)} />` : html`<bdi>${heading}</bdi>`}</h1>
         ${below && html`<p dir="auto" title=${below}>${below}</p>`}
       </div>
       ${room && html`<${IconButton} icon="pin" label="Pinned" aria-pressed=${panel === 'pins'}

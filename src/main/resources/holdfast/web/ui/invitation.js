@@ -25,11 +25,11 @@ export function useInvitation(code) {
 let registeredWith = null; // The code of the account that is being made: this alone uses it.
 
 /** Makes an account with an invitation code, and opens the code's room. */
-export async function registerInvited(name, password, code) {
+export async function registerInvited(name, password, code, realName) {
   const { room } = await client.request('INVITATION', { invite_code: code });
   registeredWith = code;
   try {
-    await client.register(name, password, code);
+    await client.register(name, password, code, realName);
     go(room ? conversationAddress(room) : '#/', { replace: true });
   } catch (error) {
     registeredWith = null;

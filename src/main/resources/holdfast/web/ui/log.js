@@ -12,7 +12,7 @@ const GROUP_MS = 5 * 60 * 1000; // Messages of one sender within this time stand
 const AT_END = 48; // So near to the end counts as being there, px.
 const SEEN_DELAY_MS = 150;
 // Parts of the open conversation that are drawn here.
-const SHOWN = ['messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
+const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
 
 const conversationOf = name => client.state.conversations.find(one => one.name === name);
 
@@ -232,6 +232,7 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
         <${Message} key=${message.key} message=${message} conversation=${open.name} role=${open.room?.role} me=${me}
           grouped=${grouped} original=${bySeq.get(message.replyTo)} isRead=${message === lastRead}
           isTarget=${message.seq !== null && message.seq === address.seq}
+          isPinned=${open.pins?.some(pin => pin.seq === message.seq) ?? false}
           isEditing=${message.seq !== null && message.seq === editing}
           isLast=${i === messages.length - 1} root=${root} actions=${actions} />`,
       message.seq === root &&
@@ -249,7 +250,7 @@ function beginning({ name, room, messages }) {
   if (isRoom(name)) {
     const isNew = room?.role === 'owner' && messages.length === 0;
     return [
-      `${isNew ? 'You created' : 'This is the beginning of'} ${name}`,
+      `${isNew ? 'You created' : 'This is the beginning of'} ${title(name)}`,
       'Everyone in the room can read this, including people who join later.',
     ];
   }

@@ -7,7 +7,9 @@ import { conversationAddress, go, isOnlyHere, joinLink } from './address.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
 import { useRequest } from './panel.js';
-import { Avatar, IconButton, Name } from './parts.js';
+import { Avatar, IconButton } from './parts.js';
+import { PersonForm } from './people.js';
+import { NameButton } from './person.js';
 import { folded } from './text.js';
 import { brief, moment } from './time.js';
 
@@ -42,7 +44,7 @@ export function Members({ open }) {
         ${shown.map(member => html`
           <li key=${member.username}>
             <${Avatar} name=${member.username} online=${member.online} small />
-            <span class="person"><${Name} of=${member.username} />
+            <span class="person"><${NameButton} of=${member.username} />
               ${member.online && html`<span class="visually-hidden">, online</span>`}</span>
             ${member.guest && html`<small>guest</small>`}
             ${member.role !== 'member' && html`<small>${member.role}</small>`}
@@ -72,31 +74,19 @@ function memberMenu(anchor, room, myRole, { username, role }) {
 }
 
 export function Invite({ name, isOwner, memberCount }) {
-  const [person, setPerson] = useState('');
-  const invite = event => {
-    event.preventDefault();
-    const username = person.trim().toLowerCase().replace(/^@/, '');
-    if (!username) return;
+  const invite = username =>
     attempt(
-      client.request('INVITE', { room: name, username }, { write: true }).then(() => {
-        toast(`${username} is invited.`);
-        setPerson('');
-      }),
+      client.request('INVITE', { room: name, username }, { write: true }).then(() => toast(`${username} is invited.`)),
     );
-  };
   return html`
     <section>
       <h3>Invite</h3>
-      <form class="with-button" onSubmit=${invite}>
-        <input class="input" aria-label="Name to invite" placeholder="Name" autocapitalize="none" spellcheck=${false}
-          value=${person} onInput=${event => setPerson(event.target.value)} />
-        <button class="button">Invite</button>
-      </form>
+      <${PersonForm} label="Name to invite" action="Invite" run=${invite} />
       ${isOwner && html`<${InviteLinks} name=${name} memberCount=${memberCount} />`}
     </section>`;
 }
 
-const newCode = () =>
+export const newCode = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(CODE_LENGTH)), byte => LETTERS[byte % LETTERS.length]).join('');
 
 /** Links that bring people without an account into the room. Servers keep only a digest, so a link is shown once. */

@@ -3,7 +3,7 @@
 /** @import { Mention } from '../core/mentions.js' */
 /** @import { State } from '../core/state.js' */
 import { html, useEffect } from '/lib/preact.js';
-import { client, sentence, useChat } from './client.js';
+import { client, sentence, title, useChat } from './client.js';
 import { conversationAddress, threadAddress } from './address.js';
 import { attempt } from './message.js';
 import { Avatar, Icon, Name } from './parts.js';
@@ -46,7 +46,7 @@ function Item({ conversation, message: { seq, root, sender, text, time }, isUnre
       <a class="card result ${isUnread ? 'unread' : ''}" href=${address}>
         <${Avatar} name=${sender} />
         <span><span class="message-head">${isUnread && html`<span class="count urgent">New</span>`} <span class="sender"><${Name}
-          of=${sender} /></span> <time>${root ? 'replied in' : 'in'} ${conversation} ${moment(time)}</time></span>
+          of=${sender} /></span> <time>${root ? 'replied in' : 'in'} ${title(conversation)} ${moment(time)}</time></span>
         <span class="text excerpt" dir="auto">${text === null ? 'Deleted message' : plain(text)}</span></span>
       </a>
     </li>`;

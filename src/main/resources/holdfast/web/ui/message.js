@@ -11,7 +11,8 @@ import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { Attachments } from './files.js';
 import { closeDialog, closePopup, isPopupOpen, openDialog, openMenu, openPopup, toast } from './layers.js';
 import { hasBlocks, useParser } from './markdown.js';
-import { Avatar, count, Icon, IconButton, Name } from './parts.js';
+import { Avatar, count, Icon, IconButton } from './parts.js';
+import { NameButton, showPerson } from './person.js';
 import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
 import { hasMouse } from './viewport.js';
@@ -47,6 +48,7 @@ function MessageRow({
   original,
   isRead,
   isTarget,
+  isPinned,
   isEditing,
   isLast,
   root,
@@ -82,7 +84,7 @@ function MessageRow({
         html`<${Avatar} name=${sender} />`}</div>
       <div class="message-body">
         ${!grouped && html`
-          <p class="message-head"><span class="sender"><${Name} of=${sender} /></span>
+          <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
             ${about(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
         ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`
@@ -93,6 +95,7 @@ function MessageRow({
         <${Reactions} message=${message} me=${me} />
         ${message.thread && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
         <${Failure} message=${message} conversation=${conversation} />
+        ${isPinned && text !== null && html`<p class="read-mark"><${Icon} name="pin" size=${12} />Pinned</p>`}
         ${isRead && html`<p class="read-mark"><${Icon} name="check" size=${12} />Read</p>`}
       </div>
       ${(isUnderMouse || hasFocus || hasPopup) && !isEditing && seq && text !== null && html`
@@ -170,10 +173,11 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
       [
         { label: 'Copy text', icon: 'copy', run: () => copy(text) },
         { label: 'Copy link', icon: 'link', run: () => copy(link) },
+        !own && { label: `About ${senderName(message.sender)}`, icon: 'people', run: () => showPerson(message.sender) },
         { label: 'Mark as unread', icon: 'unread', run: () => attempt(client.markUnread(seq)) },
         {
           label: 'Save for me',
-          icon: 'pin',
+          icon: 'bookmark',
           run: () =>
             attempt(
               client

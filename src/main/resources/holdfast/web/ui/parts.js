@@ -8,6 +8,7 @@ const ICONS = {
   at: 'M13 10a3 3 0 1 0-6 0 3 3 0 0 0 6 0Zm0-3v4a2 2 0 0 0 4 0v-1a7 7 0 1 0-2.8 5.6',
   back: 'M12 4.5 6.5 10l5.5 5.5',
   bell: 'M5.5 8a4.5 4.5 0 0 1 9 0c0 4 1.5 5.5 1.5 5.5H4S5.5 12 5.5 8ZM8.5 16.2a1.7 1.7 0 0 0 3 0',
+  bookmark: 'M5.5 3.5h9v13L10 13l-4.5 3.5z',
   camera: 'M3 6.5h3l1.2-2h5.6l1.2 2h3v9H3zM10 13.2a2.6 2.6 0 1 0 0-5.2 2.6 2.6 0 0 0 0 5.2Z',
   check: 'm4.5 10.5 3.5 3.5 7.5-8',
   clip: 'm15.5 9.5-5.6 5.6a3.5 3.5 0 0 1-5-5l6-6a2.3 2.3 0 0 1 3.3 3.3l-6 6a1.1 1.1 0 0 1-1.6-1.6l5.4-5.4',
@@ -30,6 +31,7 @@ const ICONS = {
   reply: 'M8 5 3.5 9.5 8 14M4 9.5h7.5c3 0 5 1.8 5 5.5',
   search: 'M9 14.5a5.5 5.5 0 1 0 0-11 5.5 5.5 0 0 0 0 11ZM13 13l4 4',
   send: 'M10 16V4.5M5 9.5l5-5 5 5',
+  shield: 'M10 3 4 5v4.5c0 3.6 2.4 6.2 6 7.5 3.6-1.3 6-3.9 6-7.5V5l-6-2Z',
   smile:
     'M10 17a7 7 0 1 0 0-14 7 7 0 0 0 0 14ZM7.2 11.5c.6 1.2 1.6 1.8 2.8 1.8s2.2-.6 2.8-1.8M7.8 8.2h.01M12.2 8.2h.01',
   thread: 'M3.5 4h13v9.5H9l-3.5 3v-3h-2zM6.8 7.3h6.4M6.8 10.2h4',
@@ -78,10 +80,14 @@ export function Avatar({ name, online = undefined, small = false }) {
  */
 export function Name({ of, otherwise = senderName(of) }) {
   const { name } = useProfile(of);
-  return name
-    ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${of}</bdi></span>`
-    : html`<bdi>${otherwise}</bdi>`;
+  return html`<${Names} name=${name} username=${of} otherwise=${otherwise} />`;
 }
+
+/** Shows a real name that the caller knows, as `Name` does. */
+export const Names = ({ name, username, otherwise = username }) =>
+  name
+    ? html`<span class="names"><bdi class="real-name">${name}</bdi> <bdi class="username">@${username}</bdi></span>`
+    : html`<bdi>${otherwise}</bdi>`;
 
 /** The sign before a conversation's name in lists. */
 export const Sign = ({ name, online = undefined, isPrivate = false }) =>

@@ -1,60 +1,158 @@
-// Choosing whom to write to.
+// Finding people by their account's name or real name, and choosing whom to write to.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence, useChat } from './client.js';
+import { client, realName, sentence, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
-import { closeDialog } from './layers.js';
-import { Avatar, Name } from './parts.js';
+import { closeDialog, toast } from './layers.js';
+import { Avatar, Icon, Name } from './parts.js';
+import { TITLE_MAX } from './rooms.js';
 import { folded } from './text.js';
 import { moment } from './time.js';
 
 const TYPED_MS = 150;
-const WORD_MAX = 32;
+const SUGGESTIONS_MAX = 5;
+// PROTOCOL.md, Limits.
+const NAME_MAX = 32;
+const GROUP_MAX = 20;
+
+const sought = text => folded(text).trim().replace(/^@/, '');
 
 /** Accounts whose name begins with the word, then those whose real name contains it. */
 async function find(word) {
-  const name = [...word].slice(0, WORD_MAX).join('');
+  const name = [...word].slice(0, NAME_MAX).join('');
   const questions = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
   const answers = await Promise.all(questions.map(payload => client.request('USERS', payload)));
   return [...new Map(answers.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
 }
 
-export function People() {
-  const me = useChat(state => state.me);
-  const [text, setText] = useState('');
-  const [users, setUsers] = useState(null);
-  const [error, setError] = useState(null);
-  const word = folded(text).trim().replace(/^@/, '');
-
+/** Returns the accounts that match what was typed (null at first, and for a text of null), and the error if that fails. */
+export function usePeople(text) {
+  const [found, setFound] = useState({ users: null, error: null });
+  const word = text === null ? null : sought(text);
   useEffect(() => {
-    const timer = setTimeout(() => find(word).then(setUsers, setError), users ? TYPED_MS : 0);
-    return () => clearTimeout(timer);
+    if (word === null) return setFound({ users: null, error: null });
+    let isCurrent = true;
+    const load = () =>
+      find(word).then(
+        users => isCurrent && setFound({ users, error: null }),
+        error => isCurrent && setFound({ users: null, error }),
+      );
+    const timer = setTimeout(load, found.users ? TYPED_MS : 0);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
   }, [word]);
+  return found;
+}
 
-  const write = name => {
-    closeDialog();
-    go(conversationAddress('@' + name));
-  };
+/**
+ * A field for one person, with suggestions. `run` gets the account's name, and resolves to whether it succeeded. Real names are
+ * not unique, so they only lead to suggestions.
+ */
+export function PersonForm({ label, action, run }) {
+  const [text, setText] = useState('');
+  const { users } = usePeople(text.trim() || null);
+  const word = sought(text);
+  const suggested = users?.some(user => user.username === word) ? [] : (users?.slice(0, SUGGESTIONS_MAX) ?? []);
+  const choose = async username => (await run(username)) && setText('');
   const submit = event => {
     event.preventDefault();
-    const chosen = users?.find(one => one.username === word) ?? users?.[0];
-    if (chosen) write(chosen.username);
+    if (/^[a-z0-9_.-]+$/.test(word)) choose(word);
+    else if (word)
+      toast(suggested.length > 0 ? 'Choose the person from the list.' : `Nobody is named “${text.trim()}”.`);
   };
   return html`
-    <form onSubmit=${submit}>
+    <form class="with-button" onSubmit=${submit}>
+      <input class="input" aria-label=${label} placeholder="Name" autocapitalize="none" autocomplete="off" spellcheck=${false}
+        value=${text} onInput=${event => setText(event.target.value)} />
+      <button class="button">${action}</button>
+    </form>
+    ${suggested.length > 0 && html`
+      <ul class="choose" aria-label="Suggestions">
+        ${suggested.map(({ username }) => html`
+          <li key=${username}><button type="button" class="choice" onClick=${() => choose(username)}><${Avatar} name=${username} small />
+            <span class="choice-text"><b><${Name} of=${username} /></b></span><small>${action}</small></button></li>`)}
+      </ul>`}`;
+}
+
+/** Whether a private room that the user is in has exactly these members. */
+async function hasMembers(room, usernames) {
+  const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
+  if (!rooms[0]?.member || !rooms[0].private || rooms[0].posting) return false;
+  const { members } = await client.request('MEMBERS', { room });
+  return members.map(member => member.username).join() === usernames.join();
+}
+
+/** Returns the room of the user and these people, like #anna-bob-cat. Creates it unless it exists with exactly these members. */
+async function groupWith(others) {
+  const all = [client.state.me, ...others].sort();
+  const title = [...all.map(name => realName(name).split(' ')[0] || name).join(', ')].slice(0, TITLE_MAX).join('');
+  for (let number = 1; ; number++) {
+    const suffix = number > 1 ? `-${number}` : '';
+    const room = `#${all.join('-').slice(0, NAME_MAX - suffix.length)}${suffix}`;
+    if (await hasMembers(room, all)) return room;
+    try {
+      await client.request('CREATE_GROUP', { room, title, usernames: others }, { write: true });
+      return room;
+    } catch (error) {
+      if (error.code !== 'ROOM_EXISTS') throw error;
+    }
+  }
+}
+
+function open(conversation) {
+  closeDialog();
+  go(conversationAddress(conversation));
+}
+
+export function People() {
+  const me = useChat(state => state.me);
+  const isGuest = useChat(state => state.isGuest);
+  const [text, setText] = useState('');
+  const [group, setGroup] = useState(null); // The chosen accounts; null: a click chooses one person.
+  const [busy, setBusy] = useState(false);
+  const { users, error } = usePeople(text);
+  const choose = username => {
+    if (!group) return open('@' + username);
+    if (group.includes(username)) setGroup(group.filter(name => name !== username));
+    else if (group.length < GROUP_MAX) setGroup([...group, username]);
+    setText('');
+  };
+  const shown = users?.filter(user => !group || user.username !== me);
+  const submit = event => {
+    event.preventDefault();
+    const chosen = shown?.find(one => one.username === sought(text)) ?? shown?.[0];
+    if (chosen) choose(chosen.username);
+  };
+  const write = async () => {
+    setBusy(true);
+    try {
+      open(group.length === 1 ? '@' + group[0] : await groupWith(group));
+    } catch (failure) {
+      toast(sentence(failure));
+      setBusy(false);
+    }
+  };
+  return html`
+    <form class="with-button" onSubmit=${submit}>
       <input class="input" aria-label="Person" placeholder="Name" maxlength="33" autocapitalize="none" autocomplete="off"
         spellcheck=${false} autofocus value=${text} onInput=${event => setText(event.target.value)} />
+      ${group ? html`<button key="write" type="button" class="button primary" disabled=${busy || group.length === 0} onClick=${write}>Write</button>`
+        : !isGuest && html`<button key="several" type="button" class="button" onClick=${() => setGroup([])}>Several people</button>`}
     </form>
+    ${group && html`<p class="hint" role="status">${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
     ${error && html`<p class="notice bad" role="alert">${sentence(error)}</p>`}
     <ul class="choose">
-      ${users?.map(({ username, online, last_seen: lastSeen, guest }) => html`
+      ${shown?.map(({ username, online, last_seen: lastSeen, guest }) => html`
         <li key=${username}>
-          <button type="button" class="choice" onClick=${() => write(username)}>
+          <button type="button" class="choice" aria-pressed=${group?.includes(username)} onClick=${() => choose(username)}>
             <${Avatar} name=${username} online=${online} small />
             <span class="choice-text"><b><${Name} of=${username} /></b>${guest && html` <small>guest</small>`}</span>
-            <small>${username === me ? 'Notes to yourself' : online ? 'Online' : `Seen ${moment(lastSeen)}`}</small>
+            ${group?.includes(username) ? html`<${Icon} name="check" />` : html`
+              <small>${username === me ? 'Notes to yourself' : online ? 'Online' : `Seen ${moment(lastSeen)}`}</small>`}
           </button>
         </li>`)}
     </ul>
-    ${users?.length === 0 && html`<p class="hint">Nobody is named “${word}”.</p>`}`;
+    ${shown?.length === 0 && html`<p class="hint">Nobody is named “${sought(text)}”.</p>`}`;
 }

@@ -3,27 +3,53 @@
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, sentence } from './client.js';
 import { conversationAddress, go } from './address.js';
-import { closeDialog, openDialog } from './layers.js';
+import { closeDialog, openDialog, toast } from './layers.js';
+import { useRequest } from './panel.js';
 import { count, Icon } from './parts.js';
-import { folded } from './text.js';
+import { folded, suggestedName } from './text.js';
 
 const TYPED_MS = 150;
 
-const ROOM = /^#[a-z0-9][a-z0-9_.-]{0,31}$/;
-const ROOM_RULE =
-  'A name has up to 32 letters (a to z), digits, dots, hyphens or underscores, and begins with a letter or a digit.';
+const WORD_MAX = 31; // Of a pattern between two stars.
+const LISTED_MAX = 200; // Servers search by name, so only this many rooms are found by their titles.
+export const TITLE_MAX = 80; // Characters.
 
-/** The room that is meant: "Schach Club" is #schach-club, "Küche" #kuche. */
-const roomName = text => '#' + folded(text).trim().replace(/^#\s*/, '').replace(/\s+/g, '-');
+/** The room that is meant: "Schach Club" is #schach-club, "Küche" #kuche. Just '#' if the text has no Latin letters or digits. */
+const roomName = text => '#' + suggestedName(text, '-');
+
+/** Creates a room for what was typed, and returns its name. A text that differs from the name becomes the title. */
+async function create(text, options) {
+  const room =
+    roomName(text) === '#' ? `#room-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}` : roomName(text);
+  await client.createRoom(room, options);
+  const title = text.trim().replace(/^#\s*/, '');
+  if (title !== room.slice(1)) {
+    await client
+      .request('SET_ROOM', { room, title }, { write: true })
+      .catch(error => toast(`The title was not saved. ${sentence(error)}`));
+  }
+  return room;
+}
 
 /** As on IRC: who joins a room that does not exist creates it. The rooms there are stand below the field. */
-async function joinOrCreate(room) {
+async function joinOrCreate(text) {
+  const room = roomName(text);
   try {
-    await client.joinRoom(room);
+    if (room !== '#') return await client.joinRoom(room).then(() => room);
   } catch (error) {
     if (error.code !== 'NO_SUCH_ROOM') throw error;
-    await client.createRoom(room, {});
   }
+  return create(text, {});
+}
+
+const POSTING = { moderators: 'read-only', nobody: 'archived' };
+
+/** A room's sign, title, name and topic, for a row of a list. */
+export function RoomSummary({ room }) {
+  const details = [room.title && room.room, POSTING[room.posting], room.topic].filter(Boolean).join(' · ');
+  return html`
+    <span class="sign"><${Icon} name=${room.private ? 'lock' : 'hash'} size=${16} /></span>
+    <span class="choice-text"><b><bdi>${room.title ?? room.room}</bdi></b>${details && html`<small dir="auto">${details}</small>`}</span>`;
 }
 
 function enter(room) {
@@ -35,10 +61,13 @@ export function Rooms() {
   const [text, setText] = useState('');
   const [rooms, setRooms] = useState(null);
   const [error, setError] = useState(null);
+  const [listed] = useRequest('ROOMS', { limit: LISTED_MAX });
   const room = roomName(text);
+  const typed = folded(text).trim().replace(/^#\s*/, '');
+  const titled = listed?.rooms.filter(one => one.title && folded(one.title).includes(typed)) ?? [];
 
   useEffect(() => {
-    const word = roomName(text).replace(/[^\w.-]/g, '');
+    const word = room.slice(1, WORD_MAX + 1);
     const timer = setTimeout(
       () =>
         client.request('ROOMS', { pattern: word ? `*${word}*` : '*' }).then(
@@ -52,29 +81,27 @@ export function Rooms() {
 
   const join = async name => {
     try {
-      await joinOrCreate(name);
-      enter(name);
+      enter(await joinOrCreate(name));
     } catch (failure) {
       setError(
         ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
-          ? `${name} is private, or you are banned from it. A moderator can invite you.`
+          ? `${roomName(name)} is private, or you are banned from it. A moderator can invite you.`
           : sentence(failure),
       );
     }
   };
   const submit = event => {
     event.preventDefault();
-    if (ROOM.test(room)) join(room);
-    else if (room !== '#') setError(ROOM_RULE);
+    if (typed) join((!text.startsWith('#') && titled.find(one => folded(one.title) === typed)?.room) || text);
   };
-  const create = () => openDialog('Create a room', html`<${NewRoom} name=${text.trim()} />`);
-  const shown =
-    rooms
-      ?.filter(one => one.room.includes(room === '#' ? '' : room.slice(1)))
-      .sort((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false)) ?? [];
+  const openForm = () => openDialog('Create a room', html`<${NewRoom} name=${text.trim()} />`);
+  const named = rooms?.filter(one => !typed || (room !== '#' && one.room.includes(room.slice(1)))) ?? [];
+  const shown = [...new Map([...named, ...titled].map(one => [one.room, one])).values()].sort(
+    (a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false),
+  );
   return html`
     <form class="with-button" onSubmit=${submit}>
-      <input class="input" aria-label="Room" placeholder="Name of a room" maxlength="33" autocapitalize="none" autocomplete="off"
+      <input class="input" aria-label="Room" placeholder="Name of a room" maxlength=${TITLE_MAX} autocapitalize="none" autocomplete="off"
         spellcheck=${false} autofocus value=${text} onInput=${event => { setText(event.target.value); setError(null); }} />
       <button class="button primary">Join</button>
     </form>
@@ -83,18 +110,17 @@ export function Rooms() {
       ${shown.map(one => html`
         <li key=${one.room}>
           <button type="button" class="choice" onClick=${() => (one.member ? enter(one.room) : join(one.room))}>
-            <span class="sign"><${Icon} name=${one.private ? 'lock' : 'hash'} size=${16} /></span>
-            <span class="choice-text"><b>${one.room}</b>${one.topic && html`<small dir="auto">${one.topic}</small>`}</span>
+            <${RoomSummary} room=${one} />
             <small>${one.member ? 'Joined' : one.invited ? 'You are invited' :
               count(one.members, 'member')}</small>
           </button>
         </li>`)}
     </ul>
     ${rooms && shown.length === 0 && html`<p class="hint">
-      ${room === '#' ? 'There are no rooms yet. Enter a name, and you make the first one.' :
-        ROOM.test(room) ? `There is no room ${room} yet. “Join” creates it.` : ROOM_RULE}</p>`}
+      ${typed ? `There is no room ${room === '#' ? `“${text.trim()}”` : room} yet. “Join” creates it.` :
+        'There are no rooms yet. Enter a name, and you make the first one.'}</p>`}
     <footer class="dialog-foot">
-      <button type="button" class="button" onClick=${create}><${Icon} name="plus" size=${16} />Create a room</button>
+      <button type="button" class="button" onClick=${openForm}><${Icon} name="plus" size=${16} />Create a room</button>
     </footer>`;
 }
 
@@ -108,18 +134,13 @@ function NewRoom({ name }) {
     }));
   const submit = async event => {
     event.preventDefault();
-    const room = roomName(fields.name);
-    if (!ROOM.test(room)) {
-      setError(ROOM_RULE);
-      return;
-    }
+    if (!fields.name.trim()) return setError('Enter a name for the room.');
     try {
-      await client.createRoom(room, { topic: fields.topic.trim() || undefined, private: fields.isPrivate });
-      enter(room);
+      enter(await create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate }));
     } catch (failure) {
       setError(
         failure.code === 'ROOM_EXISTS'
-          ? `There is a room ${room} already. Join it, or choose another name.`
+          ? `There is a room ${roomName(fields.name)} already. Join it, or choose another name.`
           : sentence(failure),
       );
     }
@@ -128,7 +149,7 @@ function NewRoom({ name }) {
     <form class="form" onSubmit=${submit}>
       ${error && html`<p class="notice bad" role="alert">${error}</p>`}
       <div class="field"><label for="room-name">Name of the room</label><input id="room-name" class="input" placeholder="garden"
-        maxlength="33" autocapitalize="none" autocomplete="off" spellcheck=${false} autofocus value=${fields.name}
+        maxlength=${TITLE_MAX} autocapitalize="none" autocomplete="off" spellcheck=${false} autofocus value=${fields.name}
         onInput=${set('name')} /></div>
       <div class="field"><label for="room-topic">Topic</label><input id="room-topic" class="input" dir="auto" maxlength="512"
         placeholder="What it is about, if you like" value=${fields.topic} onInput=${set('topic')} /></div>

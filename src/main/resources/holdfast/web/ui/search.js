@@ -1,17 +1,17 @@
 // Searching in all messages that one may see: #/search/WORDS. Servers understand "from:anna" and "in:#town" among the words.
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, sentence, title } from './client.js';
+import { client, isRoom, realName, sentence, title } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
-import { useRequest } from './panel.js';
 import { Avatar, Icon, Name } from './parts.js';
-import { marked } from './text.js';
+import { usePeople } from './people.js';
+import { folded, marked } from './text.js';
 import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
 const TYPED_MS = 300; // A pause in typing begins the search.
 const FILTER = /(?<!\S)(?:from|in):\S*/gi;
-const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([a-z0-9_.-]{0,32})$/i;
+const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([\p{L}\p{M}\p{N}_.-]{0,32})$/iu;
 const SUGGESTIONS_MAX = 6;
 
 /** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} Found */
@@ -87,8 +87,8 @@ export function Search({ query }) {
         </form>
       </header>
       <div class="results" aria-live="polite" aria-busy=${busy}>
-        ${begun && html`<${Suggestions} isPerson=${begun[1].toLowerCase() === 'from'} word=${begun[2].toLowerCase()} choose=${completeFilter} />`}
-        ${error && !(begun && error.code?.startsWith('NO_SUCH')) && html`<p class="notice bad">${sentence(error)}</p>`}
+        ${begun && html`<${Suggestions} isPerson=${begun[1].toLowerCase() === 'from'} word=${folded(begun[2])} choose=${completeFilter} />`}
+        ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${sentence(error)}</p>`}
         ${!isAsked && html`<div class="empty"><h2>Find what was written</h2>
           <p>All words must be in a message. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
           <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.</p></div>`}
@@ -111,15 +111,18 @@ export function Search({ query }) {
     </main>`;
 }
 
-/** Offers the accounts or conversations that begin with what was typed after `from:` or `in:`. */
+/** Offers the accounts or conversations that match what was typed after `from:` or `in:`. */
 function Suggestions({ isPerson, word, choose }) {
-  const [found] = useRequest('USERS', { pattern: `${isPerson ? word : ''}*`, limit: SUGGESTIONS_MAX });
+  const { users } = usePeople(isPerson ? word : null);
+  const matches = name =>
+    name.slice(1).startsWith(word) || folded(isRoom(name) ? title(name) : realName(name.slice(1))).includes(word);
   const names = isPerson
-    ? (found?.users ?? []).map(user => user.username)
-    : client.state.conversations.map(one => one.name);
-  const shown = names.filter(name => name.replace(/^[@#]/, '').startsWith(word)).slice(0, SUGGESTIONS_MAX);
+    ? (users ?? []).map(user => user.username)
+    : client.state.conversations.map(one => one.name).filter(matches);
+  const label = name => (isRoom(name) ? title(name) : html`<${Name} of=${name.replace('@', '')} otherwise=${name} />`);
   return html`
     <div class="buttons filters" role="group" aria-label="Suggestions">
-      ${shown.map(name => html`<button key=${name} type="button" class="button" onClick=${() => choose(name)}>${name}</button>`)}
+      ${names.slice(0, SUGGESTIONS_MAX).map(name => html`<button key=${name} type="button" class="button"
+        onClick=${() => choose(name)}>${label(name)}</button>`)}
     </div>`;
 }

@@ -10,7 +10,7 @@ import { useRequest } from './panel.js';
 import { Phone } from './phone.js';
 import { Profile } from './profile.js';
 import { setTheme, theme } from './theme.js';
-import { moment } from './time.js';
+import { full, moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
 // Servers list a sign-in about a second after it.
@@ -194,6 +194,8 @@ function Sessions() {
               onClick=${() => end(session)}>Sign out</button>`}
           </li>`)}
       </ul>
+      ${found?.resets?.map(({ by, time }) => html`
+        <p key=${time} class="notice warn">Administrator ${by} reset your password on ${full(time)}.</p>`)}
     </section>`;
 }
 

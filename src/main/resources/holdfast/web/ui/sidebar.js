@@ -4,7 +4,7 @@ import { own } from '../core/messages.js';
 import { unreadIn } from '../core/state.js';
 import { html, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, senderName, title, useChat, useProfile } from './client.js';
-import { conversationAddress, MENTIONS_ADDRESS } from './address.js';
+import { adminAddress, conversationAddress, MENTIONS_ADDRESS } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, Icon, IconButton, Name, Sign } from './parts.js';
@@ -27,7 +27,9 @@ function useOrder(conversations, isHeld) {
   return shown;
 }
 
-export function Sidebar({ current, isAlone, showsMentions }) {
+export function Sidebar({ current, page, children }) {
+  const isAlone = page === 'list';
+  const isAdministrator = useChat(state => state.isAdministrator);
   const [isPointedAt, setPointedAt] = useState(false);
   // Without a mouse nobody knows where the finger will be: the order stays as long as the list is open.
   const conversations = useOrder(
@@ -37,6 +39,7 @@ export function Sidebar({ current, isAlone, showsMentions }) {
   const more = useChat(state => state.moreConversations);
   const invitedTo = useChat(state => state.invitedTo);
   const me = useChat(state => state.me);
+  const lacksName = useChat(state => state.isNew && !own(state.profiles, state.me)?.name);
   const rooms = conversations.filter(one => isRoom(one.name));
   const people = conversations.filter(one => !isRoom(one.name));
   return html`
@@ -44,14 +47,18 @@ export function Sidebar({ current, isAlone, showsMentions }) {
       <div class="sidebar-head">
         <${Logo} size=${24} />
         ${isAlone ? html`<h1 class="brand">Holdfast</h1>` : html`<p class="brand">Holdfast</p>`}
-        <${IconButton} icon="pin" label="Saved messages" onClick=${() => openDialog('Saved messages', html`<${Saved} />`)} />
+        <${IconButton} icon="bookmark" label="Saved messages" onClick=${() => openDialog('Saved messages', html`<${Saved} />`)} />
         <${IconButton} icon="search" label="Go to or search (Ctrl+K)" onClick=${openSwitcher} />
       </div>
+      ${children}
       <nav class="sidebar-list" aria-label="Conversations" onPointerEnter=${() => setPointedAt(hasMouse())}
         onPointerLeave=${() => setPointedAt(false)}>
         ${conversations.length === 0 &&
           html`<p class="hint phone-only">Join a room, or write to one person. Who joins a room can read all that was written there before.</p>`}
-        <${MentionsRow} isCurrent=${showsMentions} />
+        <${MentionsRow} isCurrent=${page === 'mentions'} />
+        ${isAdministrator && html`
+          <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
+            <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
         ${invitedTo.map(name => html`
           <a key=${name} class="row invited" href=${conversationAddress(name)}><span class="sign"><${Icon} name="hash" size=${16} /></span>
             <span class="row-name">${name.slice(1)}</span><span class="count urgent">Invitation</span></a>`)}
@@ -63,6 +70,8 @@ export function Sidebar({ current, isAlone, showsMentions }) {
           size=${16} /></span>Write to somebody</button>
         ${more && html`<button type="button" class="row add"
           onClick=${() => client.loadMoreConversations()}>Show older ones</button>`}
+        ${lacksName && html`<button type="button" class="row add" onClick=${openSettings}><span class="sign"><${Icon} name="edit"
+          size=${16} /></span>Add your real name</button>`}
       </nav>
       <div class="sidebar-foot">
         <button type="button" class="account" aria-label="Settings of ${me}" onClick=${openSettings}>
@@ -100,14 +109,16 @@ function Row({ conversation, isCurrent, me }) {
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
   const isUrgent = unread > 0 && !muted && (mentions > 0 || !isRoom(name));
+  const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
-  const shown = name === '@' + me ? `${me} (you)` : isRoom(name) ? name.slice(1) : title(name);
+  const shown = name === '@' + me ? `${me} (you)` : isRoom(name) ? conversation.title || name.slice(1) : title(name);
   // A notification shows the sender's real name only if it is loaded.
   useProfile(last?.sender ?? name);
   const { name: real } = useProfile(isRoom(name) ? name : name.slice(1));
   const label = [
     isRoom(name) ? name : shown,
-    real,
+    real ?? conversation.title,
+    isArchived && 'archived',
     unread > 0 && `${unread} unread`,
     mentions > 0 && `${mentions} mentioning you`,
     hasDraft && 'draft',
@@ -117,7 +128,7 @@ function Row({ conversation, isCurrent, me }) {
   ]
     .filter(Boolean)
     .join(', ');
-  const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', muted && 'muted']
+  const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', (muted || isArchived) && 'muted']
     .filter(Boolean)
     .join(' ');
   // The link covers the row; what else stands there is in its label, or less than worth hearing each time.
@@ -126,7 +137,7 @@ function Row({ conversation, isCurrent, me }) {
       <${Sign} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
         onClick=${() => isCurrent && client.clearUnreadMark(name)}>
-        ${isRoom(name) ? shown : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
+        ${isRoom(name) ? html`<bdi>${shown}</bdi>` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && brief(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : 'Nothing written yet'}</span>
       ${unread > 0 ? html`<span class="count ${isUrgent ? 'urgent' : ''}" aria-hidden="true">

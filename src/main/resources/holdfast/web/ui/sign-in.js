@@ -5,6 +5,8 @@ import { client, sentence, useChat } from './client.js';
 import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
 import { ConnectionStatus } from './status.js';
+import { suggestedName } from './text.js';
+import { hasMouse } from './viewport.js';
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 const NAME_RULE =
@@ -56,12 +58,32 @@ function Untrusted() {
   );
 }
 
+/** Asks a new user's real name, and suggests an account name from it until the user has typed another one. */
+function RealName({ form }) {
+  const suggested = useRef('');
+  const field = useRef();
+  useEffect(() => {
+    if (hasMouse()) field.current.focus();
+  }, []);
+  const suggest = ({ target }) => {
+    const { name } = form.current.elements;
+    if (name.value === suggested.current) name.value = suggested.current = suggestedName(target.value, '.');
+  };
+  return html`
+    <div class="field">
+      <label for="real-name">Real name</label>
+      <input id="real-name" ref=${field} class="input" name="realName" autocomplete="name" dir="auto" maxlength="48" onInput=${suggest} />
+    </div>`;
+}
+
 export function SignIn({ invitation, address }) {
   const invited = useInvitation(invitation);
   const servers = useChat(state => state.servers);
   const [needs, setNeeds] = useState({ inviteCode: false, newPassword: false });
   const [result, setResult] = useState({ error: null });
   const setError = error => setResult({ error });
+  const [wantsAccount, setWantsAccount] = useState(false);
+  const isSignUp = wantsAccount || Boolean(invitation);
   const [busy, setBusy] = useState(false);
   const [visible, setVisible] = useState(false);
   const takesGuests = useChat(state => state.connection.takesGuests);
@@ -87,6 +109,8 @@ export function SignIn({ invitation, address }) {
     const { password, newPassword, ...fields } = Object.fromEntries(new FormData(form.current));
     const name = fields.name.trim().toLowerCase();
     const inviteCode = fields.inviteCode?.trim();
+    const realName = fields.realName?.trim();
+    if (creates && !name && !isSignUp) return setWantsAccount(true);
     if (!name || (!password && !visits)) {
       setError(visits ? 'Enter the name that the others shall see.' : 'Enter a name and a password.');
       form.current.elements[name ? 'password' : 'name'].focus();
@@ -99,8 +123,8 @@ export function SignIn({ invitation, address }) {
     try {
       if (visits) await client.enterAsGuest(name);
       else if (!creates) await signIn(name, password, newPassword);
-      else if (inviteCode) await registerInvited(name, password, inviteCode);
-      else await client.register(name, password);
+      else if (inviteCode) await registerInvited(name, password, inviteCode, realName);
+      else await client.register(name, password, null, realName);
     } catch (failure) {
       setError(explanation(failure, name, inviteCode));
       setNeeds(old => ({
@@ -112,8 +136,8 @@ export function SignIn({ invitation, address }) {
   };
 
   const buttons = [
-    html`<button key="in" class="button ${invitation ? '' : 'primary'}" value="in" disabled=${busy}>Sign in</button>`,
-    html`<button key="create" class="button ${invitation ? 'primary' : ''}" value="create"
+    html`<button key="in" class="button ${isSignUp ? '' : 'primary'}" value="in" disabled=${busy}>Sign in</button>`,
+    html`<button key="create" class="button ${isSignUp ? 'primary' : ''}" value="create"
       disabled=${busy}>Create account</button>`,
   ];
   return html`
@@ -122,13 +146,15 @@ export function SignIn({ invitation, address }) {
         <${Logo} size=${44} />
         <div>
           <h1>${invitation ? invited.text : 'Holdfast'}</h1>
-          <p class="lead">${invitation ? 'Choose a name and a password, and you are in the room. If you have an account, sign in.' :
+          <p class="lead">${invitation ? 'Choose a name and a password, and you are in. If you have an account, sign in.' :
             'Chat that goes on while servers die.'}</p>
         </div>
+        ${isSignUp && html`<${RealName} form=${form} />`}
         <div class="field">
           <label for="name">Name</label>
           <input id="name" class="input" name="name" autocomplete="username" autocapitalize="none" spellcheck=${false}
-            maxlength="32" autofocus />
+            maxlength="32" autofocus=${!isSignUp} />
+          ${isSignUp && html`<p class="hint">You sign in with this name, and others mention you by it.</p>`}
         </div>
         <div class="field">
           <label for="password">Password</label>
@@ -152,11 +178,11 @@ export function SignIn({ invitation, address }) {
             <input id="invite-code" class="input" name="inviteCode" defaultValue=${invitation} autocomplete="off" autocapitalize="none"
               spellcheck=${false} maxlength="64" />
           </div>`}
-        <div class="sign-in-buttons">${invitation ? buttons.reverse() : buttons}</div>
+        <div class="sign-in-buttons">${isSignUp ? buttons.reverse() : buttons}</div>
         ${takesGuests && !invitation && html`
           <button class="link-button" value="guest" disabled=${busy}>Look around as a guest, without a password</button>`}
         ${!invitation && html`
-          <details class="hint"><summary>Forgot the password?</summary>Ask whoever runs the servers for a one-time password. They get it
+          <details class="hint"><summary>Forgot the password?</summary>Ask an administrator for a one-time password. An operator gets one
             with <code>./setup_distributed.sh user reset NAME</code></details>`}
         ${address?.page === 'conversation' && servers.length > 1 && html`
           <p class="hint">Are you signed in at another server? Open the link there: ${servers.filter(({ web }) => web && web !==

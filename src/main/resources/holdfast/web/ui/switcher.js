@@ -5,6 +5,7 @@ import { isRoom, realName, title, useChat } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
 import { closeDialog } from './layers.js';
 import { Icon, Name, Sign } from './parts.js';
+import { usePeople } from './people.js';
 import { folded } from './text.js';
 
 const SHOWN_MAX = 8;
@@ -17,7 +18,7 @@ function matching(conversations, word) {
     .filter(one =>
       /^[@#]/.test(word)
         ? one.name.startsWith(word)
-        : one.name.includes(bare) || (!isRoom(one.name) && folded(realName(one.name.slice(1))).includes(bare)),
+        : one.name.includes(bare) || folded(isRoom(one.name) ? one.title : realName(one.name.slice(1))).includes(bare),
     )
     .sort(
       (a, b) =>
@@ -49,15 +50,29 @@ export function Switcher() {
     label: `Search for “${text.trim()}”`,
     more: '',
   };
+  const { users } = usePeople(word.length > 1 && !word.startsWith('#') ? word : null);
+  const others = (users ?? [])
+    .filter(({ username }) => username !== word.replace(/^@/, '') && !found.some(one => one.name === '@' + username))
+    .slice(0, SHOWN_MAX)
+    .map(({ username }) => ({
+      key: '@' + username,
+      address: conversationAddress('@' + username),
+      sign: html`<${Sign} name=${'@' + username} />`,
+      label: html`<${Name} of=${username} />`,
+      more: '',
+    }));
   const items = [
     ...found.map(one => ({
       key: one.name,
       address: conversationAddress(one.name),
       sign: html`<${Sign} name=${one.name} />`,
-      label: isRoom(one.name) ? one.name : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,
+      label: isRoom(one.name)
+        ? title(one.name)
+        : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,
       more: one.unread > 0 ? `${one.unread} unread` : '',
     })),
     ...(word.startsWith('@') ? [person, search] : [search, person]).filter(Boolean),
+    ...others,
   ];
   const open = item => {
     closeDialog();

@@ -211,3 +211,14 @@ export const isOnlyEmoji = text => text.length < 40 && ONLY_EMOJI.test(text);
 
 /** Returns 'waves' for '/me waves', else null. */
 export const action = text => (text?.startsWith('/me ') && text.slice(4).trim() ? text.slice(4) : null);
+
+const NAME_MAX = 32;
+
+/** Turns any text into the name of an account or room: "Anna Müller" becomes anna.muller. Empty without Latin letters or digits. */
+export const suggestedName = (text, separator) =>
+  folded(text)
+    .replace(/[^a-z0-9_.\s-]/g, '')
+    .replace(/^[^a-z0-9]+/, '')
+    .trim()
+    .replace(/\s+/g, separator)
+    .slice(0, NAME_MAX);

@@ -1,0 +1,39 @@
+// Administration: the record of what operators and administrators have done.
+
+import { html } from '/lib/preact.js';
+import { full } from '../time.js';
+import { usePages } from './parts.js';
+
+const SENTENCES = {
+  create_account: ({ username }) => `created the account ${username}`,
+  reset_password: ({ username }) => `reset the password of ${username}`,
+  disable_account: ({ username }) => `disabled ${username}`,
+  enable_account: ({ username }) => `enabled ${username}`,
+  end_session: ({ username }) => `signed out a device of ${username}`,
+  appoint_administrator: ({ username }) => `made ${username} an administrator`,
+  dismiss_administrator: ({ username }) => `dismissed ${username} as an administrator`,
+  set_registration: ({ detail }) => `set sign-up to “${detail}”`,
+  issue_invite_code: ({ detail }) => `created an invitation for ${detail} ${detail === '1' ? 'person' : 'people'}`,
+  end_invite_code: () => 'withdrew an invitation',
+  give_room: ({ username, room }) => `made ${username} an owner of ${room ?? 'a private room'}`,
+  announce: ({ detail }) => `announced “${detail}”`,
+  stop_writes: () => 'stopped all writes',
+  resume_writes: () => 'allowed writes again',
+};
+
+/** Says what was done. An action without a sentence is described by its fields. */
+const describe = entry =>
+  SENTENCES[entry.action]?.(entry) ??
+  [entry.action.replaceAll('_', ' '), entry.username, entry.room, entry.detail].filter(Boolean).join(', ');
+
+export function Activity() {
+  const { items, end } = usePages('ADMIN_ACTIONS', {}, 'actions', page => page.next && { before: page.next });
+  return html`
+    <section>
+      <ul class="activity">
+        ${items?.map((entry, at) => html`
+          <li key=${at}><b>${entry.by ?? 'An operator'}</b> ${describe(entry)}<time class="hint">${full(entry.time)}</time></li>`)}
+      </ul>
+      ${end}
+    </section>`;
+}

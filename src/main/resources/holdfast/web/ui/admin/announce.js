@@ -1,0 +1,28 @@
+// Administration: a text for everybody.
+
+import { html } from '/lib/preact.js';
+import { change } from './change.js';
+
+const TEXT_MAX = 1024; // Characters.
+const SECONDS = { 'For an hour': 3_600, 'For a day': 86_400, 'For a week': 604_800 };
+
+export function Announce() {
+  const submit = async event => {
+    event.preventDefault();
+    const form = event.target;
+    const { text, seconds } = form.elements;
+    if (await change('ANNOUNCE', { text: text.value.trim(), seconds: Number(seconds.value) })) form.reset();
+  };
+  return html`
+    <form class="form" onSubmit=${submit}>
+      <div class="field"><label for="announcement">Text for everybody</label>
+        <textarea id="announcement" name="text" class="input" dir="auto" required maxlength=${TEXT_MAX} />
+        <p class="hint">People who are connected see it now, and others when they return. It cannot be withdrawn.</p></div>
+      <div class="with-button">
+        <select class="input" name="seconds" aria-label="How long it is shown">
+          ${Object.entries(SECONDS).map(([label, seconds]) => html`<option key=${label} value=${seconds}>${label}</option>`)}
+        </select>
+        <button class="button primary">Announce</button>
+      </div>
+    </form>`;
+}

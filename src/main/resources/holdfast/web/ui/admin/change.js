@@ -1,0 +1,48 @@
+// Changes by an administrator, which need a recent sign-in.
+
+import { html, useEffect, useState } from '/lib/preact.js';
+import { client, sentence } from '../client.js';
+import { closeDialog, openDialog, toast } from '../layers.js';
+import { attempt } from '../message.js';
+
+/** Makes a change, and asks for the password first if the servers require it. Shows a failure. Resolves to whether it was made. */
+export async function change(type, payload) {
+  const write = () => client.request(type, payload, { write: true });
+  try {
+    await write();
+    return true;
+  } catch (error) {
+    if (error.code === 'SIGN_IN_AGAIN') return (await confirmPassword()) && attempt(write());
+    toast(sentence(error));
+    return false;
+  }
+}
+
+/** Resolves to false if the dialog is closed without the password. */
+const confirmPassword = () =>
+  new Promise(resolve => openDialog('Confirm your password', html`<${Password} resolve=${resolve} />`));
+
+function Password({ resolve }) {
+  const [error, setError] = useState(null);
+  useEffect(() => () => resolve(false), []);
+  const submit = async event => {
+    event.preventDefault();
+    try {
+      await client.renewSignIn(new FormData(event.target).get('password'));
+      resolve(true);
+      closeDialog();
+    } catch (failure) {
+      setError(failure.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(failure));
+    }
+  };
+  return html`
+    <form class="form" onSubmit=${submit}>
+      ${error && html`<p class="notice bad" role="alert">${error}</p>`}
+      <input type="text" autocomplete="username" value=${client.state.me} readonly hidden />
+      <div class="field"><label for="own-password">Your password</label><input id="own-password" name="password" class="input"
+        type="password" autocomplete="current-password" required maxlength="256" autofocus />
+        <p class="hint">You can then make changes for ten minutes. If you have no password here, sign out and in again.</p></div>
+      <footer class="dialog-foot"><button type="button" class="button quiet" onClick=${closeDialog}>Cancel</button><button
+        class="button primary">Confirm</button></footer>
+    </form>`;
+}

@@ -1,0 +1,74 @@
+// Administration: who may sign up, and invitation links.
+
+import { html, useState } from '/lib/preact.js';
+import { isOnlyHere, joinLink } from '../address.js';
+import { newCode } from '../members.js';
+import { useRequest } from '../panel.js';
+import { count } from '../parts.js';
+import { brief } from '../time.js';
+import { change } from './change.js';
+import { Secret, usePages } from './parts.js';
+
+const LINK_DAYS = 7;
+const REGISTRATIONS = {
+  guests: ['Everybody, and guests', 'Guests enter without a password, and are gone when they leave.'],
+  open: ['Everybody', 'Anybody who can reach this page.'],
+  invite: ['Invited people', 'They need a link from an administrator or from the owner of a room.'],
+  closed: ['Nobody', 'Administrators create accounts under People.'],
+};
+
+export const Invitations = () => html`<${Links} /><${Registration} />`;
+
+function Registration() {
+  const [hello] = useRequest('HELLO', {});
+  const [chosen, setChosen] = useState(null);
+  const shown = chosen ?? hello?.registration;
+  const choose = async registration => {
+    setChosen(registration);
+    if (!(await change('SET_REGISTRATION', { registration }))) setChosen(chosen);
+  };
+  return html`
+    <fieldset>
+      <legend>Who may sign up</legend>
+      ${Object.entries(REGISTRATIONS).map(([value, [label, hint]]) => html`
+        <label key=${value} class="switch"><input type="radio" name="registration" checked=${shown === value}
+          onChange=${() => choose(value)} /><span>${label}<small>${hint}</small></span></label>`)}
+    </fieldset>`;
+}
+
+function Links() {
+  const [link, setLink] = useState(null);
+  const { items, end, reload } = usePages(
+    'ALL_INVITE_CODES',
+    {},
+    'codes',
+    page => page.more && { after: page.codes.at(-1).id },
+  );
+  const create = async event => {
+    event.preventDefault();
+    const code = newCode();
+    const uses = Number(event.target.elements.uses.value);
+    if (!(await change('ISSUE_INVITE_CODE', { invite_code: code, uses, days: LINK_DAYS }))) return;
+    setLink(joinLink(code));
+    reload();
+  };
+  const withdraw = id => change('ISSUE_INVITE_CODE', { invite_code: id, uses: 0 }).then(reload);
+  return html`
+    <section>
+      <h3>Invitation links</h3>
+      <form class="with-button" onSubmit=${create}>
+        <select class="input" name="uses" aria-label="Number of people">
+          ${[1, 10, 100].map(uses => html`<option key=${uses} value=${uses}>For ${count(uses, 'person', 'people')}</option>`)}
+        </select>
+        <button class="button">Create a link</button>
+      </form>
+      ${link && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only now.
+        ${isOnlyHere() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
+      <ul class="people">
+        ${items?.map(({ id, uses, until }) => html`
+          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${brief(until)}</span><button type="button"
+            class="button" onClick=${() => withdraw(id)}>Withdraw</button></li>`)}
+      </ul>
+      ${end}
+    </section>`;
+}

@@ -1,0 +1,50 @@
+// Administration: rooms and their owners.
+
+import { html } from '/lib/preact.js';
+import { Confirmed } from '../about.js';
+import { adminAddress, conversationAddress, go } from '../address.js';
+import { client } from '../client.js';
+import { toast } from '../layers.js';
+import { PersonForm } from '../people.js';
+import { RoomSummary } from '../rooms.js';
+import { useRequest } from '../panel.js';
+import { count } from '../parts.js';
+import { change } from './change.js';
+import { usePages } from './parts.js';
+
+export const Rooms = ({ item }) => (item ? html`<${Room} name=${'#' + item} />` : html`<${AllRooms} />`);
+
+function AllRooms() {
+  const { items, end } = usePages('ROOMS', {}, 'rooms', page => page.more && { after: page.rooms.at(-1).room });
+  return html`
+    <section>
+      <p class="hint">Administrators see private rooms only if they are members.</p>
+      <ul class="choose">
+        ${items?.map(room => html`
+          <li key=${room.room}><a class="choice" href=${adminAddress('rooms', room.room.slice(1))}><${RoomSummary} room=${room} />
+            <small>${count(room.members, 'member')}</small></a></li>`)}
+      </ul>
+      ${end}
+    </section>`;
+}
+
+function Room({ name }) {
+  const [found] = useRequest('ROOMS', { pattern: name, limit: 1 });
+  const room = found?.rooms[0];
+  if (!room) return found && html`<p class="hint">There is no room ${name}.</p>`;
+  const give = username => change('GIVE_ROOM', { room: name, username });
+  const takeOver = async () => (await give(client.state.me)) && go(conversationAddress(name, 'about'));
+  const addOwner = async username => {
+    const isDone = await give(username);
+    if (isDone) toast(`${username} is an owner of ${name}.`);
+    return isDone;
+  };
+  return html`
+    <div class="choice who"><${RoomSummary} room=${room} /></div>
+    <section>
+      <h3>Settings</h3>
+      <p class="hint">Owners can change the title, make the room read-only, archive it, and remove members.</p>
+      <${Confirmed} label="Manage as an owner" question="You become an owner of ${name}. Its members can see that." run=${takeOver} />
+    </section>
+    <section><h3>Add an owner</h3><${PersonForm} label="Name of the new owner" action="Add" run=${addOwner} /></section>`;
+}

@@ -1,0 +1,43 @@
+// Shows who a name stands for.
+
+import { html } from '/lib/preact.js';
+import { client, senderName, useProfile } from './client.js';
+import { adminAddress, conversationAddress } from './address.js';
+import { closeDialog, openDialog } from './layers.js';
+import { useRequest } from './panel.js';
+import { Avatar, Name } from './parts.js';
+import { moment } from './time.js';
+
+export const showPerson = username =>
+  openDialog(`About ${senderName(username)}`, html`<${Person} username=${username} />`);
+
+/** A name that opens `showPerson`. It is no tab stop: the keyboard gets there by a menu. */
+export const NameButton = ({ of }) =>
+  html`<button type="button" class="name-button" tabindex="-1" onClick=${() => showPerson(of)}><${Name} of=${of} /></button>`;
+
+function Person({ username }) {
+  if (username.endsWith('[bot]')) return html`<p>A webhook: a program that posts in this room.</p>`;
+  if (username.includes('~')) return html`<p>A guest who has left. The name may belong to another person now.</p>`;
+  return html`<${Account} username=${username} />`;
+}
+
+function Account({ username }) {
+  const { name } = useProfile(username);
+  const [found] = useRequest('USERS', { pattern: username, limit: 1 });
+  const user = found?.users[0];
+  return html`
+    <div class="profile-card">
+      <${Avatar} name=${username} />
+      <div>
+        ${name && html`<p><b dir="auto">${name}</b></p>`}
+        <p>@${username}${user?.guest && ', a guest'}</p>
+        <p class="hint">${user ? (user.online ? 'Online now' : `Last seen ${moment(user.last_seen)}`) : found && 'This account was deleted.'}</p>
+      </div>
+    </div>
+    ${user && html`
+      <footer class="dialog-foot">
+        ${client.state.isAdministrator && html`<a class="button" href=${adminAddress('people', username)}
+          onClick=${closeDialog}>Manage</a>`}
+        <a class="button primary" href=${conversationAddress('@' + username)} onClick=${closeDialog}>Write a message</a>
+      </footer>`}`;
+}
