@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -39,7 +40,6 @@ import picocli.CommandLine.Unmatched;
       "Exit status: 0 done, 4 refused, 1 result unknown or no server answers.",
       "Examples: user reset bob        user invite --uses 20 --room '#welcome'"
     },
-    subcommands = UserFilesCommand.class,
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
@@ -321,6 +321,51 @@ final class UserCommand extends ConfiguredCommand {
       throws Exception {
     new IrcSettings(options.load(), name, certificate, spec.commandLine().getOut()).print();
     return 0;
+  }
+
+  @Command(
+      description = {
+        "Show who uses the space for files, list files, or delete them.",
+        "With NAME, --before or --file it lists the files that match all of them. Messages stay "
+            + "when their files are deleted. Backups keep the files that they have."
+      })
+  int files(
+      @Mixin FileSelection selection,
+      @Option(names = "--delete", description = "Delete these files from all servers.")
+          boolean delete,
+      @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
+      throws Exception {
+    PrintWriter out = spec.commandLine().getOut();
+    if (!selection.hasFilter()) {
+      if (delete) {
+        throw new ParameterException(spec.commandLine(), "--delete needs NAME, --before or --file");
+      }
+      FileSelection.print(ask(new UserAdmin.FileUsage(header()), OkPayload.FileUsage.class), out);
+      return 0;
+    }
+    OkPayload.StoredFiles first =
+        ask(selection.request(Optional.empty()), OkPayload.StoredFiles.class);
+    String total = FileSelection.total(first.count().orElseThrow(), first.bytes().orElseThrow());
+    if (delete
+        && !yes
+        && !first.files().isEmpty()
+        && !isConfirmed("delete %s permanently".formatted(total))) {
+      return ExitStatus.FAILED;
+    }
+    try (OperatorClient client = client()) {
+      selection.forEachPage(
+          client,
+          first,
+          delete ? files -> remove(client, files) : files -> FileSelection.print(files, out));
+    }
+    say(delete ? "deleted " + total : total);
+    return 0;
+  }
+
+  private static void remove(OperatorClient client, List<OkPayload.StoredFileInfo> files)
+      throws Exception {
+    List<String> ids = files.stream().map(OkPayload.StoredFileInfo::file).toList();
+    client.ask(new UserAdmin.RemoveFiles(header(), ids), OkPayload.Written.class);
   }
 
   @Command(description = "Show TEXT to everybody: at once, or at the next login within 7 days.")
