@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { withoutMetadata } from '../../main/resources/holdfast/web/core/pictures.js';
+import { scaledSize, withoutMetadata } from '../../main/resources/holdfast/web/core/pictures.js';
 
 const segment = (marker, hex) => `ff${marker}${(hex.length / 2 + 2).toString(16).padStart(4, '0')}${hex}`;
 const strip = hex => {
@@ -17,4 +17,10 @@ test('without a canvas a JPEG loses its metadata and what follows it, and keeps 
   assert.equal(strip(clean), clean);
   assert.equal(strip(`ffd8${littleEndianExif}`), null);
   assert.equal(strip('89504e47'), null);
+});
+
+test('a photo is scaled by its longer side, and a scrolling screenshot keeps its width', () => {
+  assert.deepEqual(scaledSize({ width: 4096, height: 3072 }), [2048, 1536]);
+  assert.deepEqual(scaledSize({ width: 1080, height: 9000 }), [1080, 9000]);
+  assert.deepEqual(scaledSize({ width: 1000, height: 32_766 }), [500, 16_383]);
 });

@@ -11,7 +11,7 @@ const LINK_KEPT_MS = 86_400_000; // A link is valid for a week at least.
  * A file of a message, as servers describe it. `file` and `preview` are ids. One's own unsent files have `previewSize`, too.
  *
  * @typedef {{ file: string, name: string, type: string, size: number, preview?: string, previewSize?: number, width?: number,
- *   height?: number }} FileInfo
+ *   height?: number, removed?: boolean }} FileInfo
  */
 
 /** The text of a message whose sender wrote none. @param {{ name: string }[]} files */

@@ -1,17 +1,35 @@
 // Makes pictures ready to be sent: upright, scaled, and without the metadata that says where they were taken. Servers never
 // decode a picture.
 
-const SIDE_MAX = 2048;
-const SCREENSHOT_SIDE_MAX = 4096;
+// The longer side of a picture is limited to `side`. For a strip, such as a scrolling screenshot, the shorter one is limited to `strip`.
+const PHOTO = { side: 2048, strip: 1440 };
+const SCREENSHOT = { side: 4096, strip: 2048 };
+const PREVIEW = { side: 640, strip: 320 };
+const STRIP_RATIO_MIN = 3;
+const CANVAS = { side: 16_383, pixels: 16_000_000 }; // The limits of WebP and of Safari.
+const PIXELS_MAX = 64_000_000; // Servers deliver no larger file as a picture.
 const SCREENSHOT_BYTES_MAX = 1 << 20; // Up to here a PNG stays a PNG, which keeps text sharp.
-const PREVIEW_SIDE_MAX = 640;
 const PREVIEW_FROM_BYTES = 150_000;
+const PREVIEW_FROM_PIXELS = 2_500_000; // Servers allow ten times as many for the pictures of one message.
+const HEAD_BYTES = 4096;
 const QUALITY = 0.85;
 const NAME_LENGTH_MAX = 128;
 const ENDINGS = { 'image/png': 'png', 'image/jpeg': 'jpg', 'image/webp': 'webp', 'image/gif': 'gif' };
 
 /** Whether servers deliver this type as a picture. */
 export const isPicture = type => Object.hasOwn(ENDINGS, type);
+
+/** Whether a picture is so narrow that it is unreadable when it is scaled to fit a screen. */
+export const isStrip = ({ width = 1, height = 1 }) =>
+  Math.max(width, height) > STRIP_RATIO_MIN * Math.min(width, height);
+
+/** The dimensions to which a picture is scaled. */
+export function scaledSize({ width, height }, { side, strip } = PHOTO) {
+  const [short, long] = [Math.min(width, height), Math.max(width, height)];
+  const wanted = isStrip({ width, height }) ? Math.max(side / long, strip / short) : side / long;
+  const scale = Math.min(1, wanted, CANVAS.side / long, Math.sqrt(CANVAS.pixels / (width * height)));
+  return [width, height].map(length => Math.max(1, Math.round(length * scale)));
+}
 
 /**
  * Resolves with what to send for a file: { blob, name, preview, width, height }. `original` is the same for the file as it is, if
@@ -26,45 +44,44 @@ export async function prepare(file) {
   if (!bitmap) return { ...plain, isUnchanged: isPhoto };
   try {
     const whole = { ...plain, width: bitmap.width, height: bitmap.height };
-    if (file.type === 'image/gif') return whole;
+    // The type of a file follows from its name, and servers go by its content.
+    const head = String.fromCharCode(...new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()));
+    const isAnimated = file.type === 'image/gif' || /^\x89PNG.*acTL|^RIFF.*ANIM/s.test(head);
+    if (isAnimated) return whole;
     if (!isCanvasFaithful()) {
       const clean = withoutMetadata(new Uint8Array(await file.arrayBuffer()));
       return clean
         ? { ...whole, blob: new Blob(clean, { type: 'image/jpeg' }), original: whole }
         : { ...whole, isUnchanged: true };
     }
-    const screenshot = file.type === 'image/png' && (await encode(bitmap, SCREENSHOT_SIDE_MAX, 'image/png'));
+    const screenshot = file.type === 'image/png' && (await encode(bitmap, SCREENSHOT, 'image/png'));
     const scaled =
-      screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, SIDE_MAX);
-    const preview = scaled.blob.size > PREVIEW_FROM_BYTES ? (await compress(bitmap, PREVIEW_SIDE_MAX)).blob : undefined;
+      screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, PHOTO);
+    const isLarge = scaled.blob.size > PREVIEW_FROM_BYTES || whole.width * whole.height > PREVIEW_FROM_PIXELS;
+    const preview = isLarge ? (await compress(bitmap, PREVIEW)).blob : undefined;
     const name = safeName(`${file.name.replace(/\.\w+$/, '')}.${ENDINGS[scaled.blob.type]}`);
-    const isShown = isPicture(file.type) && (await beginsAsPicture(file));
+    const isShown =
+      isPicture(file.type) && /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(head) && whole.width * whole.height <= PIXELS_MAX;
     return { ...scaled, name, preview, original: isShown ? { ...whole, preview } : plain };
   } finally {
     bitmap.close();
   }
 }
 
-// The type of a file follows from its name, and servers go by its content.
-async function beginsAsPicture(file) {
-  return /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(
-    String.fromCharCode(...new Uint8Array(await file.slice(0, 4).arrayBuffer())),
-  );
-}
-
 const safeName = name =>
-  [...name.replace(/[\p{Cc}\p{Cs}/\\\u202a-\u202e\u2066-\u2069]/gu, '_')].slice(-NAME_LENGTH_MAX).join('').trim() ||
-  'file';
+  [...name.replace(/[\p{Cc}\p{Cs}/\\\u202a-\u202e\u2066-\u2069]/gu, '_').replace(/[\p{Z}\p{Cf}]{2,}/gu, ' ')]
+    .slice(-NAME_LENGTH_MAX)
+    .join('')
+    .trim() || 'file';
 
 // A browser that cannot write WebP silently writes a PNG of ten times the size.
-async function compress(bitmap, sideMax) {
-  const webp = await encode(bitmap, sideMax, 'image/webp');
-  return webp.blob.type === 'image/webp' ? webp : encode(bitmap, sideMax, 'image/jpeg');
+async function compress(bitmap, limits) {
+  const webp = await encode(bitmap, limits, 'image/webp');
+  return webp.blob.type === 'image/webp' ? webp : encode(bitmap, limits, 'image/jpeg');
 }
 
-async function encode(bitmap, sideMax, type) {
-  const scale = Math.min(1, sideMax / Math.max(bitmap.width, bitmap.height));
-  const [width, height] = [bitmap.width, bitmap.height].map(side => Math.max(1, Math.round(side * scale)));
+async function encode(bitmap, limits, type) {
+  const [width, height] = scaledSize(bitmap, limits);
   const context = contextOf(width, height);
   if (type === 'image/jpeg') {
     context.fillStyle = '#fff';

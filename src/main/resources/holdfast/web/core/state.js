@@ -225,6 +225,12 @@ export function onEvent(state, type, event, isWatched) {
       return onEdited(state, event);
     case 'MESSAGE_DELETED':
       return onDeleted(state, event);
+    case 'FILES_REMOVED':
+      return inAllMessages(state, event.conversation, messages =>
+        change(messages, event.seq, ({ files }) => ({
+          files: files.map(file => (event.files.includes(file.file) ? { ...file, removed: true } : file)),
+        })),
+      );
     case 'REACTION':
       return inAllMessages(state, event.conversation, messages =>
         change(messages, event.seq, message => ({ reactions: react(message.reactions, event) })),

@@ -4,7 +4,7 @@
 import { conversationOf } from '../core/state.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
-import { conversationAddress, go, WIDE } from './address.js';
+import { conversationAddress, go, WIDE, searchAddress } from './address.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
@@ -18,6 +18,7 @@ export const About = ({
   open,
 }) => html`
   <${Panel} name=${open.name} panel="about" heading="About ${title(open.name)}">
+    <section><a class="button" href=${searchAddress(`in:${open.name} has:file `)}>Pictures and files</a></section>
     ${isRoom(open.name) ? html`<${AboutRoom} open=${open} />` : html`<${AboutPerson} name=${open.name} />`}
   <//>`;
 

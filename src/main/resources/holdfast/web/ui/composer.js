@@ -127,6 +127,9 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
       endReply();
     }
   };
+  const attachText = () => {
+    if (attached.add([new File([text], 'message.txt', { type: 'text/plain' })])) write('');
+  };
   const pickEmoji = event =>
     openPopup(event.currentTarget, html`<${EmojiPicker} choose=${emoji => { closePopup(); insert(emoji); }} />`, {
       label: 'Choose an emoji',
@@ -155,7 +158,9 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
         </div>
       </div>
       ${length > 0 && html`<p class="length ${length > LENGTH_MAX ? 'bad' : ''}" aria-live="polite">
-        ${length > LENGTH_MAX ? `${length - LENGTH_MAX} characters too many` : `${LENGTH_MAX - length} characters left`}</p>`}
+        ${length > LENGTH_MAX ? `${length - LENGTH_MAX} characters too many` : `${LENGTH_MAX - length} characters left`}
+        ${length > LENGTH_MAX && !client.state.isGuest && html` <button type="button" class="link-button"
+          onClick=${attachText}>Attach as a file</button>`}</p>`}
     </form>`;
 }
 

@@ -2,8 +2,8 @@
 
 /** @import { FileInfo } from '../core/files.js' */
 /** @import { Message } from '../core/messages.js' */
-import { isPicture, prepare } from '../core/pictures.js';
-import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { isPicture, isStrip, prepare } from '../core/pictures.js';
+import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { hidesConversation } from './address.js';
 import { openDialog, openMenu, toast } from './layers.js';
@@ -11,24 +11,39 @@ import { Icon, IconButton } from './parts.js';
 import { hasMouse } from './viewport.js';
 
 const FILES_MAX = 10;
-const BYTES_MAX = 10 << 20;
-const BOX = { width: 400, height: 280, sideMin: 48 }; // The room of a single picture, px.
+const BYTES_MAX = 100 << 20;
+const BOX = { width: 400, height: 280, sideMin: 48, stripMin: 160 }; // The room of a single picture, px.
+const SWIPE_MIN = 60; // px
 const RETRY_MS = 2_000;
 const RETRIES_MAX = 5; // At one server.
 
-const sizeText = bytes => (bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} KB` : `${(bytes / 1e6).toFixed(1)} MB`);
+export function sizeText(bytes) {
+  if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} KB`;
+  return bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}
+
+/** Shortens a long name before its ending, which tells a program from a document. */
+export function FileName({ name }) {
+  const [, stem, ending = ''] = /^(.*?)(\.[^.]{1,16}[.\s]{0,4})?$/su.exec(name);
+  return html`<span class="file-name" dir="ltr"><bdi>${stem}</bdi><bdi dir="ltr">${ending}</bdi></span>`;
+}
+
+const isShown = file => isPicture(file.type) && !file.removed;
+const isPlayed = file => /^(video|audio)\//.test(file.type);
 
 // ---- in a message
 
-/** @param {{ message: Message }} props */
+/** @param {{ message: Partial<Message> }} props */
 export function Attachments({ message: { key, files, status } }) {
-  const isShown = file => isPicture(file.type);
   const pictures = files.filter(isShown);
   const isSent = status === 'sent';
   return html`
     ${pictures.length > 0 && html`<div class="pictures ${pictures.length > 1 ? 'several' : ''}">
-      ${pictures.map(file => html`<${Picture} key=${file.file} file=${file} isSent=${isSent} isAlone=${pictures.length === 1} />`)}</div>`}
-    ${files.filter(file => !isShown(file)).map(file => html`<${FileCard} key=${file.file} file=${file} isSent=${isSent} />`)}
+      ${pictures.map(file => html`<${Picture} key=${file.file} file=${file} isSent=${isSent} siblings=${pictures} />`)}</div>`}
+    ${files.filter(file => !isShown(file)).map(file => file.removed
+      ? html`<p key=${file.file} class="missing"><bdi>${file.name}</bdi> was removed by an administrator.</p>`
+      : html`${isSent && isPlayed(file) && html`<${Player} key=${`player ${file.file}`} file=${file} />`}
+        <${FileCard} key=${file.file} file=${file} isSent=${isSent} />`)}
     ${status === 'sending' && html`<${Progress} id=${key} />`}`;
 }
 
@@ -80,31 +95,111 @@ function Image({ file, id, isSent }) {
 /**
  * Has its size before it is loaded, so that nothing moves.
  *
- * @param {{ file: FileInfo, isSent: boolean, isAlone: boolean }} props
+ * @param {{ file: FileInfo, isSent: boolean, siblings: FileInfo[] }} props
  */
-function Picture({ file, isSent, isAlone }) {
+function Picture({ file, isSent, siblings }) {
   const [width, height] = file.width && file.height ? [file.width, file.height] : [BOX.width, BOX.height];
   const scale = Math.min(1, BOX.width / width, BOX.height / height);
-  const [shownWidth, shownHeight] = [width, height].map(side => Math.max(BOX.sideMin, Math.round(side * scale)));
-  const enlarge = () =>
-    openDialog(
-      file.name,
-      html`
-    <div class="enlarged"><${Image} file=${file} id=${file.file} isSent=${isSent} /></div>
-    <${FileCard} file=${file} isSent=${isSent} />`,
-      { wide: true },
+  const widthMin = isTall(file) ? Math.min(width, BOX.stripMin) : 0;
+  const shownWidth = Math.max(BOX.sideMin, widthMin, Math.round(width * scale));
+  const shownHeight = Math.max(BOX.sideMin, Math.round(height * scale));
+  const enlarge = () => {
+    const { open } = client.state;
+    const lists = [open?.messages, open?.thread?.messages].map(messages =>
+      (messages ?? []).flatMap(message => (message.status === 'sent' ? message.files.filter(isShown) : [])),
     );
+    const pictures = lists.find(list => list.some(one => one.file === file.file)) ?? siblings;
+    const first = pictures.findIndex(one => one.file === file.file);
+    openDialog('Picture', html`<${Viewer} pictures=${pictures} first=${first} isSent=${isSent} />`, { wide: true });
+  };
   return html`
-    <button type="button" class="picture" title=${file.name} onClick=${enlarge}
-      style=${isAlone ? { width: `${shownWidth}px`, aspectRatio: `${shownWidth} / ${shownHeight}` } : null}>
+    <button type="button" class="picture ${isTall(file) ? 'tall' : ''}" title=${file.name} onClick=${enlarge}
+      style=${siblings.length === 1 ? { width: `${shownWidth}px`, aspectRatio: `${shownWidth} / ${shownHeight}` } : null}>
       <${Image} file=${file} id=${file.preview ?? file.file} isSent=${isSent} /></button>`;
+}
+
+const isTall = file => isStrip(file) && file.height > file.width;
+
+/**
+ * Shows one of `pictures`. A click zooms to its full size; arrow keys and swipes move to the others.
+ *
+ * @param {{ pictures: FileInfo[], first: number, isSent: boolean }} props
+ */
+function Viewer({ pictures, first, isSent }) {
+  const [at, setAt] = useState(first);
+  const [zoom, setZoom] = useState(null); // The point to center, as fractions of the picture.
+  const frame = useRef();
+  const touched = useRef(null);
+  const file = pictures[at];
+  const move = step => {
+    if (!pictures[at + step]) return;
+    setAt(at + step);
+    setZoom(null);
+  };
+  useEffect(() => {
+    const onKeyDown = ({ key }) => !zoom && move({ ArrowLeft: -1, ArrowRight: 1 }[key] ?? NaN);
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
+  });
+  useLayoutEffect(() => {
+    const { scrollWidth, scrollHeight, clientWidth, clientHeight } = frame.current;
+    if (zoom) frame.current.scrollTo(zoom.x * scrollWidth - clientWidth / 2, zoom.y * scrollHeight - clientHeight / 2);
+  }, [zoom]);
+  const onClick = ({ target, offsetX, offsetY }) =>
+    target.matches('img') && setZoom(zoom ? null : { x: offsetX / target.width, y: offsetY / target.height });
+  const onTouchEnd = ({ changedTouches: [end] }) => {
+    if (!touched.current || zoom || visualViewport.scale > 1) return;
+    const [across, down] = [end.clientX - touched.current.clientX, end.clientY - touched.current.clientY];
+    if (Math.abs(across) > Math.max(SWIPE_MIN, 2 * Math.abs(down))) move(-Math.sign(across));
+  };
+  return html`
+    <div key=${file.file} ref=${frame} class="enlarged ${zoom ? 'zoomed' : ''} ${isTall(file) ? 'tall' : ''}" tabindex="0" onClick=${onClick}
+      onTouchStart=${({ touches }) => (touched.current = touches.length === 1 ? touches[0] : null)} onTouchEnd=${onTouchEnd}>
+      <${Image} file=${file} id=${file.file} isSent=${isSent} /></div>
+    <footer class="viewer-foot">
+      <${FileCard} key=${file.file} file=${file} isSent=${isSent} />
+      <span class="viewer-controls"><${IconButton} icon="search" label="Zoom" aria-pressed=${zoom !== null} onClick=${() => setZoom(zoom ? null : { x: 0.5, y: 0 })} />
+      ${pictures.length > 1 && html`
+        <${IconButton} icon="back" label="Previous picture" aria-disabled=${at === 0} onClick=${() => move(-1)} />
+        <small aria-live="polite">${at + 1} of ${pictures.length}</small>
+        <${IconButton} icon="next" label="Next picture" aria-disabled=${at === pictures.length - 1} onClick=${() => move(1)} />`}</span>
+    </footer>`;
+}
+
+/**
+ * Loads nothing before it is started. After a change of the server it continues where it was.
+ *
+ * @param {{ file: FileInfo }} props
+ */
+function Player({ file }) {
+  const address = useAddress(file, file.file, true);
+  const element = useRef();
+  const position = useRef({ time: 0, isPlaying: false });
+  const [hasFailed, setFailed] = useState(false);
+  useEffect(() => {
+    if (!address) return;
+    const { time, isPlaying } = position.current;
+    setFailed(false);
+    element.current.src = address;
+    if (time > 0) element.current.currentTime = time;
+    if (isPlaying) element.current.play().catch(() => {});
+  }, [address]);
+  const onTimeUpdate = ({ target }) => {
+    if (target.readyState > 0 && !target.error)
+      position.current = { time: target.currentTime, isPlaying: !target.paused };
+  };
+  return html`
+    <${file.type.split('/')[0]} ref=${element} class="player" controls playsinline preload="none" aria-label=${file.name}
+      onTimeUpdate=${onTimeUpdate} onError=${() => setFailed(true)} />
+    ${hasFailed && html`<p class="missing">This file cannot be played here. Download it instead.</p>`}`;
 }
 
 /** @param {{ file: FileInfo, isSent: boolean }} props */
 function FileCard({ file, isSent }) {
   return html`
-    <a class="file" href=${useAddress(file, file.file, isSent)} target="_blank" rel="noreferrer">
-      <${Icon} name="file" /><bdi>${file.name}</bdi> <small>${sizeText(file.size)}</small></a>`;
+    <a class="file" href=${useAddress(file, file.file, isSent)} target="_blank" rel="noreferrer"
+      aria-label="${file.name} ${sizeText(file.size)}">
+      <${Icon} name="file" /><${FileName} name=${file.name} /> <small>${sizeText(file.size)}</small></a>`;
 }
 
 /** Says what an unsent message with files waits for. */
@@ -148,7 +243,7 @@ export function useAttached(name, box) {
       .then(() => prepare(file))
       .then(prepared => {
         if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty, or is a folder.`);
-        if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 10 MB.`);
+        if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 100 MB.`);
         change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
         return prepared;
       })
@@ -161,6 +256,7 @@ export function useAttached(name, box) {
     last.current = ready;
     change([...latest(), { file, ready }]);
   };
+  /** Returns true if all `files` were added. */
   const add = files => {
     const room = FILES_MAX - latest().length;
     if (client.state.isGuest) return toast('Guests cannot send files. Choose a password in the settings first.');
@@ -168,6 +264,7 @@ export function useAttached(name, box) {
     const refusals = [];
     [...files].slice(0, room).forEach(file => addOne(file, refusals));
     box.current.focus();
+    return files.length <= room;
   };
   useEffect(() => {
     // Of two message boxes, a thread's takes what lands in its panel, and everything while the other is hidden.
@@ -213,12 +310,14 @@ export function Tray({ attached: { items, remove, wantsOriginals, setWantsOrigin
         ${items.map(({ file, prepared }) => html`
           <li key=${file}>
             ${prepared?.width ? html`<${Thumbnail} blob=${prepared.preview ?? prepared.blob} />` : html`<${Icon} name="file" />`}
-            <span><bdi>${file.name}</bdi><small>${prepared ? sizeText((wantsOriginals && hasOriginal(prepared) ? file : prepared.blob).size)
+            <span><${FileName} name=${file.name} /><small>${prepared ? sizeText((wantsOriginals && hasOriginal(prepared) ? file : prepared.blob).size)
               : 'Preparing…'}</small></span>
             <${IconButton} icon="close" label="Remove ${file.name}" size=${14} onClick=${() => remove(file)} /></li>`)}
       </ul>
       ${items.filter(item => item.prepared?.isUnchanged).map(({ file }) => html`
         <p key=${file}>This browser cannot convert ${file.name}. It is sent as it is, and may reveal where it was taken.</p>`)}
+      ${items.some(({ file }) => file.type.startsWith('video/')) && html`
+        <p>A video is sent as it is. It keeps its location data, and may reveal where it was taken.</p>`}
       ${items.some(item => hasOriginal(item.prepared)) && html`
         <label><input type="checkbox" checked=${wantsOriginals} onChange=${event => setWantsOriginals(event.target.checked)} />
           Send originals, which may reveal where they were taken</label>`}

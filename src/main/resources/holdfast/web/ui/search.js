@@ -1,8 +1,10 @@
 // Searching in all messages that one may see: #/search/WORDS. Servers understand "from:anna" and "in:#town" among the words.
 
+import { namesOf } from '../core/files.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, sentence, title } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
+import { Attachments } from './files.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { usePeople } from './people.js';
 import { folded, marked } from './text.js';
@@ -10,7 +12,7 @@ import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
 const TYPED_MS = 300; // A pause in typing begins the search.
-const FILTER = /(?<!\S)(?:from|in):\S*/gi;
+const FILTER = /(?<!\S)(?:(?:from|in):\S*|has:file(?!\S))/gi;
 const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([\p{L}\p{M}\p{N}_.-]{0,32})$/iu;
 const SUGGESTIONS_MAX = 6;
 
@@ -21,7 +23,7 @@ export function Search({ query }) {
   const [{ messages, next, error, busy }, setFound] = useState(/** @type {Found} */ ({ messages: null }));
   const filters = (query.match(FILTER) ?? []).filter(filter => !/:[@#]?$/.test(filter));
   const words = query.replace(FILTER, ' ').trim();
-  const isAsked = words !== '' || filters.some(filter => /^from/i.test(filter));
+  const isAsked = words !== '' || filters.some(filter => /^(from|has)/i.test(filter));
   const begun = BEGUN_FILTER.exec(text);
   // Beginnings of words count, or a search while one types would find nothing at most letters.
   const asked = /["“”„‟«»]/.test(words) ? words : words.replace(/[\p{L}\p{N}](?=\s|$)/gu, '$&*');
@@ -91,18 +93,20 @@ export function Search({ query }) {
         ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${sentence(error)}</p>`}
         ${!isAsked && html`<div class="empty"><h2>Find what was written</h2>
           <p>All words must be in a message. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
-          <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.</p></div>`}
+          <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.
+            <code>has:file</code> finds pictures and files.</p></div>`}
         ${messages?.length === 0 && !busy && html`<div class="empty"><h2>Nothing found</h2>
           <p>Try fewer words.</p></div>`}
         <ul class="cards">
-          ${messages?.map(({ conversation, seq, sender, text: found, time }) => html`
+          ${messages?.map(({ conversation, seq, sender, text: found, time, files = [] }) => html`
             <li key=${conversation + seq}>
               <a class="card result" href=${conversationAddress(conversation, seq)}>
                 <${Avatar} name=${sender} />
                 <span><span class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>
                   ${title(conversation)}, ${moment(time)}</time></span>
-                <span class="text" dir="auto">${marked(found, words)}</span></span>
+                ${found !== namesOf(files) && html`<span class="text" dir="auto">${marked(found, words)}</span>`}</span>
               </a>
+              ${files.length > 0 && html`<div class="result-files"><${Attachments} message=${{ files, status: 'sent' }} /></div>`}
             </li>`)}
         </ul>
         ${busy && html`<p class="hint">Searching…</p>`}

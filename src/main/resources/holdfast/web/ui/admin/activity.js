@@ -17,6 +17,7 @@ const SENTENCES = {
   end_invite_code: () => 'withdrew an invitation',
   give_room: ({ username, room }) => `made ${username} an owner of ${room ?? 'a private room'}`,
   announce: ({ detail }) => `announced “${detail}”`,
+  remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
   stop_writes: () => 'stopped all writes',
   resume_writes: () => 'allowed writes again',
 };

@@ -9,12 +9,14 @@ import { Announce } from './announce.js';
 import { Invitations } from './invitations.js';
 import { People } from './people.js';
 import { Rooms } from './rooms.js';
+import { Storage } from './storage.js';
 
 // A view gets the rest of the address as `item`.
 const SECTIONS = [
   { id: 'people', label: 'People', View: People },
   { id: 'invitations', label: 'Invitations', View: Invitations },
   { id: 'rooms', label: 'Rooms', View: Rooms },
+  { id: 'storage', label: 'Storage', View: Storage },
   { id: 'announcement', label: 'Announcement', View: Announce },
   { id: 'activity', label: 'Activity', View: Activity },
 ];
