@@ -85,7 +85,7 @@ public sealed interface ClientRequest {
 
   /// A request by an operator. All but ADMIN are FORBIDDEN before the proof, except that
   /// administrators may make those that are [UserAdmin.Delegated].
-  sealed interface Operator extends Open permits Admin, ServerAdmin, UserAdmin {}
+  sealed interface Operator extends Open permits Admin, ServerAdmin, UserAdmin, ImportAdmin {}
 
   /// `silenceMaxMs`: the client sends something more often than that, and is gone if it does not.
   record Hello(RequestHeader header, Optional<String> client, Optional<Long> silenceMaxMs)

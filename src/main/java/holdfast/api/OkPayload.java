@@ -293,6 +293,7 @@ public sealed interface OkPayload {
       long lastSeen,
       @As(UNLESS_ZERO) boolean disabled,
       @As(UNLESS_ZERO) boolean oneTimePassword,
+      @As(UNLESS_ZERO) boolean unclaimed,
       @As(UNLESS_ZERO) boolean guest,
       @As(UNLESS_ZERO) boolean online,
       @As(UNLESS_ZERO) boolean administrator,
@@ -555,6 +556,44 @@ public sealed interface OkPayload {
       long bytes,
       Optional<String> name,
       Optional<String> conversation) {}
+
+  /// To IMPORT_STATUS.
+  ///
+  /// @param fileBytes what `files.limit` still allows
+  /// @param diskBytes what this server's disk can take without using its reserve
+  record ImportItems(List<ImportItem> items, boolean more, long fileBytes, long diskBytes)
+      implements OkPayload {}
+
+  /// An imported account or conversation.
+  ///
+  /// @param name as in IMPORT_LOOKUP
+  /// @param locked whether the conversation is still being imported
+  /// @param needsClaim whether the account is enabled, unclaimed and has never had a claim link
+  record ImportItem(
+      long source,
+      long item,
+      String name,
+      @As(UNLESS_ZERO) long lastSeq,
+      @As(UNLESS_ZERO) int members,
+      @As(UNLESS_ZERO) int pins,
+      @As(UNLESS_ZERO) boolean locked,
+      @As(UNLESS_ZERO) boolean needsClaim) {}
+
+  /// To IMPORT_LOOKUP. `person`: an imported person can become the account with that name.
+  record ImportName(boolean taken, boolean person) implements OkPayload {}
+
+  /// The counts of some messages, and the sum of their checksums.
+  record Tally(long messages, long replies, long edited, long reactions, long files, long checksum)
+      implements OkPayload {
+    public static final Tally NONE = new Tally(0, 0, 0, 0, 0, 0);
+
+    /// Keeps a checksum within the protocol's integers.
+    static final long CHECKSUM_MASK = (1L << 53) - 1;
+
+    public Tally plus(Tally other) {
+      return new Tally(messages + other.messages, replies + other.replies, edited + other.edited, reactions + other.reactions, files + other.files, (checksum + other.checksum) & CHECKSUM_MASK);
+    }
+  }
 
   record Links(List<Link> links) implements OkPayload {}
 

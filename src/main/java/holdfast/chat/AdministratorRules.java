@@ -84,6 +84,10 @@ final class AdministratorRules {
       return forbidden(
           change, "that account uses single sign-on; its password is reset at the provider");
     }
+    // A password would open direct messages from another chat, with no owner there to notice.
+    if (state.account(account).filter(Account::isUnclaimed).isPresent()) {
+      return forbidden(change, "that account has not been claimed; ask an operator for its link");
+    }
     return state.resetsByAdministrators(account) < RESETS_MAX
         ? Optional.empty()
         : Optional.of(

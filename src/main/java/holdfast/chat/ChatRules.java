@@ -30,6 +30,7 @@ final class ChatRules {
   private final InviteRules invites;
   private final AccountRules accounts;
   private final WebhookRules webhooks;
+  private final ImportRules imports;
   private final AdministratorRules administrators;
 
   /// Whether the state has `SetReadOnly.PREFERENCE`. Cached, because every write needs it.
@@ -40,6 +41,7 @@ final class ChatRules {
     this.rooms = new RoomRules(state, limits);
     this.messages = new MessageRules(state);
     this.mentions = new MentionRules(state);
+    this.imports = new ImportRules(state, rooms);
     this.invites = new InviteRules(state, rooms);
     this.webhooks = new WebhookRules(state, rooms, mentions);
     this.accounts = new AccountRules(state, limits, rooms, invites);
@@ -56,7 +58,8 @@ final class ChatRules {
     if (isReadOnly && !isAllowedWhileReadOnly(write)) {
       return change.refused(Refusal.FORBIDDEN, READ_ONLY);
     }
-    long actor = write.request().account();
+    // An imported message names its sender, who need not be able to act.
+    long actor = write instanceof Command.ImportWrite ? 0 : write.request().account();
     // Nobody acts in a registration, and an operator in a write of theirs.
     if (actor != 0) {
       if (!isActive(actor)) {
@@ -71,7 +74,7 @@ final class ChatRules {
         return refused.get();
       }
     }
-    Outcome outcome = apply(change, actor, write);
+    Outcome outcome = imports.lockRefusal(change, write).orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
       administrators.record(change, write);
     }
@@ -128,6 +131,7 @@ final class ChatRules {
       case Command.Pin pin -> rooms.pin(change, actor, pin);
       case Command.SetTopic set -> rooms.setTopic(change, actor, set);
       case Command.SetPrivate set -> rooms.setPrivate(change, actor, set);
+      case Command.ImportWrite imported -> imports.write(change, imported);
       case Command.WebhookWrite webhook -> webhooks.write(change, actor, webhook);
     };
   }

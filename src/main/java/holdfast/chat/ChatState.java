@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.model.ImportItem;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
@@ -269,6 +270,19 @@ public interface ChatState {
   /// The seq of the root of the thread that has the message `seq`; `seq` itself if it is no reply.
   /// Derived by each server, so it may appear in events, but never in rows or outcomes.
   long threadRoot(ConversationId conversation, long seq);
+
+  /// The message `seq` of a conversation, unless it is purged.
+  Optional<Message> messageAt(ConversationId conversation, long seq);
+
+  Optional<ImportItem> importItem(long id);
+
+  /// Adds or replaces an item.
+  void putImportItem(ImportItem item);
+
+  void removeImportItem(long id);
+
+  /// The conversations of the locked items.
+  List<ConversationId> lockedConversations();
 
   /// Whether a message has or had the file with this id.
   boolean isFileSent(String id);

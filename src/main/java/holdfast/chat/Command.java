@@ -509,6 +509,86 @@ public sealed interface Command {
       long time, RequestKey request, long room, @As(name = "private") boolean isPrivate)
       implements Write {}
 
+  /// An operator's write that imports the history of another chat (`ImportRules`). `source` and
+  /// `item` as in [holdfast.chat.model.ImportItem].
+  sealed interface ImportWrite extends Write {}
+
+  /// Creates an unclaimed account or that of a bot, or assigns the item to an `existing` account.
+  /// `folded` as in `SetProfile`.
+  @Since(VERSION_1_1)
+  record ImportAccount(
+      long time,
+      RequestKey request,
+      long source,
+      long item,
+      @As(name = "whom") String username,
+      String name,
+      String folded,
+      boolean disabled,
+      boolean existing)
+      implements ImportWrite {}
+
+  /// Creates a locked room without members.
+  @Since(VERSION_1_1)
+  record ImportRoom(
+      long time,
+      RequestKey request,
+      long source,
+      long item,
+      String room,
+      String topic,
+      @As(name = "private") boolean isPrivate,
+      RoomOptions options)
+      implements ImportWrite {}
+
+  /// Locks a direct conversation that has no messages.
+  @Since(VERSION_1_1)
+  record ImportDirect(
+      long time, RequestKey request, long source, long item, ConversationId conversation)
+      implements ImportWrite {}
+
+  /// Appends the message `seq` to a locked conversation. Its request key has the sender's account,
+  /// and the original time (`Message.importedRequestId`). `replyTo` is a seq, because the answered
+  /// message may have no id yet when this one is proposed.
+  @Since(VERSION_1_1)
+  record ImportMessage(
+      long time,
+      RequestKey request,
+      ConversationId conversation,
+      long seq,
+      String text,
+      Optional<Long> replyTo,
+      @As(UNLESS_ZERO) long edited,
+      @As(UNLESS_ZERO) boolean deleted,
+      @As(UNLESS_ZERO) boolean notice,
+      @As(UNLESS_ZERO) List<ImportedReaction> reactions,
+      @As(UNLESS_ZERO) List<Attachment> files)
+      implements ImportWrite {}
+
+  /// A reaction in an `ImportMessage`.
+  record ImportedReaction(String emoji, long account) {}
+
+  /// Marks a locked conversation as read by `account`, which joins it if it is a room.
+  @Since(VERSION_1_1)
+  record ImportMember(
+      long time,
+      RequestKey request,
+      ConversationId conversation,
+      @As(name = "whom") long account,
+      boolean owner)
+      implements ImportWrite {}
+
+  /// Unlocks the conversation of `item`. `pins` are seqs.
+  @Since(VERSION_1_1)
+  record EndImport(long time, RequestKey request, long item, List<Long> pins, boolean abandon)
+      implements ImportWrite {}
+
+  /// Gives an unclaimed account the one-time password of a claim link (`Account.claimHash`).
+  @Since(VERSION_1_1)
+  record IssueClaim(
+      long time, RequestKey request, @As(name = "whom") long account, String passwordHash)
+      implements ImportWrite {}
+
   /// The format of clients' writes in the log. The store keeps commands without knowing it, so the
   /// server passes this in.
   interface WriteCodec {

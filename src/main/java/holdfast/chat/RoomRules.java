@@ -251,9 +251,16 @@ final class RoomRules {
     changed(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
     if (state.memberCount(room) == 0 && !state.roomOptions(room).isArchived()) {
-      state.closeRoom(room, change.time());
-      changed(change, room, RoomChange.CLOSED, account, account);
+      close(change, room, account);
     }
+  }
+
+  /// Closes a room without members.
+  ///
+  /// @param last the member that left last; 0: it never had one
+  void close(ChatChange change, long room, long last) {
+    state.closeRoom(room, change.time());
+    changed(change, room, RoomChange.CLOSED, last, last);
   }
 
   /// The next owner if `member` stops being one. Empty while there is another owner.

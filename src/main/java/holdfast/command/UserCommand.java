@@ -117,6 +117,9 @@ final class UserCommand extends ConfiguredCommand {
     if (account.administrator()) {
       return "administrator";
     }
+    if (account.unclaimed()) {
+      return "imported, not claimed yet";
+    }
     if (account.guest()) {
       return "guest";
     }

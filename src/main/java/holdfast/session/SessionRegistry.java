@@ -242,8 +242,12 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// The account whose disk budget a write counts against: for a webhook, that of its maker.
+  /// The account whose disk budget a write counts against: for a webhook, that of its maker;
+  /// for an import, none.
   private long payerOf(Command.Write write) {
+    if (write instanceof Command.ImportWrite) {
+      return 0;
+    }
     return write instanceof Command.PostWebhook post
         ? state.webhook(post.secret()).map(Webhook::by).orElse(0L)
         : write.request().account();

@@ -1,5 +1,6 @@
 package holdfast.storage;
 
+import holdfast.chat.model.Message;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.RoomRole;
 import holdfast.storage.chat.ChatRows;
@@ -204,7 +205,7 @@ public final class ChatDump implements AutoCloseable {
     PreparedQuery step =
         sqlite.prepare(
             "SELECT m.low, a.username, b.username, r.name, m.id, m.seq, s.username, m.time,"
-                + " m.reply_to_seq, m.text FROM message m LEFT JOIN account s ON s.id = m.sender"
+                + " m.reply_to_seq, m.text, m.request_id FROM message m LEFT JOIN account s ON s.id = m.sender"
                 + NAMES
                 + " WHERE m.id > ? ORDER BY m.id LIMIT "
                 + STEP_ROWS);
@@ -219,7 +220,7 @@ public final class ChatDump implements AutoCloseable {
                     name(row, 1),
                     row.getLong(6),
                     orUnknown(row.getString(7)),
-                    row.getLong(8),
+                    Message.sentAt(row.getString(11), row.getLong(8)),
                     row.getLong(9) == 0 ? Optional.empty() : Optional.of(row.getLong(9)),
                     row.getString(10));
               });

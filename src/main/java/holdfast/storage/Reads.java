@@ -1,5 +1,6 @@
 package holdfast.storage;
 
+import holdfast.storage.chat.ImportReads;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
@@ -296,6 +297,11 @@ public final class Reads {
   public Optional<Message> messageWithFile(String id) {
     return indexed((main, rows) ->
         new FileRows(main).message(id).filter(new VerifiedMessages(main, rows)::isConfirmed));
+  }
+
+  /// Runs the reads of an import in one snapshot.
+  public <T> T imports(Function<ImportReads, T> work) {
+    return indexed((main, rows) -> work.apply(new ImportReads(main, rows)));
   }
 
   /// See `PushReads.after`. `upToId` is at most `appliedId`, so this hurries no transaction.

@@ -31,6 +31,9 @@ public record Account(
   /// The provider does not report whom it has disabled, so single sign-on is repeated this often.
   private static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
 
+  /// The password hash of an imported account, and the beginning of its `claimHash`.
+  public static final String UNCLAIMED = "?";
+
   /// What the user of a disabled account is told.
   public static final String DISABLED = "this account is disabled; ask whoever runs the servers";
 
@@ -82,6 +85,23 @@ public record Account(
     return isSso() ? Math.min(configuredMs, SSO_TOKEN_LIFETIME_MS_MAX) : configuredMs;
   }
 
+  /// Whether the account is in use by a registered person, or waits for one.
+  public boolean isPerson() {
+    return !isDeleted() && !isGuest() && !username.endsWith(Webhook.SUFFIX);
+  }
+
+  /// Whether the account was imported, and its person has not chosen a password yet.
+  public boolean isUnclaimed() {
+    return passwordHash.startsWith(UNCLAIMED);
+  }
+
+  /// Returns the password hash for the code of a claim link. The code is random, so a fast hash
+  /// protects it.
+  public static String claimHash(String code) {
+    Digest digest = Digest.of(Digest.bytesOf("claim"), Digest.bytesOf(code));
+    return UNCLAIMED + Long.toHexString(digest.high()) + "-" + Long.toHexString(digest.low());
+  }
+
   /// The name that a guest's account has from its end on, like `anna~3f`: `username` is free again,
   /// and nobody is taken for the author of the guest's messages.
   public String nameAfterLeaving() {
@@ -110,7 +130,7 @@ public record Account(
 
   /// Whether the password is an operator's and too old to be used at `time`.
   public boolean isResetOver(long time) {
-    return isReset() && time - reset > ChatLimits.ONE_TIME_PASSWORD_MS;
+    return isReset() && time - reset > (isUnclaimed() ? ChatLimits.CLAIM_DAYS * ChatLimits.DAY_MS : ChatLimits.ONE_TIME_PASSWORD_MS);
   }
 
   /// Distinguishes this password from the account's earlier and later ones.

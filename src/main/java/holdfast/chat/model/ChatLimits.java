@@ -27,6 +27,9 @@ public record ChatLimits(
   /// How long a password that an operator set can be replaced by another one.
   public static final long ONE_TIME_PASSWORD_MS = DAY_MS;
 
+  /// How long the claim link of an imported account is valid.
+  public static final int CLAIM_DAYS = 30;
+
   /// Guests in the cluster at a time.
   public static final int GUESTS_MAX = 2_000;
 

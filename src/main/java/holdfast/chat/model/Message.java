@@ -7,6 +7,7 @@ import java.util.Optional;
 ///
 /// @param id the id of the SEND; rows are in log order
 /// @param seq its number in the conversation, from 1 without gaps
+/// @param time that of the command, which never decreases along the log; people see `sentAt`
 /// @param replyTo the id of the answered message
 /// @param replyToSeq that message's seq
 /// @param request identifies a repeat of the SEND
@@ -26,6 +27,9 @@ public record Message(
     boolean deleted,
     Message.Kind kind,
     List<Attachment> files) {
+  /// Begins the request id of an imported message. Clients cannot send a tab in a request id.
+  public static final String IMPORTED_ID_PREFIX = "import\t";
+
   /// In the order of their numbers on disk, which must not change.
   public enum Kind {
     PLAIN,
@@ -77,6 +81,36 @@ public record Message(
   /// The text, followed by the names of the files.
   public static String searchedText(String text, List<Attachment> files) {
     return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);
+  }
+
+  /// Returns the request id for an imported message, which holds its original time. A column for
+  /// that would change the digests and snapshots that servers of version 1.0.0 compare.
+  ///
+  /// @param nonce makes the id unique
+  public static String importedRequestId(long sentAt, String nonce) {
+    return IMPORTED_ID_PREFIX + sentAt + "\t" + nonce;
+  }
+
+  /// Whether the message was sent in another chat.
+  public boolean isImported() {
+    return request.requestId().startsWith(IMPORTED_ID_PREFIX);
+  }
+
+  /// The time at which the message was sent, here or in another chat.
+  public long sentAt() {
+    return sentAt(request.requestId(), time);
+  }
+
+  /// Returns the `sentAt` of a row. A damaged request id yields `time`.
+  public static long sentAt(String requestId, long time) {
+    if (!requestId.startsWith(IMPORTED_ID_PREFIX)) {
+      return time;
+    }
+    try {
+      return Long.parseLong(requestId.split("\t", -1)[1]);
+    } catch (NumberFormatException e) {
+      return time;
+    }
   }
 
   /// This message with a new text, edited at `time`.

@@ -1,5 +1,6 @@
 package holdfast.service.admin;
 
+import holdfast.api.ImportAdmin;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -65,6 +66,7 @@ public final class AdminHandler {
   private final SurvivorRequests survivor;
   private final UserRequests users;
   private final FileRequests storage;
+  private final ImportRequests imports;
   private final SecureRandom random = new SecureRandom();
   private final OperatorThread operatorThread = new OperatorThread();
   private final Semaphore checkSlot = new Semaphore(1);
@@ -94,6 +96,7 @@ public final class AdminHandler {
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
     this.storage =
         new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
+    this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files);
     this.users =
         new UserRequests(
             replicaExecutor,
@@ -150,6 +153,7 @@ public final class AdminHandler {
     return switch (request) {
       case ClientRequest.Admin admin -> authenticate(connection, admin);
       case UserAdmin.Change change -> users.change(connection, by, change);
+      case ImportAdmin imported -> imports.answer(connection, imported);
       case UserAdmin.ExportAccount export -> users.export(export);
       case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);
       case UserAdmin.AllInviteCodes codes -> users.inviteCodes(by, codes);

@@ -245,7 +245,12 @@ final class FileKeeper implements Workers.Work {
 
   /// Whether `bytes` more leave the space that the log and a snapshot need.
   boolean hasRoom(long bytes) {
-    return settings.dataDirectory().toFile().getUsableSpace() - bytes >= reserveBytes();
+    return bytes <= room();
+  }
+
+  /// The bytes that may be added to the disk; negative if the reserve is in use.
+  long room() {
+    return settings.dataDirectory().toFile().getUsableSpace() - reserveBytes();
   }
 
   /// Whether a quorum of the voters has room for `bytes`, as far as their last reports say.

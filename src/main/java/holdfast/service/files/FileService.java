@@ -156,10 +156,29 @@ public final class FileService {
 
   /// Stores the piece of an UPLOAD.
   public Receipt upload(long account, ClientRequest.Upload request) throws RequestRefused {
+    return upload(account, request, false);
+  }
+
+  /// Stores a piece of an imported file, which counts only against `files.limit` and the disk.
+  public Receipt uploadImported(long account, ClientRequest.Upload request) throws RequestRefused {
+    return upload(account, request, true);
+  }
+
+  /// The bytes of files that `files.limit` still allows.
+  public long bytesBelowLimit() {
+    return Math.max(0, settings.limitBytes() - keeper.sentBytes());
+  }
+
+  /// The bytes that the disk can take and still leave what the log and a snapshot need.
+  public long bytesOnDisk() {
+    return Math.max(0, keeper.room());
+  }
+
+  private Receipt upload(long account, ClientRequest.Upload request, boolean isImported) throws RequestRefused {
     Uploads.Progress progress;
     try {
       progress =
-          uploads.append(account, request.file(), request.size(), request.at(), request.piece());
+          uploads.append(account, request.file(), request.size(), request.at(), request.piece(), isImported);
     } catch (IOException e) {
       throw diskFailure(e);
     }

@@ -88,7 +88,7 @@ final class Uploads {
 
   /// Appends `piece` if the upload has got exactly as far as `at`. Other pieces are ignored, so a
   /// repeat is harmless.
-  Progress append(long account, String id, long size, long at, byte[] piece)
+  Progress append(long account, String id, long size, long at, byte[] piece, boolean isImported)
       throws RequestRefused, IOException {
     Key key = new Key(account, id);
     Upload upload = uploads.get(key);
@@ -102,7 +102,7 @@ final class Uploads {
         // A repeated SEND needs no bytes, and any other is refused.
         return new Progress(size, Optional.empty());
       }
-      upload = begin(key, size);
+      upload = begin(key, size, isImported);
     }
     requireSize(upload.size, size);
     try {
@@ -148,9 +148,9 @@ final class Uploads {
     }
   }
 
-  private Upload begin(Key key, long size) throws RequestRefused, IOException {
+  private Upload begin(Key key, long size, boolean isImported) throws RequestRefused, IOException {
     Account account = reads.account(key.account()).orElseThrow();
-    if (account.isGuest() || account.isDeleted()) {
+    if (!isImported && (account.isGuest() || account.isDeleted())) {
       throw new RequestRefused(ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
     }
     refuseIf(
@@ -165,7 +165,10 @@ final class Uploads {
       Upload upload = uploads.get(key);
       if (upload == null) {
         endIdle(account.id());
-        checkQuotas(account, usage, unsent, StoredFile.charge(size));
+        checkSpace(account, StoredFile.charge(size));
+if (!isImported) {
+checkQuotas(account, usage, unsent, StoredFile.charge(size));
+}
         upload = new Upload(account, size, directory.draft());
         uploads.put(key, upload);
       }
@@ -223,7 +226,6 @@ final class Uploads {
   private void checkQuotas(
       Account account, FileRows.Usage usage, List<StoredFile> unsent, long bytes)
       throws RequestRefused {
-    checkSpace(account, bytes);
     Pending own = new Pending();
     uploads.forEach((key, upload) -> {
       if (key.account() == account.id()) {

@@ -42,7 +42,8 @@ public final class PasswordVerifier {
   public boolean matches(String password, Account account, String origin)
       throws RequestRefused, InterruptedException {
     try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
-      boolean matches = hasher.verify(password, account.passwordHash(), origin);
+      boolean matches =
+ account.isUnclaimed() ? isClaimCode(password, account, origin) : hasher.verify(password, account.passwordHash(), origin);
       if (matches) {
         attempt.succeeded();
       } else {
@@ -50,6 +51,13 @@ public final class PasswordVerifier {
       }
       return matches;
     }
+  }
+
+  /// Takes as long as any other comparison, so that a refusal does not reveal the account.
+  private boolean isClaimCode(String password, Account account, String origin)
+      throws RequestRefused, InterruptedException {
+    hasher.verify(password, HASH_OF_NOBODY, origin);
+    return Account.claimHash(password).equals(account.passwordHash());
   }
 
   /// Compares a password given for a name that nobody has. That takes as long as for others and

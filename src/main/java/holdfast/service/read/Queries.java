@@ -137,7 +137,7 @@ public final class Queries {
                     message.seq(),
                     nameCache.accountName(message.sender()),
                     excerpt(message.text()),
-                    message.time(),
+                    message.sentAt(),
                     message.deleted()));
     return new OkPayload.Conversation(
         conversationName(row.conversation(), login),
@@ -392,12 +392,12 @@ public final class Queries {
         message.seq(),
         nameCache.accountName(message.sender()),
         message.text(),
-        message.time(),
+        message.sentAt(),
         message.edited() == 0 ? Optional.empty() : Optional.of(message.edited()),
         message.deleted(),
         message.replyToSeq(),
         reactions,
-        message.sender() == login.account()
+        message.sender() == login.account() && !message.isImported()
             ? Optional.of(message.request().requestId())
             : Optional.empty(),
         nameCache.isDeleted(message.sender()),

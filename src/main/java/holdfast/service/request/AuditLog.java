@@ -1,5 +1,6 @@
 package holdfast.service.request;
 
+import holdfast.api.ImportAdmin;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -102,6 +103,11 @@ public final class AuditLog {
           r.after().isPresent()
               ? Optional.empty()
               : Optional.of("export what " + r.username() + " wrote and received");
+      case ImportAdmin.ImportAccount r -> Optional.of("import account " + r.username());
+      case ImportAdmin.ImportRoom r -> Optional.of("import room " + r.room());
+      case ImportAdmin.IssueClaim r -> Optional.of("issue a claim link for " + r.username());
+      case ImportAdmin.EndImport r when r.abandon() -> Optional.of("abandon import item " + r.item());
+      case ImportAdmin _ -> Optional.empty();
       case ServerAdmin.MemberRequest r ->
           Optional.of(description(r.change()) + (r.loseFiles() ? ", even if files are lost" : ""));
       case ServerAdmin.TransferPrimary r ->

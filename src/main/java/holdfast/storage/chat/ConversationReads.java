@@ -323,8 +323,12 @@ public final class ConversationReads {
     List<Entry> entries = new ArrayList<>();
     rows.joined(account)
         .forEach((room, joined) -> entries.add(entry(account, ConversationId.room(room), joined)));
+    // These would count as unread until their import ends.
+    List<ConversationId> locked = new ImportRows(main).lockedDirects(account);
     for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
+      if (!locked.contains(direct)) {
       entries.add(entry(account, direct, 0));
+      }
     }
     return entries;
   }

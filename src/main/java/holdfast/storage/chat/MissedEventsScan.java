@@ -103,7 +103,7 @@ public final class MissedEventsScan {
         break;
       }
       Optional<Message> verified = messages.withId(id);
-      if (verified.isEmpty()) {
+      if (verified.isEmpty() || verified.get().isImported()) {
         continue;
       }
       Message message = verified.get();

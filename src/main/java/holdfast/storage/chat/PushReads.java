@@ -20,7 +20,7 @@ public final class PushReads {
       """
       WITH newest AS MATERIALIZED (
         SELECT max(id) AS id, low, high, sender FROM message
-        WHERE id > ?1 AND id <= ?2 AND deleted = 0 GROUP BY low, high, sender),
+        WHERE id > ?1 AND id <= ?2 AND deleted = 0 AND %s GROUP BY low, high, sender),
       meant(id, account) AS (
         SELECT id, low + high - sender FROM newest WHERE low > 0
         UNION SELECT id, account FROM mention WHERE id > ?1 AND id <= ?2 AND account > 0
@@ -39,7 +39,7 @@ public final class PushReads {
         WHERE meant.account <> sender AND EXISTS (
           SELECT 1 FROM login_session WHERE account = meant.account AND push_endpoint <> '')
         ORDER BY message.id
-      """;
+      """.formatted(ImportRows.NOT_IMPORTED);
 
   private final Sqlite main;
 

@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.model.ImportItem;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
@@ -379,7 +380,7 @@ public final class SqliteChatState extends AccountRelations {
         main.query(
             "INSERT INTO message("
                 + ChatRows.MESSAGE_COLUMNS
-                + ", files) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+                + ", files, edited, deleted) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     addMessage
         .with(
             message.id(),
@@ -394,7 +395,9 @@ public final class SqliteChatState extends AccountRelations {
         .set(11, message.request().payload().high())
         .set(12, message.request().payload().low())
         .set(13, ChatRows.KINDS.indexOf(message.kind()))
-        .set(14, message.files().isEmpty() ? "" : FileRows.encode(message.files()));
+        .set(14, message.files().isEmpty() ? "" : FileRows.encode(message.files()))
+.set(15, message.edited())
+.set(16, message.deleted() ? 1 : 0);
     addMessage.set(10, message.request().requestId());
     addMessage.update();
     if (!message.files().isEmpty()) {
@@ -407,6 +410,31 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public long threadRoot(ConversationId conversation, long seq) {
     return replies.rootOf(conversation, seq);
+  }
+
+  @Override
+  public Optional<Message> messageAt(ConversationId conversation, long seq) {
+    return new VerifiedMessages(main, index.rows()).at(conversation, seq);
+  }
+
+  @Override
+  public Optional<ImportItem> importItem(long id) {
+    return new ImportRows(main).item(id);
+  }
+
+  @Override
+  public void putImportItem(ImportItem item) {
+    new ImportRows(main).put(item);
+  }
+
+  @Override
+  public void removeImportItem(long id) {
+    new ImportRows(main).remove(id);
+  }
+
+  @Override
+  public List<ConversationId> lockedConversations() {
+    return new ImportRows(main).locked();
   }
 
   @Override

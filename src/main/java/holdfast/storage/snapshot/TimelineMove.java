@@ -1,5 +1,6 @@
 package holdfast.storage.snapshot;
 
+import holdfast.storage.chat.ImportRows;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.dedup.RememberedRequest;
@@ -80,14 +81,17 @@ final class TimelineMove {
     }
   }
 
+  /// Imported messages that the log no longer has are left to a repetition of the import.
+  ///
   /// @param into takes the id and the command of each write
   private void rescueAfter(LogPosition common, BiConsumer<Long, byte[]> into) {
     LogPosition start = entries.start();
     old.prepare(
             """
             SELECT id, time, sender, request_id, payload_high, payload_low, low, high, text, reply_to,
-              notice, files FROM message WHERE id > ? AND id <= ? AND deleted = 0 ORDER BY id
-            """)
+              notice, files FROM message WHERE id > ? AND id <= ? AND deleted = 0 AND %s
+              ORDER BY id
+            """.formatted(ImportRows.NOT_IMPORTED))
         .with(idOf(common), idOf(start))
         .visit(row -> {
           into.accept(row.getLong(1), writes.commandOf(sendOf(row)));

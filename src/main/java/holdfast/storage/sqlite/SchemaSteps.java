@@ -144,6 +144,11 @@ final class SchemaSteps {
       -- See RoomOptions.
       CREATE TABLE room_option(room INTEGER PRIMARY KEY, title TEXT NOT NULL,
         posting TEXT NOT NULL) STRICT;
+      -- See ImportItem. It has either an account, or a conversation in low and high.
+      CREATE TABLE import_item(id INTEGER PRIMARY KEY, source INTEGER NOT NULL,
+        account INTEGER NOT NULL, low INTEGER NOT NULL, high INTEGER NOT NULL,
+        locked INTEGER NOT NULL) STRICT;
+      CREATE INDEX locked_import_item ON import_item(low, high) WHERE locked;
 
       -- See Identity.credential.
       CREATE INDEX account_by_identity ON account(password_hash) WHERE password_hash GLOB 'oidc *';

@@ -1,5 +1,6 @@
 package holdfast.service.webhook.format;
 
+import tools.jackson.databind.JsonNode;
 import static holdfast.service.webhook.format.Texts.first;
 import static holdfast.service.webhook.format.Texts.join;
 import static holdfast.service.webhook.format.Texts.labelled;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 
 /// Slack's incoming webhooks, which Mattermost and Rocket.Chat share: `text`, Block Kit and
 /// attachments. An instance reads one body.
-final class SlackFormat {
+public final class SlackFormat {
   /// Links and mentions: `<target>` or `<target|label>`. No attempt reads past the next `<`.
   private static final Pattern MARKUP =
       Pattern.compile("<((?:https?://|mailto:|[!@#])[^<>|]*+)(?:\\|([^<>]*+))?+>");
@@ -40,6 +41,16 @@ final class SlackFormat {
     // `username` becomes part of the text, since a sender could choose any name.
     return new WebhookMessage(
         text.isEmpty() ? "" : labelled(body.text("username"), text), format.notifiesRoom);
+  }
+
+  /// Returns the text of a message's `blocks`. Mentions keep Slack's ids, as in `@U123`.
+  public static String blocksOf(JsonNode message) {
+    return new SlackFormat().blocks(new Json(message));
+  }
+
+  /// Returns the text of one attachment, with mentions as in `blocksOf`.
+  public static String attachmentOf(JsonNode attachment) {
+    return new SlackFormat().attachment(new Json(attachment));
   }
 
   private String attachment(Json attachment) {
@@ -106,7 +117,11 @@ final class SlackFormat {
       case "user", "usergroup" -> "@" + element.text("user_id", "usergroup_id");
       case "channel" -> "#" + element.text("channel_id");
       case "date" -> element.text("fallback", "timestamp");
-      default -> element.at("text").rawValue();
+      default -> {
+        String text = element.at("text").rawValue();
+        boolean isBold = element.is("style.bold") && !text.isBlank() && text.equals(text.strip());
+        yield isBold ? "*" + text + "*" : text;
+      }
     };
   }
 

@@ -1,0 +1,251 @@
+package holdfast.api;
+
+import static holdfast.util.As.Form.UNLESS_ZERO;
+
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.Webhook;
+import holdfast.util.As;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// An operator's request that imports the history of another chat. Each can be repeated at any
+/// server and at any time, and needs no request_id.
+///
+/// The client chooses two kinds of numbers: `source` identifies the export, and `item` one account
+/// or conversation in it.
+public sealed interface ImportAdmin extends ClientRequest.Operator {
+  /// Messages or members in one request. Other people's writes may have to wait for all of them.
+  int BATCH_MAX = 128;
+
+  /// Reactions to one message.
+  int REACTIONS_MAX = 1_000;
+
+  /// Pinned messages of one room.
+  int PINS_MAX = 20;
+
+  /// Whether a valid username is nevertheless unfit for an imported person: it mentions everybody,
+  /// or names an IRC service.
+  static boolean isReserved(String username) {
+    return Set.of("all", "here", "channel", "everyone").contains(username)
+        || NameSyntax.isIrcService(username);
+  }
+
+  /// The name of a person or, with its suffix, of a bot.
+  private static String sender(String field, String name) {
+    return name.endsWith(Webhook.SUFFIX)
+        ? Rules.webhookName(name.substring(0, name.length() - Webhook.SUFFIX.length()))
+            + Webhook.SUFFIX
+        : Rules.account(field, name);
+  }
+
+  private static <T> List<T> atMost(String field, List<T> items, int max) {
+    if (items.size() > max) {
+      throw new InvalidRequestException("`" + field + "` must have at most " + max + " items");
+    }
+    return List.copyOf(items);
+  }
+
+  /// Lists the items of `source`, and the locked ones of all sources, from the item `after` on.
+  record ImportStatus(RequestHeader header, long source, @As(UNLESS_ZERO) long after)
+      implements ImportAdmin {
+    public ImportStatus {
+      Rules.count("source", source);
+      Rules.count("after", after);
+    }
+  }
+
+  /// Asks whether a name is taken: a username, a `#room`, or a direct conversation, given as two
+  /// usernames with a space between them.
+  record ImportLookup(RequestHeader header, String name) implements ImportAdmin {
+    public ImportLookup {
+      TextRules.checkLine("name", name, 1, 2 * NameSyntax.LENGTH_MAX + 1);
+    }
+  }
+
+  /// Creates an account that nobody can sign in to, or assigns the item to an `existing` one.
+  record ImportAccount(
+      RequestHeader header,
+      long source,
+      long item,
+      String username,
+      @As(absent = "") String name,
+      @As(UNLESS_ZERO) boolean disabled,
+      @As(UNLESS_ZERO) boolean existing)
+      implements ImportAdmin {
+    public ImportAccount {
+      Rules.count("source", source);
+      Rules.seq("item", item);
+      username = sender("username", username);
+      if (!existing && isReserved(username)) {
+        throw new InvalidRequestException("`username` cannot be " + username);
+      }
+      name = ProfileRules.name(name);
+    }
+  }
+
+  /// Creates a locked room without members.
+  record ImportRoom(
+      RequestHeader header,
+      long source,
+      long item,
+      String room,
+      @As(absent = "") String title,
+      @As(absent = "") String topic,
+      @As(name = "private") boolean isPrivate,
+      @As(UNLESS_ZERO) boolean archived)
+      implements ImportAdmin {
+    public ImportRoom {
+      Rules.count("source", source);
+      Rules.seq("item", item);
+      room = Rules.room("room", room);
+      title = Rules.title(title);
+      Rules.topic(topic);
+    }
+  }
+
+  /// Locks the direct conversation of two accounts, which must have no messages.
+  record ImportDirect(RequestHeader header, long source, long item, String first, String second)
+      implements ImportAdmin {
+    public ImportDirect {
+      Rules.count("source", source);
+      Rules.seq("item", item);
+      first = Rules.account("first", first);
+      second = Rules.account("second", second);
+    }
+  }
+
+  /// As UPLOAD, for the sender of an imported message, and without the quotas of an account.
+  record ImportFile(
+      RequestHeader header,
+      String sender,
+      String file,
+      long size,
+      @As(UNLESS_ZERO) long at,
+      Optional<String> data)
+      implements ImportAdmin {
+    public ImportFile {
+      sender = ImportAdmin.sender("sender", sender);
+      Rules.fileId("file", file);
+      Rules.piece(size, at, data);
+    }
+  }
+
+  /// Appends messages to locked conversations. Those that are there already are skipped.
+  record ImportMessages(RequestHeader header, List<ImportedMessage> messages)
+      implements ImportAdmin {
+    public ImportMessages {
+      messages = atMost("messages", messages, BATCH_MAX);
+    }
+  }
+
+  /// A message of another chat.
+  ///
+  /// @param time when it was sent there, ms since the epoch, as is `edited`
+  /// @param replyTo the seq of an earlier message
+  record ImportedMessage(
+      long item,
+      long seq,
+      String sender,
+      long time,
+      String text,
+      Optional<Long> replyTo,
+      @As(UNLESS_ZERO) long edited,
+      @As(UNLESS_ZERO) boolean deleted,
+      @As(UNLESS_ZERO) boolean notice,
+      @As(UNLESS_ZERO) List<ImportedReaction> reactions,
+      @As(UNLESS_ZERO) List<ClientRequest.SentFile> files) {
+    public ImportedMessage {
+      Rules.seq("item", item);
+      Rules.seq("seq", seq);
+      sender = ImportAdmin.sender("sender", sender);
+      Rules.count("time", time);
+      Rules.count("reply_to", replyTo);
+      Rules.count("edited", edited);
+      reactions = atMost("reactions", reactions.stream().distinct().toList(), REACTIONS_MAX);
+      files = Rules.files(files);
+      if (!deleted) {
+        Rules.message(text);
+      } else if (!text.isEmpty() || edited > 0 || !reactions.isEmpty() || !files.isEmpty()) {
+        throw new InvalidRequestException("a `deleted` message has no content");
+      }
+    }
+
+    /// Counts this message. The checksum covers everything but the ids and contents of files.
+    public OkPayload.Tally tally() {
+      StringBuilder all = new StringBuilder();
+      all.append(seq).append(' ').append(sender).append(' ').append(time).append(' ');
+      all.append(replyTo.orElse(0L)).append(' ').append(edited).append(deleted).append(notice);
+      reactions.forEach(one -> all.append(' ').append(one.emoji()).append(' ').append(one.by()));
+      files.forEach(file -> all.append('/').append(file.name()));
+      long checksum = Digest.of(Digest.bytesOf(all.append('\n').append(text).toString())).high();
+      return new OkPayload.Tally(
+          1,
+          replyTo.isPresent() ? 1 : 0,
+          edited > 0 ? 1 : 0,
+          reactions.size(),
+          files.size(),
+          checksum & OkPayload.Tally.CHECKSUM_MASK);
+    }
+  }
+
+  /// An account's reaction to an imported message.
+  record ImportedReaction(String emoji, String by) {
+    public ImportedReaction {
+      Rules.emoji(emoji);
+      by = sender("by", by);
+    }
+  }
+
+  /// Adds members to a locked room, with all its messages marked as read. An account that is at a
+  /// limit is skipped.
+  record ImportMembers(
+      RequestHeader header, long item, List<String> usernames, @As(UNLESS_ZERO) boolean owners)
+      implements ImportAdmin {
+    public ImportMembers {
+      Rules.seq("item", item);
+      usernames =
+          atMost("usernames", usernames, BATCH_MAX).stream()
+              .map(name -> Rules.account("usernames", name))
+              .toList();
+    }
+  }
+
+  /// Counts the stored messages of an item after the seq `after`, at most up to `last`.
+  record ImportTally(RequestHeader header, long item, @As(UNLESS_ZERO) long after, long last)
+      implements ImportAdmin {
+    public ImportTally {
+      Rules.seq("item", item);
+      Rules.count("after", after);
+      Rules.count("last", last);
+    }
+  }
+
+  /// Unlocks a conversation and pins messages by their seqs. With `abandon`, a room without members
+  /// is closed.
+  record EndImport(
+      RequestHeader header,
+      long item,
+      @As(UNLESS_ZERO) List<Long> pins,
+      @As(UNLESS_ZERO) boolean abandon)
+      implements ImportAdmin {
+    public EndImport {
+      Rules.seq("item", item);
+      pins = atMost("pins", pins, PINS_MAX);
+      pins.forEach(seq -> Rules.seq("pins", seq));
+    }
+  }
+
+  /// Makes `code` the one-time password of an imported account that has not been claimed. It must
+  /// be random, since it is stored with a fast hash.
+  record IssueClaim(RequestHeader header, String username, @As(secret = true) String code)
+      implements ImportAdmin {
+    private static final int CODE_CHARACTERS_MIN = 22;
+    private static final int CODE_CHARACTERS_MAX = 64;
+
+    public IssueClaim {
+      username = Rules.account("username", username);
+      TextRules.checkSecret("code", code, CODE_CHARACTERS_MIN, CODE_CHARACTERS_MAX);
+    }
+  }
+}

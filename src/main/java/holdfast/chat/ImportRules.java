@@ -1,0 +1,250 @@
+package holdfast.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ImportItem;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Profile;
+import holdfast.chat.model.Refusal;
+import holdfast.chat.model.Room;
+import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The rules for importing the history of another chat.
+///
+/// An import writes only to conversations that it has created, which are locked until it ends.
+/// Every command can be repeated at any later time: an account or conversation is recognized by its
+/// [ImportItem], a message by its seq. Imported messages emit no events and mention nobody.
+final class ImportRules {
+  private final ChatState state;
+  private final RoomRules rooms;
+
+  /// The conversations of the locked items. Cached, because every write needs them.
+  private final Set<ConversationId> locked;
+
+  ImportRules(ChatState state, RoomRules rooms) {
+    this.state = state;
+    this.rooms = rooms;
+    this.locked = new HashSet<>(state.lockedConversations());
+  }
+
+  /// Refuses a write that would change a conversation while it is being imported.
+  Optional<Outcome> lockRefusal(ChatChange change, Command.Write write) {
+    return locked.isEmpty() || target(write).filter(locked::contains).isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            change.refused(
+                Refusal.FORBIDDEN, "this conversation is being imported; try again later"));
+  }
+
+  /// Rooms get their members last, so other writes to a room cannot affect its import.
+  private static Optional<ConversationId> target(Command.Write write) {
+    return switch (write) {
+      case Command.Send c -> Optional.of(c.conversation());
+      case Command.Edit c -> Optional.of(c.conversation());
+      case Command.Delete c -> Optional.of(c.conversation());
+      case Command.React c -> Optional.of(c.conversation());
+      case Command.JoinRoom c -> room(c.room());
+      case Command.LeaveRoom c -> room(c.room());
+      case Command.GiveRoom c -> room(c.room());
+      case Command.SetInviteCode c -> room(c.room());
+      case Command.CreateWebhook c -> room(c.room());
+      case Command.Write _ -> Optional.empty();
+    };
+  }
+
+  private static Optional<ConversationId> room(long id) {
+    return id > 0 ? Optional.of(ConversationId.room(id)) : Optional.empty();
+  }
+
+  Outcome write(ChatChange change, Command.ImportWrite write) {
+    return switch (write) {
+      case Command.ImportAccount c -> isKnown(c.item()) ? change.done() : account(change, c);
+      case Command.ImportRoom c -> isKnown(c.item()) ? change.done() : room(change, c);
+      case Command.ImportDirect c -> isKnown(c.item()) ? change.done() : direct(change, c);
+      case Command.ImportMessage c -> message(change, c);
+      case Command.ImportMember c -> member(change, c);
+      case Command.EndImport c -> end(change, c);
+      case Command.IssueClaim c -> issueClaim(change, c);
+    };
+  }
+
+  private boolean isKnown(long item) {
+    return state.importItem(item).isPresent();
+  }
+
+  private Outcome account(ChatChange change, Command.ImportAccount command) {
+    String username = command.username();
+    Optional<Account> named = state.accountNamed(username);
+    boolean isBot = username.endsWith(Webhook.SUFFIX);
+    if (command.existing() && named.filter(Account::isPerson).isEmpty()) {
+      return change.refused(Refusal.NO_SUCH_USER, "no account is named " + username);
+    }
+    // Bots with the same name share an account, as webhooks do.
+    if (named.isPresent() && !command.existing() && !isBot) {
+      return change.refused(Refusal.USERNAME_TAKEN, username + " is taken; choose another name");
+    }
+    if (named.isEmpty()) {
+      String hash = isBot ? Webhook.NO_PASSWORD : Account.UNCLAIMED;
+      state.addAccount(new Account(change.id(), username, hash, 0, change.time(), change.time()));
+      if (command.disabled()) {
+        state.setDisabled(change.id(), change.time());
+      }
+      if (!command.name().isEmpty()) {
+        Profile.Changes none = Profile.empty(change.id()).changes();
+        state.putProfile(new Profile(change.id(), command.name(), command.folded(), "", 0, none));
+      }
+    }
+    long account = named.map(Account::id).orElse(change.id());
+    state.putImportItem(ImportItem.of(command.item(), command.source(), account));
+    return change.done();
+  }
+
+  /// A room is closed only when its last member leaves, so one that never gets a member is kept.
+  private Outcome room(ChatChange change, Command.ImportRoom command) {
+    if (state.roomNamed(command.room()).isPresent()) {
+      return change.refused(Refusal.ROOM_EXISTS, command.room() + " exists; choose another name");
+    }
+    long room = change.id();
+    state.addRoom(new Room(room, command.room(), command.topic(), command.isPrivate(), false));
+    state.setRoomOptions(room, command.options());
+    return lock(change, ImportItem.of(command.item(), command.source(), ConversationId.room(room)));
+  }
+
+  private Outcome direct(ChatChange change, Command.ImportDirect command) {
+    ConversationId conversation = command.conversation();
+    if (conversation.isRoom() || locked.contains(conversation) || state.lastSeq(conversation) > 0) {
+      return change.refused(Refusal.ROOM_EXISTS, "that direct conversation exists");
+    }
+    return lock(change, ImportItem.of(command.item(), command.source(), conversation));
+  }
+
+  private Outcome lock(ChatChange change, ImportItem item) {
+    state.putImportItem(item);
+    locked.add(item.conversation().orElseThrow());
+    return change.done();
+  }
+
+  private Outcome message(ChatChange change, Command.ImportMessage command) {
+    ConversationId conversation = command.conversation();
+    long next = state.lastSeq(conversation) + 1;
+    if (command.seq() < next) {
+      return change.done();
+    }
+    if (!locked.contains(conversation)) {
+      return notLocked(change);
+    }
+    if (command.seq() > next) {
+      return change.refused(
+          Refusal.BAD_REQUEST, "message " + next + " must be imported before " + command.seq());
+    }
+    Optional<Message> parent = command.replyTo().flatMap(seq -> state.messageAt(conversation, seq));
+    if (parent.isPresent() != command.replyTo().isPresent()) {
+      return MessageRules.noSuchMessage(change);
+    }
+    if (Attachment.stored(command.files()).stream().anyMatch(file -> state.isFileSent(file.id()))) {
+      return change.refused(Refusal.BAD_REQUEST, Attachment.SENT_ALREADY);
+    }
+    state.addMessage(
+        new Message(
+            change.id(),
+            conversation,
+            next,
+            command.request().account(),
+            change.time(),
+            command.text(),
+            parent.map(Message::id),
+            command.replyTo(),
+            command.request().stored(),
+            command.edited(),
+            command.deleted(),
+            command.notice() ? Message.Kind.NOTICE : Message.Kind.PLAIN,
+            command.files()));
+    // Negative ids sort before those of later reactions, and cannot collide with them.
+    long id = -command.reactions().size();
+    for (Command.ImportedReaction reaction : command.reactions()) {
+      state.addReaction(
+          new Message.Reaction(id++, change.id(), reaction.emoji(), reaction.account()));
+    }
+    return new Outcome.Sent(change.id(), conversation, next, change.time());
+  }
+
+  /// Marks the conversation as read by the account, which joins it if it is a room.
+  private Outcome member(ChatChange change, Command.ImportMember command) {
+    ConversationId conversation = command.conversation();
+    long account = command.account();
+    if (!locked.contains(conversation)) {
+      return notLocked(change);
+    }
+    if (!conversation.isRoom()) {
+      long last = state.lastSeq(conversation);
+      if (last > state.readSeq(account, conversation)) {
+        state.addMark(change.id(), account, conversation, last);
+        change.emit(
+            part -> new ChatEvent.ReadMoved(change.id(), part, conversation, account, last));
+      }
+      return change.done();
+    }
+    long room = conversation.roomId();
+    if (state.member(room, account).isPresent()
+        || state.account(account).filter(Account::isPerson).isEmpty()) {
+      return change.done();
+    }
+    Outcome entered = rooms.enter(change, account, room);
+    if (entered instanceof Outcome.Done && command.owner()) {
+      state.setRole(room, account, RoomRole.OWNER);
+    }
+    return entered;
+  }
+
+  /// Unlocks a conversation. An abandoned room is closed, unless it has a member: then it is
+  /// complete. An abandoned direct conversation keeps the messages that it has.
+  private Outcome end(ChatChange change, Command.EndImport command) {
+    Optional<ImportItem> item = state.importItem(command.item()).filter(ImportItem::locked);
+    if (item.isEmpty()) {
+      return change.done();
+    }
+    ConversationId conversation = item.get().conversation().orElseThrow();
+    locked.remove(conversation);
+    boolean hasMembers = conversation.isRoom() && state.memberCount(conversation.roomId()) > 0;
+    if (command.abandon() && !hasMembers) {
+      state.removeImportItem(command.item());
+      if (conversation.isRoom()) {
+        rooms.close(change, conversation.roomId(), 0);
+      }
+      return change.done();
+    }
+    state.putImportItem(item.get().unlocked());
+    if (conversation.isRoom()) {
+      List<Long> pins =
+          command.pins().stream()
+              .filter(seq -> state.messageAt(conversation, seq).filter(m -> !m.deleted()).isPresent())
+              .distinct()
+              .limit(RoomRules.PINS_MAX)
+              .toList();
+      state.setPins(conversation.roomId(), pins);
+    }
+    return change.done();
+  }
+
+  /// Sets a claim code as the account's one-time password, in place of an earlier code.
+  private Outcome issueClaim(ChatChange change, Command.IssueClaim command) {
+    if (state.account(command.account()).filter(Account::isUnclaimed).isEmpty()) {
+      return change.refused(
+          Refusal.FORBIDDEN, "that account was not imported, or has been claimed already");
+    }
+    state.resetPassword(command.account(), command.passwordHash(), change.time());
+    return change.done();
+  }
+
+  private static Outcome notLocked(ChatChange change) {
+    return change.refused(
+        Refusal.FORBIDDEN, "the import of that conversation has ended or was abandoned");
+  }
+}

@@ -1,0 +1,397 @@
+package holdfast.service.admin;
+
+import java.util.function.BiFunction;
+import static holdfast.service.write.WriteHandler.UNSTAMPED;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.ImportAdmin;
+import holdfast.api.ImportAdmin.ImportedMessage;
+import holdfast.api.ImportAdmin.ImportedReaction;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.service.RequestRefused;
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.ImportItem;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.RoomOptions;
+import holdfast.chat.model.RoomOptions.Posting;
+import holdfast.node.ReadConsistency;
+import holdfast.node.ReplicaExecutor;
+import holdfast.service.files.FileService;
+import holdfast.service.write.WriteFuture;
+import holdfast.session.ClientConnection;
+import holdfast.session.PendingWrite;
+import holdfast.storage.Reads;
+import holdfast.storage.chat.ImportReads;
+import holdfast.wire.CommandCodec;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Handles the requests of an import. Thread-safe; blocks the calling (virtual) thread.
+///
+/// Every command gets a new request id. The rules recognize repeats by themselves, also after the
+/// request table has forgotten them, and a refusal must not be remembered for the next attempt.
+final class ImportRequests {
+  private static final int PAGE_ITEMS = 500;
+  private static final int PAGE_MESSAGES = 2_000;
+
+  /// Request ids are never used twice, so there is no content to compare.
+  private static final Digest NO_PAYLOAD = new Digest(0, 0);
+
+  private final ReplicaExecutor replicaExecutor;
+  private final ReadConsistency consistency;
+  private final Reads reads;
+  private final FileService files;
+  private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
+
+  ImportRequests(
+      ReplicaExecutor replicaExecutor,
+      ReadConsistency consistency,
+      Reads reads,
+      FileService files) {
+    this.replicaExecutor = replicaExecutor;
+    this.consistency = consistency;
+    this.reads = reads;
+    this.files = files;
+  }
+
+  OkPayload answer(ClientConnection connection, ImportAdmin request)
+      throws RequestRefused, InterruptedException {
+    return switch (request) {
+      case ImportAdmin.ImportStatus status -> status(status);
+      case ImportAdmin.ImportLookup lookup -> reads.imports(rows -> lookUp(rows, lookup.name()));
+      case ImportAdmin.ImportTally tally -> tally(tally);
+      case ImportAdmin.ImportFile file -> upload(file);
+      case ImportAdmin.ImportAccount account -> log(connection, List.of(command(account)));
+      case ImportAdmin.ImportRoom room -> log(connection, List.of(command(room)));
+      case ImportAdmin.ImportDirect direct -> log(connection, List.of(command(direct)));
+      case ImportAdmin.ImportMessages batch -> log(connection, commands(batch));
+      case ImportAdmin.ImportMembers members -> log(connection, commands(members));
+      case ImportAdmin.EndImport end -> log(connection, commands(end));
+      case ImportAdmin.IssueClaim claim -> log(connection, List.of(command(claim)));
+    };
+  }
+
+  // ---- reads
+
+  private OkPayload status(ImportAdmin.ImportStatus request)
+      throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    List<OkPayload.ImportItem> items =
+        reads.imports(rows ->
+            rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
+                .map(item -> describe(rows, item))
+                .toList());
+    return new OkPayload.ImportItems(
+        items, items.size() == PAGE_ITEMS, files.bytesBelowLimit(), files.bytesOnDisk());
+  }
+
+  private static OkPayload.ImportItem describe(ImportReads rows, ImportItem item) {
+    if (item.conversation().isEmpty()) {
+      Account account = rows.rows().account(item.account()).orElseThrow();
+      boolean needsClaim = account.isUnclaimed() && !account.isReset() && !account.isDisabled();
+      return new OkPayload.ImportItem(
+          item.source(), item.id(), account.username(), 0, 0, 0, false, needsClaim);
+    }
+    ConversationId conversation = item.conversation().get();
+    return new OkPayload.ImportItem(
+        item.source(),
+        item.id(),
+        rows.name(conversation),
+        rows.lastSeq(conversation),
+        rows.members(conversation),
+        conversation.isRoom()
+            ? rows.rows().room(conversation.roomId()).orElseThrow().pins().size()
+            : 0,
+        item.locked(),
+        false);
+  }
+
+  private static OkPayload lookUp(ImportReads rows, String name) {
+    if (name.startsWith("#")) {
+      return new OkPayload.ImportName(rows.rows().roomNamed(name).isPresent(), false);
+    }
+    String[] names = name.split(" ", 2);
+    Optional<Account> first = rows.rows().accountNamed(names[0]);
+    if (names.length == 1) {
+      return new OkPayload.ImportName(
+          first.isPresent(), first.filter(Account::isPerson).isPresent());
+    }
+    Optional<Account> second = rows.rows().accountNamed(names[1]);
+    return new OkPayload.ImportName(
+        first.isPresent()
+            && second.isPresent()
+            && rows.lastSeq(ConversationId.direct(first.get().id(), second.get().id())) > 0,
+        false);
+  }
+
+  private OkPayload tally(ImportAdmin.ImportTally request)
+      throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    ConversationId conversation = conversation(request.item());
+    long last = Math.min(request.last(), request.after() + PAGE_MESSAGES);
+    return reads.imports(rows -> {
+      Map<Long, String> names = new HashMap<>();
+      return rows.messages(conversation, request.after(), last).stream()
+          .map(found -> asImported(request.item(), found, id -> names.computeIfAbsent(id, rows::username)))
+          .map(ImportedMessage::tally)
+          .reduce(OkPayload.Tally.NONE, OkPayload.Tally::plus);
+    });
+  }
+
+  private static ImportedMessage asImported(
+      long item, ImportReads.Reacted found, Function<Long, String> usernames) {
+    Message message = found.message();
+    return new ImportedMessage(
+        item,
+        message.seq(),
+        usernames.apply(message.sender()),
+        message.sentAt(),
+        message.text(),
+        message.replyToSeq(),
+        message.edited(),
+        message.deleted(),
+        message.kind().isNotice(),
+        found.reactions().stream()
+            .map(one ->
+                new ImportedReaction(one.emoji(), Account.nameInUse(usernames.apply(one.account()))))
+            .toList(),
+        message.files().stream()
+            .map(file ->
+                new ClientRequest.SentFile(file.content().id(), file.name(), Optional.empty(), 0, 0))
+            .toList());
+  }
+
+  // ---- writes
+
+  private OkPayload upload(ImportAdmin.ImportFile request)
+      throws RequestRefused, InterruptedException {
+    ClientRequest.Upload piece =
+        new ClientRequest.Upload(
+            request.header(), request.file(), request.size(), request.at(), request.data());
+    return files.uploadImported(account(request.sender()), piece).await();
+  }
+
+  private Command.Write command(ImportAdmin.ImportAccount request) {
+    return new Command.ImportAccount(
+        UNSTAMPED,
+        key(),
+        request.source(),
+        request.item(),
+        request.username(),
+        request.name(),
+        NameSyntax.sought(request.name()),
+        request.disabled(),
+        request.existing());
+  }
+
+  private Command.Write command(ImportAdmin.ImportRoom request) {
+    return new Command.ImportRoom(
+        UNSTAMPED,
+        key(),
+        request.source(),
+        request.item(),
+        request.room(),
+        request.topic(),
+        request.isPrivate(),
+        new RoomOptions(request.title(), request.archived() ? Posting.NOBODY : Posting.MEMBERS));
+  }
+
+  private Command.Write command(ImportAdmin.ImportDirect request)
+      throws RequestRefused, InterruptedException {
+    return new Command.ImportDirect(
+        UNSTAMPED,
+        key(),
+        request.source(),
+        request.item(),
+        ConversationId.direct(account(request.first()), account(request.second())));
+  }
+
+  private Command.Write command(ImportAdmin.IssueClaim request)
+      throws RequestRefused, InterruptedException {
+    return new Command.IssueClaim(
+        UNSTAMPED, key(), account(request.username()), Account.claimHash(request.code()));
+  }
+
+  /// A conversation, and the seq of its last message on this server.
+  private record Target(ConversationId conversation, long lastSeq) {}
+
+  private List<Command.Write> commands(ImportAdmin.ImportMessages request)
+      throws RequestRefused, InterruptedException {
+    Set<Long> items = new HashSet<>();
+    Set<String> usernames = new HashSet<>();
+    for (ImportedMessage message : request.messages()) {
+      items.add(message.item());
+      usernames.add(message.sender());
+      message.reactions().forEach(reaction -> usernames.add(reaction.by()));
+    }
+    Map<Long, Target> targets = targets(items);
+    Map<String, Long> accounts = accounts(usernames);
+    List<Command.Write> commands = new ArrayList<>();
+    for (ImportedMessage message : request.messages()) {
+      Target target = targets.get(message.item());
+      if (message.seq() > target.lastSeq()) {
+        commands.add(command(message, target.conversation(), accounts));
+      }
+    }
+    return commands;
+  }
+
+  private Command.Write command(
+      ImportedMessage message, ConversationId conversation, Map<String, Long> accounts)
+      throws RequestRefused, InterruptedException {
+    long sender = accounts.get(message.sender());
+    String requestId = Message.importedRequestId(message.time(), nonce());
+    return new Command.ImportMessage(
+        UNSTAMPED,
+        new RequestKey(sender, Optional.empty(), requestId, NO_PAYLOAD),
+        conversation,
+        message.seq(),
+        message.text(),
+        message.replyTo(),
+        message.edited(),
+        message.deleted(),
+        message.notice(),
+        message.reactions().stream()
+            .map(one -> new Command.ImportedReaction(one.emoji(), accounts.get(one.by())))
+            .toList(),
+        message.files().isEmpty() ? List.of() : files.attach(sender, message.files()));
+  }
+
+  private List<Command.Write> commands(ImportAdmin.ImportMembers request)
+      throws RequestRefused, InterruptedException {
+    ConversationId conversation = conversation(request.item());
+    if (!conversation.isRoom()) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, "only a room has members");
+    }
+    Map<String, Long> accounts = accounts(Set.copyOf(request.usernames()));
+    return request.usernames().stream()
+        .map(name -> member(conversation, accounts.get(name), request.owners()))
+        .toList();
+  }
+
+  /// A direct conversation is first marked as read by both accounts.
+  private List<Command.Write> commands(ImportAdmin.EndImport request)
+      throws RequestRefused, InterruptedException {
+    consistency.confirm(ReadConsistency.CATCH_UP);
+    Stream<Command.Write> marks =
+        reads.imports(rows -> rows.lockedConversation(request.item())).stream()
+            .filter(conversation -> !conversation.isRoom())
+            .flatMap(direct ->
+                Stream.of(direct.low(), direct.high()).map(id -> member(direct, id, false)));
+    Command.Write end =
+        new Command.EndImport(UNSTAMPED, key(), request.item(), request.pins(), request.abandon());
+    return Stream.concat(marks, Stream.of(end)).toList();
+  }
+
+  private Command.Write member(ConversationId conversation, long account, boolean isOwner) {
+    return new Command.ImportMember(UNSTAMPED, key(), conversation, account, isOwner);
+  }
+
+  /// Logs the commands together, in their order, and waits until they are applied here. An
+  /// `EndImport` waits for those before it, which it would otherwise overtake if they fail.
+  private OkPayload log(ClientConnection connection, List<Command.Write> commands)
+      throws RequestRefused, InterruptedException {
+    List<WriteFuture> pending = new ArrayList<>();
+    for (Command.Write command : commands) {
+      if (command instanceof Command.EndImport) {
+        await(pending);
+      }
+      WriteFuture future = new WriteFuture();
+      byte[] body = CommandCodec.body(command);
+      replicaExecutor.submit(
+          connection.session(),
+          new PendingWrite(
+              command.request(), body, AckLevel.MAJORITY, false, future, System.nanoTime()));
+      pending.add(future);
+    }
+    await(pending);
+    return new OkPayload.Empty();
+  }
+
+  /// Throws the first refusal. Only a member can be refused with LIMIT, and is skipped.
+  private static void await(List<WriteFuture> pending) throws RequestRefused, InterruptedException {
+    for (WriteFuture future : pending) {
+      if (future.await().outcome() instanceof Outcome.Refused refused
+          && refused.code() != Refusal.LIMIT) {
+        throw RequestRefused.of(refused);
+      }
+    }
+  }
+
+  private RequestKey key() {
+    return new RequestKey(0, Optional.empty(), "~import-" + nonce(), NO_PAYLOAD);
+  }
+
+  private String nonce() {
+    return Long.toUnsignedString(nonces.incrementAndGet(), Character.MAX_RADIX);
+  }
+
+  // ---- names
+
+  private ConversationId conversation(long item) throws RequestRefused, InterruptedException {
+    return targets(Set.of(item)).get(item).conversation();
+  }
+
+  private Map<Long, Target> targets(Set<Long> items) throws RequestRefused, InterruptedException {
+    return findAll(
+        items,
+        (rows, item) -> rows.conversation(item).map(one -> new Target(one, rows.lastSeq(one))),
+        ErrorCode.NO_SUCH_ROOM,
+        "the import was abandoned, or has not begun: no conversation is item ");
+  }
+
+  private long account(String username) throws RequestRefused, InterruptedException {
+    return accounts(Set.of(username)).get(username);
+  }
+
+  private Map<String, Long> accounts(Set<String> usernames)
+      throws RequestRefused, InterruptedException {
+    return findAll(
+        usernames,
+        (rows, name) -> rows.rows().accountNamed(name).map(Account::id),
+        ErrorCode.NO_SUCH_USER,
+        "no account is named ");
+  }
+
+  /// Looks up all keys in one read, and refuses with `missing` and the key if one is not found.
+  private <K, V> Map<K, V> findAll(
+      Set<K> keys,
+      BiFunction<ImportReads, K, Optional<V>> find,
+      ErrorCode code,
+      String missing)
+      throws RequestRefused, InterruptedException {
+    Map<K, V> found =
+        consistency.confirmed(
+            () ->
+                reads.imports(rows -> {
+                  Map<K, V> values = new HashMap<>();
+                  keys.forEach(key -> find.apply(rows, key).ifPresent(v -> values.put(key, v)));
+                  return values;
+                }),
+            values -> values.size() < keys.size());
+    for (K key : keys) {
+      if (!found.containsKey(key)) {
+        throw new RequestRefused(code, missing + key);
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,97 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ImportItem;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Room;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The reads of an import, in one snapshot.
+public final class ImportReads {
+  /// A page of `messages` ends with the one that exceeds this many characters and reactions.
+  private static final int PAGE_WEIGHT_MAX = 256 << 10;
+
+  private final Sqlite main;
+  private final IndexRows index;
+  private final ChatRows rows;
+  private final ImportRows items;
+
+  /// A message with its reactions, oldest first.
+  public record Reacted(Message message, List<Message.Reaction> reactions) {}
+
+  public ImportReads(Sqlite main, IndexRows index) {
+    this.main = main;
+    this.index = index;
+    this.rows = new ChatRows(main);
+    this.items = new ImportRows(main);
+  }
+
+  /// Look-ups of accounts and rooms in the same snapshot.
+  public ChatRows rows() {
+    return rows;
+  }
+
+  /// See `ImportRows.page`.
+  public List<ImportItem> page(long source, long after, int limit) {
+    return items.page(source, after, limit);
+  }
+
+  /// Returns the conversation that an item has become.
+  public Optional<ConversationId> conversation(long item) {
+    return items.item(item).flatMap(ImportItem::conversation);
+  }
+
+  /// Returns the conversation of an item if it is still being imported.
+  public Optional<ConversationId> lockedConversation(long item) {
+    return items.item(item).filter(ImportItem::locked).flatMap(ImportItem::conversation);
+  }
+
+  public long lastSeq(ConversationId conversation) {
+    return index.lastSeq(conversation);
+  }
+
+  public String username(long account) {
+    return rows.account(account).map(Account::username).orElseThrow();
+  }
+
+  /// Returns `#room`, or the two usernames with a space between them.
+  public String name(ConversationId conversation) {
+    return conversation.isRoom()
+        ? rows.room(conversation.roomId()).map(Room::name).orElseThrow()
+        : username(conversation.low()) + " " + username(conversation.high());
+  }
+
+  /// Returns the number of a room's members; 0 for a direct conversation.
+  public int members(ConversationId conversation) {
+    return conversation.isRoom()
+        ? (int) main.query("SELECT members FROM room WHERE id = ?").with(conversation.high()).number()
+        : 0;
+  }
+
+  /// Returns the first messages from `after` (exclusive) to `last`; none if they may be purged.
+  public List<Reacted> messages(ConversationId conversation, long after, long last) {
+    List<Reacted> found = new ArrayList<>();
+    if (ConversationIndex.hasEnded(main, conversation.low(), conversation.high())) {
+      return found;
+    }
+    VerifiedMessages messages = new VerifiedMessages(main, index);
+    MessageRows reactions = new MessageRows(main);
+    long seq = after;
+    long weight = 0;
+    for (long id : index.ids(conversation, after + 1, Math.min(last, lastSeq(conversation)))) {
+      Optional<Message> message = messages.indexed(conversation, ++seq, id);
+      if (message.isEmpty() || weight > PAGE_WEIGHT_MAX) {
+        break;
+      }
+      found.add(new Reacted(message.get(), reactions.reactions(id)));
+      weight += message.get().text().length() + found.getLast().reactions().size();
+    }
+    return found;
+  }
+}
