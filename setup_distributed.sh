@@ -27,7 +27,7 @@ All commands; `./setup_distributed.sh COMMAND --help` says more:
 
   this machine    up down restart supervise status health open chat demo server
   the cluster     add join remove replace move transfer found survivor
-  data            backup restore check dump
+  data            backup restore check dump import export
   people          user registration
   the program     build       only build
                   package     an archive and a Debian package, for machines without Java, in target/package

@@ -1,5 +1,8 @@
 package holdfast.command;
 
+import picocli.CommandLine.Model.UsageMessageSpec;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.client.ChatException;
@@ -63,6 +66,8 @@ public final class HoldfastCommand implements Runnable {
           RestoreCommand.class,
           CheckCommand.class,
           DumpCommand.class,
+ImportCommand.class,
+ExportCommand.class,
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
           FoundCommand.class,
@@ -71,6 +76,10 @@ public final class HoldfastCommand implements Runnable {
           BenchCommand.class,
           RehearseCommand.class,
           CommandLine.HelpCommand.class);
+
+  /// The headings of the help, each with the command that begins it, in the order of `SUBCOMMANDS`.
+  static final Map<String, String> HEADINGS =
+      Map.of("up", "This machine", "chat", "Chatting", "add", "The cluster", "backup", "Data", "user", "People", "found", "Special cases");
 
   /// Commands that log to standard error. Logging is off for all others, because it would disturb
   /// their output.
@@ -109,11 +118,30 @@ public final class HoldfastCommand implements Runnable {
     line.setExecutionExceptionHandler(HoldfastCommand::onFailure);
     line.setParameterExceptionHandler(HoldfastCommand::onUsageError);
     line.setUsageHelpAutoWidth(true);
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HoldfastCommand::groupedCommands);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.registerConverter(Path.class, HoldfastCommand::path);
     line.registerConverter(ServerId.class, HoldfastCommand::serverId);
     line.registerConverter(Duration.class, HoldfastCommand::duration);
     return line;
+  }
+
+  /// Returns the commands of the help by their headings.
+  static Map<String, Map<String, CommandLine.Help>> groups(CommandLine.Help help) {
+    Map<String, Map<String, CommandLine.Help>> groups = new LinkedHashMap<>();
+    String heading = "Commands";
+    for (Map.Entry<String, CommandLine.Help> command : help.subcommands().entrySet()) {
+      heading = HEADINGS.getOrDefault(command.getValue().commandSpec().name(), heading);
+      groups.computeIfAbsent(heading, _ -> new LinkedHashMap<>()).put(command.getKey(), command.getValue());
+    }
+    return groups;
+  }
+
+  private static String groupedCommands(CommandLine.Help help) {
+    StringBuilder text = new StringBuilder();
+    groups(help).forEach((heading, commands) -> text.append(help.createHeading("%n%s:%n", heading)).append(help.commandList(commands)));
+    return text.toString();
   }
 
   private static ServerId serverId(String text) {

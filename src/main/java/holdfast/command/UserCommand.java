@@ -1,5 +1,7 @@
 package holdfast.command;
 
+import holdfast.migration.Cluster;
+import holdfast.migration.ClaimLinks;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
@@ -139,6 +141,18 @@ final class UserCommand extends ConfiguredCommand {
     return change(
         request,
         "one-time password of %s: %s%n%s".formatted(request.username(), password, ONE_TIME));
+  }
+
+  @Command(
+      description = {
+        "Print a new claim link for an imported account; an earlier one ends.",
+        "It opens that person's direct messages: give it to nobody else."
+      })
+  int claim(@Parameters(paramLabel = "NAME") String name) throws Exception {
+    try (OperatorClient client = client()) {
+      say(new ClaimLinks(new Cluster(client)).issue(account(name)));
+    }
+    return 0;
   }
 
   @Command(

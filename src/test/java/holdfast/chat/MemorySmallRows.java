@@ -1,5 +1,7 @@
 package holdfast.chat;
 
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ImportItem;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Digest;
@@ -52,6 +54,7 @@ public abstract class MemorySmallRows implements ChatState {
   private final Map<Long, Boolean> administrators = new HashMap<>();
   private final Map<Long, AdminAction> actions = new TreeMap<>();
   private final Map<Long, RoomOptions> roomOptions = new HashMap<>();
+  private final Map<Long, ImportItem> importItems = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NOTHING;
   private int commandVersion = 1;
@@ -74,6 +77,7 @@ public abstract class MemorySmallRows implements ChatState {
     copy.administrators.putAll(administrators);
     copy.actions.putAll(actions);
     copy.roomOptions.putAll(roomOptions);
+    copy.importItems.putAll(importItems);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -93,6 +97,7 @@ public abstract class MemorySmallRows implements ChatState {
         administrators,
         actions,
         roomOptions,
+importItems,
         timelines,
         freeze,
         commandVersion);
@@ -408,6 +413,26 @@ public abstract class MemorySmallRows implements ChatState {
         .filter(webhook -> webhook.room() == room)
         .sorted(Comparator.comparingLong(webhook -> webhook.secret().high()))
         .toList();
+  }
+
+  @Override
+  public Optional<ImportItem> importItem(long id) {
+    return Optional.ofNullable(importItems.get(id));
+  }
+
+  @Override
+  public void putImportItem(ImportItem item) {
+    put(importItems, item.id(), item);
+  }
+
+  @Override
+  public void removeImportItem(long id) {
+    remove(importItems, id);
+  }
+
+  @Override
+  public List<ConversationId> lockedConversations() {
+    return importItems.values().stream().filter(ImportItem::locked).flatMap(item -> item.conversation().stream()).sorted().toList();
   }
 
   @Override

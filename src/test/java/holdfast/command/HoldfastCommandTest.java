@@ -192,12 +192,10 @@ final class HoldfastCommandTest {
   }
 
   @Test
-  void helpShowsAtMostTwentyFourCommands() {
-    long shown =
-        HoldfastCommand.commandLine().getSubcommands().values().stream()
-            .filter(command -> !command.getCommandSpec().usageMessage().hidden())
-            .count();
-    assertTrue(shown <= 24, "commands in the help: " + shown);
+  void helpShowsCommandsInSixGroupsOfAtMostSix() {
+    var groups = HoldfastCommand.groups(HoldfastCommand.commandLine().getHelp());
+    assertEquals(6, groups.size(), groups.keySet()::toString);
+    groups.forEach((heading, commands) -> assertTrue(commands.size() <= 6, heading));
   }
 
   @Test

@@ -1,0 +1,81 @@
+package holdfast.command;
+
+import holdfast.migration.MattermostWriter;
+import holdfast.util.OwnerOnly;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The `export` command: writes a backup, or a new one of the cluster, in Mattermost's bulk format.
+@Command(
+    name = "export",
+    description = "Write all conversations and files to FOLDER, in Mattermost's bulk format.",
+    footer = {
+      "",
+      "It includes private rooms and direct messages, but no password hashes or secrets. Only you can read the folder.",
+      "Exit status: 0 complete, 1 failed or files are missing.",
+      "Examples: export chat        export --backup monday.backup chat"
+    },
+    mixinStandardHelpOptions = true)
+final class ExportCommand extends ConfiguredCommand {
+  @Parameters(paramLabel = "FOLDER", description = "Folder to create; it must not exist.")
+  private Path folder;
+
+  @Option(names = {"--backup", "--from"}, paramLabel = "FILE", description = "Export this backup instead of the running cluster.")
+  private Optional<Path> backup = Optional.empty();
+
+  @Override
+  public Integer call() throws Exception {
+    if (Files.exists(folder)) {
+      throw new IOException(folder + " already exists: choose another name");
+    }
+    OwnerOnly.createDirectories(folder);
+    Path scratch = folder.resolve("backup.part");
+    try {
+      Path source = backup.orElse(scratch.resolve("backup"));
+      if (backup.isEmpty() && !download(source)) {
+        return ExitStatus.FAILED;
+      }
+      MattermostWriter.Summary written = MattermostWriter.write(source, folder);
+      say("%s: %d accounts, %d rooms, %d messages and %d files".formatted(folder, written.accounts(), written.rooms(), written.messages(), written.files()));
+      if (written.missingFiles() > 0) {
+        complain("incomplete: the backup lacks %d files".formatted(written.missingFiles()));
+      }
+      return written.missingFiles() > 0 ? ExitStatus.FAILED : 0;
+    } finally {
+      delete(Files.exists(folder.resolve("import.jsonl")) ? scratch : folder);
+    }
+  }
+
+  /// Makes a backup, which is one consistent moment of the cluster. Returns whether it exists.
+  private boolean download(Path file) throws IOException {
+    OwnerOnly.createDirectories(file.getParent());
+    String[] arguments = withOptions("backup", file.toString());
+    CommandLine line = HoldfastCommand.commandLine(arguments);
+    StringWriter printed = new StringWriter();
+    line.setOut(new PrintWriter(printed)).setErr(spec.commandLine().getErr());
+    if (line.execute(arguments) != 0) {
+      printed.toString().lines().forEach(this::say);
+    }
+    return Files.exists(file);
+  }
+
+  private static void delete(Path tree) throws IOException {
+    if (Files.exists(tree)) {
+      try (Stream<Path> all = Files.walk(tree)) {
+        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package holdfast.command;
+
+import holdfast.chat.model.ChatLimits;
+import holdfast.console.TerminalWriter;
+import holdfast.migration.Cluster;
+import holdfast.migration.ImportException;
+import holdfast.migration.Importer;
+import holdfast.operate.OperatorClient;
+import holdfast.util.StandardOutput;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/// The `import` command: shows what an export of Slack or Mattermost contains, and imports it.
+@Command(
+    name = "import",
+    description = "Import a team's history from Slack or Mattermost.",
+    footer = {
+      "",
+      "Without --yes nothing changes: it prints what would come, and writes a table of names that you can correct. If an import is interrupted, the same command continues it.",
+      "Exit status: 0 done, 4 refused before the first write, 1 failed.",
+      "Examples: import slack.zip --owner anna        import slack.zip --owner anna --yes"
+    },
+    mixinStandardHelpOptions = true)
+final class ImportCommand extends ConfiguredCommand {
+  private static final String ROW = "%-22s %14s %14s";
+
+  @Parameters(paramLabel = "FILE", arity = "0..1", description = "The export: a zip or a folder.")
+  private Optional<Path> export = Optional.empty();
+
+  @Option(names = "--owner", paramLabel = "NAME", description = "Owner of the public rooms that have none: an imported person or an account.")
+  private Optional<String> owner = Optional.empty();
+
+  @Option(names = "--yes", description = "Import it.")
+  private boolean yes;
+
+  @Option(names = "--fetch-files", description = "Download the files that a Slack export only links.")
+  private boolean fetchFiles;
+
+  @Option(names = "--folder", paramLabel = "FOLDER", description = "For the table of names, the claim links and temporary files (default: NAME.import in the current folder).")
+  private Optional<Path> folder = Optional.empty();
+
+  @Option(names = "--abandon", description = "Give up an unfinished import: its unfinished rooms are removed, its accounts and direct messages stay.")
+  private boolean abandon;
+
+  @Override
+  public Integer call() throws Exception {
+    if (!abandon && (export.isEmpty() || owner.isEmpty())) {
+      throw new ParameterException(spec.commandLine(), "give FILE and --owner, or --abandon");
+    }
+    try (OperatorClient client = client()) {
+      Cluster cluster = new Cluster(client);
+      if (abandon) {
+        say("abandoned %d unfinished conversations".formatted(cluster.abandon()));
+        return 0;
+      }
+      Path file = export.orElseThrow();
+      Path work = folder.isPresent() ? folder.get() : Path.of(file.toRealPath().getFileName() + ".import");
+      try (Importer importer = new Importer(file, work, cluster)) {
+        say("%s: an export of %s".formatted(file, importer.read()));
+        return run(importer);
+      }
+    } catch (ImportException e) {
+      complain(e.getMessage());
+      return ExitStatus.REFUSED;
+    }
+  }
+
+  private int run(Importer importer) throws IOException, InterruptedException {
+    if (fetchFiles) {
+      say("downloading files");
+      importer.fetchFiles();
+    }
+    importer.plan(owner.orElseThrow());
+    printTable(importer.counts(), Map.of());
+    if (!importer.omissions().isEmpty()) {
+      say("Left out:");
+      importer.omissions().forEach(spec.commandLine().getOut()::println);
+    }
+    say("Space needed on each server: about %s for messages and %s for files".formatted(HumanUnits.size(importer.databaseBytes()), HumanUnits.size(importer.fileBytes())));
+    Optional<String> lack = importer.lackOfSpace();
+    lack.ifPresent(this::complain);
+    if (lack.isPresent()) {
+      return ExitStatus.REFUSED;
+    }
+    if (!yes) {
+      say("Nothing was changed. Check the names in %s, then add --yes".formatted(importer.names()));
+      return 0;
+    }
+    Importer.Result result = importer.write(new ProgressBar(importer.messagesLeft(), spec.commandLine().getErr()));
+    printTable(importer.counts(), result.counts());
+    if (Files.exists(importer.links())) {
+      say("Give each person their own link from %s. It works once, within %d days".formatted(importer.links(), ChatLimits.CLAIM_DAYS));
+    }
+    if (!result.differing().isEmpty()) {
+      complain("these conversations differ from the export: " + String.join(", ", result.differing()));
+      return ExitStatus.FAILED;
+    }
+    return 0;
+  }
+
+  private void printTable(Map<String, Long> planned, Map<String, Long> stored) {
+    say(ROW.formatted("", "in the export", stored.isEmpty() ? "" : "in the cluster").stripTrailing());
+    planned.forEach((label, count) -> say(ROW.formatted(label, count, Objects.toString(stored.get(label), "")).stripTrailing()));
+  }
+
+  /// Shows progress and the time left: in place on a terminal, otherwise as a line for each tenth.
+  private static final class ProgressBar implements LongConsumer {
+    private final int steps = StandardOutput.isTerminal() ? 100 : 10;
+    private final long begunNanos = System.nanoTime();
+    private final long total;
+    private final PrintWriter err;
+    private long done;
+
+    ProgressBar(long total, PrintWriter err) {
+      this.total = total;
+      this.err = TerminalWriter.unfiltered(err);
+    }
+
+    @Override
+    public void accept(long more) {
+      done = Math.min(total, done + more);
+      if (more > 0 && done * steps / total != (done - more) * steps / total) {
+        long leftMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) * (total - done) / done;
+        err.printf(
+            "[%-20s] %d of %d messages, %s left  %s",
+            "#".repeat((int) (20 * done / total)), done, total, HumanUnits.span(leftMs),
+            StandardOutput.isTerminal() && done < total ? "\r" : "\n");
+        err.flush();
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package holdfast.migration;
+
+import holdfast.api.ImportAdmin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import static holdfast.api.RequestHeader.PLAIN;
+
+/// Issues the links with which imported people choose their passwords.
+public final class ClaimLinks {
+  private static final int CODE_BYTES = 16;
+
+  private final Cluster cluster;
+  private final String page;
+
+  public ClaimLinks(Cluster cluster) throws IOException, InterruptedException {
+    this.cluster = cluster;
+    this.page = cluster.hello().servers().stream().flatMap(server -> server.web().stream()).findFirst().orElse("");
+  }
+
+  /// Issues a link in place of the account's earlier one, and returns it.
+  public String issue(String username) throws IOException, InterruptedException {
+    String link = newLink(username);
+    activate(username, link);
+    return link;
+  }
+
+  /// Issues links for `usernames`, and adds them to `file`. The file is written first: a link that
+  /// is valid must not be lost if the process dies.
+  void issueAll(List<String> usernames, Path file) throws IOException, InterruptedException {
+    Map<String, String> links = new TreeMap<>();
+    if (Files.exists(file)) {
+      Files.readAllLines(file).stream().map(line -> line.split("\t", 2)).filter(cells -> cells.length == 2)
+          .forEach(cells -> links.put(cells[0], cells[1]));
+    }
+    usernames.forEach(username -> links.put(username, newLink(username)));
+    StringBuilder content = new StringBuilder();
+    links.forEach((username, link) -> content.append(username).append('\t').append(link).append('\n'));
+    NameTable.replace(file, content.toString());
+    for (String username : usernames) {
+      activate(username, links.get(username));
+    }
+  }
+
+  private String newLink(String username) {
+    byte[] code = new byte[CODE_BYTES];
+    new SecureRandom().nextBytes(code);
+    return page + "/#/claim/" + username + "/" + HexFormat.of().formatHex(code);
+  }
+
+  private void activate(String username, String link) throws IOException, InterruptedException {
+    cluster.write(new ImportAdmin.IssueClaim(PLAIN, username, link.substring(link.lastIndexOf('/') + 1)));
+  }
+}

@@ -1,0 +1,232 @@
+package holdfast.migration;
+
+import holdfast.api.ImportAdmin;
+import holdfast.api.ImportAdmin.ImportAccount;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload.ImportItem;
+import holdfast.chat.model.Webhook;
+import holdfast.migration.NameTable.Row;
+import holdfast.migration.Workspace.Channel;
+import holdfast.migration.Workspace.Person;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import static holdfast.api.RequestHeader.PLAIN;
+import static holdfast.migration.Archive.first;
+import static holdfast.migration.NameTable.EXISTING;
+import static holdfast.migration.NameTable.NEW;
+import static holdfast.migration.NameTable.PERSON;
+import static holdfast.migration.NameTable.PRIVATE;
+import static holdfast.migration.NameTable.PUBLIC;
+import static holdfast.migration.NameTable.ROOM;
+import static holdfast.migration.NameTable.WITH_OWNER;
+
+/// Decides what each person and channel of an export becomes. What an earlier run has created keeps
+/// its name; otherwise the operator's table decides, and then the export.
+final class ImportPlan {
+  private static final int REAL_NAME_CHARACTERS_MAX = 48;
+  private static final int TITLE_CHARACTERS_MAX = 80;
+  private static final int TOPIC_CHARACTERS_MAX = 512;
+
+  final long source;
+
+  /// By the key of the person.
+  final Map<String, ImportAccount> accounts = new LinkedHashMap<>();
+
+  /// By the key of the channel.
+  final Map<String, Conversation> conversations = new LinkedHashMap<>();
+
+  /// The cluster before this run.
+  final Cluster.Status before;
+
+  private final Workspace workspace;
+  private final Cluster cluster;
+  private final NameTable table;
+  private final String owner;
+
+  /// Usernames, `#rooms` and pairs of usernames that this plan has assigned.
+  private final Set<String> assigned = new HashSet<>();
+
+  private final Map<String, String> roomNames = new HashMap<>();
+
+  /// @param creation an `ImportRoom` or an `ImportDirect`
+  /// @param members without the owners
+  record Conversation(long item, String name, ImportAdmin creation, List<String> owners, List<String> members) {}
+
+  ImportPlan(Workspace workspace, Cluster cluster, NameTable table, String owner) throws IOException, InterruptedException {
+    this.workspace = workspace;
+    this.cluster = cluster;
+    this.table = table;
+    this.owner = owner;
+    source = workspace.source();
+    before = cluster.status(source);
+    if (before.items().values().stream().anyMatch(item -> item.source() != source)) {
+      throw new ImportException("the import of another export is unfinished: repeat its command, or run `import --abandon`");
+    }
+    assigned.add(NameSyntax.fold(cluster.hello().cluster()));
+    planAccounts();
+    if (accounts.values().stream().noneMatch(it -> it.username().equals(owner) && !it.disabled())
+        && !(NameSyntax.account(owner).isPresent() && cluster.lookUp(owner).person())) {
+      throw new ImportException("--owner %s is neither an active person of the export nor an account of the cluster", owner);
+    }
+    planConversations();
+  }
+
+  private long item(String kind, String key) {
+    return Workspace.hash(source + " " + kind + " " + key);
+  }
+
+  private Optional<String> created(String kind, String key) {
+    return Optional.ofNullable(before.items().get(item(kind, key))).map(ImportItem::name);
+  }
+
+  private boolean take(String name) throws IOException, InterruptedException {
+    return !ImportAdmin.isReserved(name) && assigned.add(name) && !cluster.lookUp(name).taken();
+  }
+
+  private String freeName(String prefix, String slug) throws IOException, InterruptedException {
+    int number = 1;
+    while (!take(prefix + Texts.numbered(slug, NameSyntax.LENGTH_MAX, number))) {
+      number++;
+    }
+    return prefix + Texts.numbered(slug, NameSyntax.LENGTH_MAX, number);
+  }
+
+  private void planAccounts() throws IOException, InterruptedException {
+    List<Person> people = workspace.people.values().stream().distinct().toList();
+    Map<Person, String> names = new HashMap<>();
+    for (Person person : people) {
+      Optional<String> fixed = person.isBot() ? Optional.of(person.key()) : created(PERSON, person.key());
+      Optional<Row> row = table.row(PERSON, person.key());
+      if (fixed.isPresent() || row.isPresent()) {
+        names.put(person, fixed.isPresent() ? fixed.get() : checked(row.get()));
+      }
+    }
+    // Those who can keep their names come before those who need a suffix.
+    for (Person person : people) {
+      Optional<String> same = NameSyntax.account(person.handle());
+      if (!names.containsKey(person) && same.isPresent() && take(same.get())) {
+        names.put(person, same.get());
+      }
+    }
+    for (Person person : people) {
+      String username = names.containsKey(person) ? names.get(person) : freeName("", first(Texts.slug(person.handle()), Texts.slug(person.name()), "user"));
+      boolean isExisting = table.row(PERSON, person.key()).filter(row -> row.setting().equals(EXISTING) && row.name().equals(username)).isPresent();
+      String name = Texts.line(person.name().replaceAll("[@\uFF20\uFE6B]", " "), REAL_NAME_CHARACTERS_MAX);
+      boolean isKept = isExisting || created(PERSON, person.key()).isPresent();
+      accounts.put(person.key(), new ImportAccount(PLAIN, source, item(PERSON, person.key()), username, name, person.disabled() && !isExisting, isKept));
+      if (!person.isBot()) {
+        table.propose(PERSON, person.key(), person.handle() + " " + person.name(), username, NEW);
+      }
+    }
+  }
+
+  private String checked(Row row) throws IOException, InterruptedException {
+    if (row.setting().equals(EXISTING) && !cluster.lookUp(row.name()).person()) {
+      throw new ImportException("%s: the cluster has no account named %s", row.place(), row.name());
+    }
+    if (row.setting().equals(NEW) && !take(row.name())) {
+      throw new ImportException("%s: the name %s is taken: choose another, or write `existing` if that account is this person's", row.place(), row.name());
+    }
+    return row.name();
+  }
+
+  private void planConversations() throws IOException, InterruptedException {
+    List<Channel> rooms = new ArrayList<>();
+    for (Channel channel : workspace.channels.values()) {
+      boolean isWanted = channel.hasPosts || (channel.isListed && !channel.name.isEmpty());
+      if (isWanted && !planDirect(channel)) {
+        rooms.add(channel);
+        Optional<String> exact = table.row(ROOM, channel.key).map(Row::name).or(() -> NameSyntax.account(channel.name));
+        Optional<String> created = created(ROOM, channel.key);
+        if (created.isPresent() || (exact.isPresent() && take("#" + exact.get()))) {
+          roomNames.put(channel.key, created.orElseGet(() -> "#" + exact.orElseThrow()));
+        }
+      }
+    }
+    for (Channel channel : rooms) {
+      if (!roomNames.containsKey(channel.key)) {
+        String wanted = channel.name.isEmpty() ? String.join("-", usernames(channel.members)).replace(Webhook.SUFFIX, "") : channel.name;
+        String slug = table.row(ROOM, channel.key).map(Row::name).orElse(first(Texts.slug(wanted), Texts.slug("room-" + channel.key)));
+        roomNames.put(channel.key, freeName("#", slug));
+      }
+    }
+    for (Channel channel : rooms) {
+      planRoom(channel, roomNames.get(channel.key));
+    }
+  }
+
+  /// Plans a direct conversation of one or two people, unless they have one already.
+  private boolean planDirect(Channel channel) throws IOException, InterruptedException {
+    List<String> pair = usernames(channel.members);
+    if (!channel.name.isEmpty() || pair.isEmpty() || channel.members.size() > 2
+        || !channel.members.stream().allMatch(key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot())) {
+      return false;
+    }
+    String name = pair.getFirst() + " " + pair.getLast();
+    Optional<String> created = created(ROOM, channel.key);
+    if (created.isPresent() ? created.get().startsWith("#") : !take(name)) {
+      return false;
+    }
+    assigned.add(name);
+    long item = item(ROOM, channel.key);
+    ImportAdmin creation = new ImportAdmin.ImportDirect(PLAIN, source, item, pair.getFirst(), pair.getLast());
+    conversations.put(channel.key, new Conversation(item, name, creation, List.of(), List.of()));
+    return true;
+  }
+
+  private void planRoom(Channel channel, String name) throws ImportException {
+    Optional<Row> row = table.row(ROOM, channel.key);
+    String setting = row.map(Row::setting).orElse(channel.isPrivate ? PRIVATE : PUBLIC);
+    if (channel.isPrivate && setting.equals(PUBLIC)) {
+      throw new ImportException("%s: a private room stays private; its owner can change that after the import", row.orElseThrow().place());
+    }
+    List<String> members = new ArrayList<>(usernames(active(channel.members)));
+    List<String> owners = new ArrayList<>(usernames(active(channel.owners)));
+    owners.retainAll(members);
+    boolean mayOwn = setting.equals(PUBLIC) || members.contains(owner);
+    if (!owners.contains(owner) && (setting.equals(WITH_OWNER) || (owners.isEmpty() && mayOwn))) {
+      owners.add(owner);
+    } else if (owners.isEmpty() && !members.isEmpty()) {
+      owners.add(members.getFirst());
+    }
+    members.removeAll(owners);
+    long item = item(ROOM, channel.key);
+    String title = name.equals("#" + channel.title) ? "" : Texts.line(channel.title, TITLE_CHARACTERS_MAX);
+    String topic = Texts.cut(resolve(channel.topic), TOPIC_CHARACTERS_MAX);
+    ImportAdmin creation = new ImportAdmin.ImportRoom(PLAIN, source, item, name, title, topic, !setting.equals(PUBLIC), channel.isArchived);
+    conversations.put(channel.key, new Conversation(item, name, creation, owners, members));
+    table.propose(ROOM, channel.key, first(channel.title, channel.name, String.join(", ", usernames(channel.members))), name, setting);
+  }
+
+  private List<String> active(Collection<String> people) {
+    return people.stream()
+        .filter(key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot())
+        .filter(key -> !accounts.get(key).disabled())
+        .toList();
+  }
+
+  /// Returns the usernames of the known people, sorted.
+  private List<String> usernames(Collection<String> people) {
+    return people.stream().filter(workspace.people::containsKey).map(this::username).distinct().sorted().toList();
+  }
+
+  String username(String person) {
+    return accounts.get(workspace.people.get(person).key()).username();
+  }
+
+  /// Returns a text with the new names in its mentions.
+  String resolve(String text) {
+    return Texts.resolve(text, (sigil, key) ->
+        sigil == '@'
+            ? Optional.of(key).filter(workspace.people::containsKey).map(this::username)
+            : Optional.ofNullable(roomNames.get(key)).map(room -> room.substring(1)));
+  }
+}

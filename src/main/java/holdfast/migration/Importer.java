@@ -1,0 +1,265 @@
+package holdfast.migration;
+
+import holdfast.api.ImportAdmin;
+import holdfast.api.ImportAdmin.ImportAccount;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload.ImportItem;
+import holdfast.api.OkPayload.Tally;
+import holdfast.chat.model.StoredFile;
+import holdfast.chat.model.Webhook;
+import holdfast.migration.ImportPlan.Conversation;
+import holdfast.migration.Workspace.FileRef;
+import holdfast.util.OwnerOnly;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import static holdfast.api.RequestHeader.PLAIN;
+
+/// One run of an import. `plan` reads and checks the whole export and changes nothing; `write`
+/// imports what the cluster lacks. All progress is in the cluster, so any run can continue another.
+public final class Importer implements Closeable {
+  /// What a message takes in the database and its indexes, besides twice its text.
+  private static final int MESSAGE_BYTES = 160;
+
+  private final Cluster cluster;
+  private final Path folder;
+  private final Archive archive;
+  private final FileChannel lock;
+  private final Workspace workspace;
+  private final ExportFiles files;
+
+  /// What each item must contain.
+  private final Map<Long, Tally> expected = new HashMap<>();
+
+  private ImportPlan plan;
+  private MessagePass planned;
+  private long messagesLeft;
+  private long databaseBytes;
+  private long fileBytes;
+
+  /// The result of an import.
+  ///
+  /// @param counts what the cluster has now, as in `Importer.counts`
+  /// @param differing conversations that this run has finished and that differ from the export
+  public record Result(Map<String, Long> counts, List<String> differing) {}
+
+  /// @param folder for the table of names, the claim links and temporary files
+  public Importer(Path export, Path folder, Cluster cluster) throws IOException {
+    this.cluster = cluster;
+    this.folder = folder;
+    archive = Archive.open(export);
+    OwnerOnly.createDirectories(folder);
+    lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    if (lock.tryLock() == null) {
+      throw new ImportException("another import is using %s: wait for its end", folder);
+    }
+    workspace = new Workspace(folder.resolve("sorted.db"));
+    files = new ExportFiles(archive, folder.resolve("downloads"));
+  }
+
+  /// The table of names.
+  public Path names() {
+    return folder.resolve("names.tsv");
+  }
+
+  /// The claim links.
+  public Path links() {
+    return folder.resolve("links.tsv");
+  }
+
+  /// Reads the export, and returns the name of its format.
+  public String read() throws IOException {
+    Optional<String> lines =
+        archive.names().contains("users.json")
+            ? Optional.empty()
+            : Stream.concat(Stream.of("import.jsonl").filter(archive.names()::contains), archive.names().stream().filter(name -> name.matches("[^/]+\\.jsonl"))).findFirst();
+    if (lines.isPresent()) {
+      new MattermostReader(archive, workspace).read(lines.get());
+      return "Mattermost";
+    }
+    new SlackReader(archive, workspace).read();
+    return "Slack";
+  }
+
+  /// Downloads the files of which the export has only links.
+  public void fetchFiles() throws IOException, InterruptedException {
+    files.fetchAll(workspace);
+  }
+
+  /// Names everything, converts every message once, and writes the table of names if there is none.
+  public void plan(String owner) throws IOException, InterruptedException {
+    NameTable table = new NameTable(names(), workspace);
+    plan = new ImportPlan(workspace, cluster, table, NameSyntax.fold(owner));
+    planned = new MessagePass(workspace, plan, files);
+    planned.run((message, origins) -> {
+      expected.merge(message.item(), message.tally(), Tally::plus);
+      ImportItem item = plan.before.items().get(message.item());
+      if (item == null || (item.locked() && message.seq() > item.lastSeq())) {
+        messagesLeft++;
+        databaseBytes += MESSAGE_BYTES + 2L * message.text().length();
+        for (FileRef file : origins) {
+          files.verify(file);
+          fileBytes += StoredFile.charge(files.size(file));
+        }
+      }
+    });
+    table.saveProposal();
+  }
+
+  /// The numbers of things in the export, by their labels.
+  public Map<String, Long> counts() {
+    return counts(
+        plan.accounts.values().stream().map(ImportAccount::username).toList(),
+        plan.conversations.values().stream().map(Conversation::name).toList(),
+        plan.conversations.values().stream().mapToLong(it -> it.owners().size() + it.members().size()).sum(),
+        planned.pins.values().stream().mapToLong(Deque::size).sum(),
+        expected.values().stream().reduce(Tally.NONE, Tally::plus));
+  }
+
+  private static Map<String, Long> counts(List<String> usernames, List<String> conversations, long members, long pins, Tally tally) {
+    long bots = usernames.stream().filter(name -> name.endsWith(Webhook.SUFFIX)).count();
+    long rooms = conversations.stream().filter(name -> name.startsWith("#")).count();
+    Map<String, Long> counts = new LinkedHashMap<>();
+    counts.put("people", usernames.size() - bots);
+    counts.put("bots", bots);
+    counts.put("rooms", rooms);
+    counts.put("memberships", members);
+    counts.put("direct conversations", conversations.size() - rooms);
+    counts.put("messages", tally.messages());
+    counts.put("replies", tally.replies());
+    counts.put("edited messages", tally.edited());
+    counts.put("reactions", tally.reactions());
+    counts.put("pins", pins);
+    counts.put("files", tally.files());
+    return counts;
+  }
+
+  /// What is left out and why, one line per reason.
+  public List<String> omissions() {
+    return Stream.concat(workspace.omissions.lines().stream(), planned.omissions.lines().stream()).toList();
+  }
+
+  /// The number of messages that the cluster lacks.
+  public long messagesLeft() {
+    return messagesLeft;
+  }
+
+  /// The space that these messages need on each server, without their files.
+  public long databaseBytes() {
+    return databaseBytes;
+  }
+
+  /// The space that their files need on each server.
+  public long fileBytes() {
+    return fileBytes;
+  }
+
+  /// Returns why the import does not fit into the cluster, or empty.
+  public Optional<String> lackOfSpace() {
+    if (fileBytes > plan.before.fileBytes()) {
+      return Optional.of("the files exceed what files.limit leaves: raise it on all servers");
+    }
+    return fileBytes + databaseBytes > plan.before.diskBytes()
+        ? Optional.of("the servers' disks are too full: each keeps 1 GiB and twice its database free")
+        : Optional.empty();
+  }
+
+  /// Imports what the cluster lacks, reads everything back, and opens the conversations.
+  ///
+  /// @param onSent takes the number of messages in each batch
+  public Result write(LongConsumer onSent) throws IOException, InterruptedException {
+    for (ImportAccount account : plan.accounts.values()) {
+      if (!plan.before.items().containsKey(account.item())) {
+        cluster.write(account);
+      }
+    }
+    for (Conversation conversation : plan.conversations.values()) {
+      if (!plan.before.items().containsKey(conversation.item())) {
+        cluster.write(conversation.creation());
+      }
+    }
+    if (messagesLeft > 0) {
+      MessageSender sender = new MessageSender(cluster, plan.source, files, onSent);
+      new MessagePass(workspace, plan, files).run(sender);
+      sender.flush();
+    }
+    Tally total = Tally.NONE;
+    List<String> differing = new ArrayList<>();
+    for (Conversation conversation : plan.conversations.values()) {
+      Tally wanted = expected.getOrDefault(conversation.item(), Tally.NONE);
+      Tally stored = readBack(conversation.item(), wanted.messages());
+      total = total.plus(stored);
+      ImportItem before = plan.before.items().get(conversation.item());
+      if (before == null || before.locked()) {
+        if (!stored.equals(wanted)) {
+          differing.add(conversation.name());
+        }
+        open(conversation);
+      }
+    }
+    return finish(total, differing);
+  }
+
+  private Tally readBack(long item, long last) throws IOException, InterruptedException {
+    Tally all = Tally.NONE;
+    while (all.messages() < last) {
+      Tally page = cluster.ask(new ImportAdmin.ImportTally(PLAIN, item, all.messages(), last), Tally.class);
+      if (page.messages() == 0) {
+        break;
+      }
+      all = all.plus(page);
+    }
+    return all;
+  }
+
+  /// Members join last, so that nothing is unread.
+  private void open(Conversation conversation) throws IOException, InterruptedException {
+    for (boolean owners : List.of(true, false)) {
+      List<String> usernames = owners ? conversation.owners() : conversation.members();
+      for (List<String> batch : usernames.stream().gather(Gatherers.windowFixed(ImportAdmin.BATCH_MAX)).toList()) {
+        cluster.write(new ImportAdmin.ImportMembers(PLAIN, conversation.item(), batch, owners));
+      }
+    }
+    List<Long> pins = List.copyOf(planned.pins.getOrDefault(conversation.item(), new ArrayDeque<>()));
+    cluster.write(new ImportAdmin.EndImport(PLAIN, conversation.item(), pins, false));
+  }
+
+  private Result finish(Tally total, List<String> differing) throws IOException, InterruptedException {
+    Map<Long, ImportItem> now = cluster.status(plan.source).items();
+    List<ImportItem> accounts = plan.accounts.values().stream().map(it -> now.get(it.item())).filter(Objects::nonNull).toList();
+    List<ImportItem> conversations = plan.conversations.values().stream().map(it -> now.get(it.item())).filter(Objects::nonNull).toList();
+    List<String> unclaimed = accounts.stream().filter(ImportItem::needsClaim).map(ImportItem::name).distinct().toList();
+    if (!unclaimed.isEmpty()) {
+      new ClaimLinks(cluster).issueAll(unclaimed, links());
+    }
+    return new Result(
+        counts(
+            accounts.stream().map(ImportItem::name).toList(),
+            conversations.stream().map(ImportItem::name).toList(),
+            conversations.stream().mapToLong(ImportItem::members).sum(),
+            conversations.stream().mapToLong(ImportItem::pins).sum(),
+            total),
+        differing);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (lock; archive) {
+      workspace.close();
+    }
+  }
+}

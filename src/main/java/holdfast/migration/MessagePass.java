@@ -1,0 +1,146 @@
+package holdfast.migration;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ImportAdmin;
+import holdfast.api.ImportAdmin.ImportedMessage;
+import holdfast.api.ImportAdmin.ImportedReaction;
+import holdfast.migration.Workspace.FileRef;
+import holdfast.migration.Workspace.Flag;
+import holdfast.migration.Workspace.Post;
+import holdfast.migration.Workspace.Reaction;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+
+/// Turns the posts of all channels into numbered messages, oldest first. Every pass over an export
+/// assigns the same seqs, whichever files are available, so an import can continue at any seq.
+final class MessagePass {
+  private static final int FILE_NAME_CHARACTERS_MAX = 128;
+  private static final int EMOJI_CHARACTERS_MAX = 16;
+  private static final int EMOJI_KINDS_MAX = 20;
+
+  /// Left free in a message with files, for their placeholders.
+  private static final int PLACEHOLDERS_CHARACTERS_MAX = 1_600;
+
+  private static final long TIME_MS_MAX = 1L << 52;
+
+  final Omissions omissions = new Omissions();
+
+  /// The seqs of each item's newest pinned messages.
+  final Map<Long, Deque<Long>> pins = new HashMap<>();
+
+  private final Workspace workspace;
+  private final ImportPlan plan;
+  private final ExportFiles files;
+  private final Map<Long, Long> lastSeqs = new HashMap<>();
+
+  /// Takes a message, and the origin of each of its files.
+  interface Visitor {
+    void visit(ImportedMessage message, List<FileRef> origins) throws IOException, InterruptedException;
+  }
+
+  MessagePass(Workspace workspace, ImportPlan plan, ExportFiles files) {
+    this.workspace = workspace;
+    this.plan = plan;
+    this.files = files;
+  }
+
+  void run(Visitor visitor) throws IOException, InterruptedException {
+    workspace.forEachPost(post -> convert(post, visitor));
+  }
+
+  /// A post with too much text or too many files becomes several messages.
+  private void convert(Post post, Visitor visitor) throws IOException, InterruptedException {
+    long item = plan.conversations.get(post.channel()).item();
+    boolean isDeleted = post.flags().contains(Flag.DELETED);
+    int max = ClientRequest.TEXT_CHARACTERS_MAX - (post.files().isEmpty() ? 0 : PLACEHOLDERS_CHARACTERS_MAX);
+    List<String> texts = isDeleted ? List.of("") : Texts.split(plan.resolve(post.text()), max);
+    List<List<FileRef>> groups = isDeleted ? List.of() : post.files().stream().gather(Gatherers.windowFixed(ClientRequest.FILES_MAX)).toList();
+    int firstGroup = Math.max(0, texts.size() - 1);
+    int count = Math.max(texts.size(), firstGroup + groups.size());
+    if (count == 0) {
+      omissions.add("messages with nothing in them");
+    }
+    Optional<Long> replyTo = workspace.parentSeq(post);
+    for (int i = 0; i < count; i++) {
+      long seq = lastSeqs.merge(item, 1L, Long::sum);
+      if (i == 0 && post.parent().isEmpty()) {
+        workspace.setSeq(post, seq);
+      }
+      if (i == 0 && post.flags().contains(Flag.PINNED) && !isDeleted) {
+        pin(plan.conversations.get(post.channel()), seq);
+      }
+      List<String> lines = new ArrayList<>(i < texts.size() ? List.of(texts.get(i)) : List.of());
+      List<FileRef> attached = attach(i >= firstGroup && !groups.isEmpty() ? groups.get(i - firstGroup) : List.of(), lines);
+      visitor.visit(
+          new ImportedMessage(
+              item, seq, plan.username(post.sender()), TimeUnit.MICROSECONDS.toMillis(post.micros()), String.join("\n", lines), replyTo,
+              isDeleted ? 0 : Math.clamp(post.edited(), 0, TIME_MS_MAX), isDeleted, post.flags().contains(Flag.NOTICE),
+              i == 0 && !isDeleted ? reactions(post) : List.of(),
+              attached.stream().map(MessagePass::sent).toList()),
+          attached);
+    }
+  }
+
+  private void pin(ImportPlan.Conversation conversation, long seq) {
+    Deque<Long> seqs = pins.computeIfAbsent(conversation.item(), _ -> new ArrayDeque<>());
+    seqs.addLast(seq);
+    if (seqs.size() > (conversation.name().startsWith("#") ? ImportAdmin.PINS_MAX : 0)) {
+      seqs.removeFirst();
+      omissions.add("pins in direct conversations, or beyond a room's newest " + ImportAdmin.PINS_MAX);
+    }
+  }
+
+  /// Returns the available files, and adds a placeholder to `lines` for each other one.
+  private List<FileRef> attach(List<FileRef> group, List<String> lines) throws IOException {
+    List<FileRef> available = new ArrayList<>();
+    for (FileRef file : group) {
+      Optional<String> fault = files.fault(file);
+      if (fault.isEmpty()) {
+        available.add(file);
+      } else {
+        omissions.add(fault.get());
+        lines.add(file.name().isEmpty() ? "[file not imported]" : "[file not imported: " + name(file) + "]");
+      }
+    }
+    if (lines.isEmpty()) {
+      lines.add(ImportAdmin.isVisible(name(available.getFirst())) ? name(available.getFirst()) : "file");
+    }
+    return available;
+  }
+
+  private static String name(FileRef file) {
+    return Texts.fileName(file.name(), FILE_NAME_CHARACTERS_MAX);
+  }
+
+  /// The id is new in every run, since an abandoned import has used up its ids.
+  private static ClientRequest.SentFile sent(FileRef file) {
+    return new ClientRequest.SentFile(UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);
+  }
+
+  private List<ImportedReaction> reactions(Post post) {
+    List<ImportedReaction> kept = new ArrayList<>();
+    Set<String> kinds = new HashSet<>();
+    for (Reaction reaction : post.reactions()) {
+      String emoji = reaction.emoji();
+      boolean fits = emoji.equals(Texts.line(emoji, EMOJI_CHARACTERS_MAX)) && !emoji.matches(".*\\p{Z}.*") && ImportAdmin.isVisible(emoji);
+      if (fits && kept.size() < ImportAdmin.REACTIONS_MAX && (kinds.size() < EMOJI_KINDS_MAX || kinds.contains(emoji))) {
+        kinds.add(emoji);
+        kept.add(new ImportedReaction(emoji, plan.username(reaction.person())));
+      } else {
+        omissions.add("reactions with a long custom name, or beyond a message's limit");
+      }
+    }
+    return kept;
+  }
+}

@@ -1,0 +1,123 @@
+package holdfast.migration;
+
+import holdfast.api.ImportAdmin;
+import holdfast.api.ImportAdmin.ImportedMessage;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.ImportItem;
+import holdfast.client.ChatException;
+import holdfast.migration.Workspace.FileRef;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import static holdfast.api.RequestHeader.PLAIN;
+
+/// Sends the messages that the cluster lacks, one batch at a time, each after its files.
+final class MessageSender implements MessagePass.Visitor {
+  /// A batch ends before it could exceed this size. One message always fits into a request.
+  private static final int BATCH_BYTES_MAX = 192 << 10;
+
+  private static final int MESSAGE_BYTES_MAX = 256;
+  private static final int REACTION_BYTES_MAX = 128;
+  private static final int FILE_BYTES_MAX = 8 << 10;
+  private static final int UTF_8_BYTES_MAX = 3;
+
+  /// A batch is refused if the server changes between an upload and its message.
+  private static final int ATTEMPTS_MAX = 5;
+
+  private static final Duration COPIES_POLL = Duration.ofMillis(100);
+  private static final Duration COPIES_MAX = Duration.ofMinutes(5);
+
+  private final Cluster cluster;
+  private final long source;
+  private final ExportFiles files;
+  private final LongConsumer onSent;
+  private final Map<ImportedMessage, List<FileRef>> batch = new LinkedHashMap<>();
+  private Map<Long, ImportItem> items;
+  private long batchBytes;
+
+  /// @param onSent takes the number of messages in each batch
+  MessageSender(Cluster cluster, long source, ExportFiles files, LongConsumer onSent) throws IOException, InterruptedException {
+    this.cluster = cluster;
+    this.source = source;
+    this.files = files;
+    this.onSent = onSent;
+    this.items = cluster.status(source).items();
+  }
+
+  private boolean isStored(ImportedMessage message) {
+    ImportItem item = items.get(message.item());
+    return item != null && (!item.locked() || message.seq() <= item.lastSeq());
+  }
+
+  @Override
+  public void visit(ImportedMessage message, List<FileRef> origins) throws IOException, InterruptedException {
+    if (isStored(message)) {
+      return;
+    }
+    long bytes = MESSAGE_BYTES_MAX + (long) UTF_8_BYTES_MAX * message.text().length()
+        + (long) REACTION_BYTES_MAX * message.reactions().size() + (long) FILE_BYTES_MAX * origins.size();
+    if (batch.size() == ImportAdmin.BATCH_MAX || batchBytes + bytes > BATCH_BYTES_MAX) {
+      flush();
+    }
+    batch.put(message, origins);
+    batchBytes += bytes;
+  }
+
+  /// Sends the current batch, and returns when the cluster has it.
+  void flush() throws IOException, InterruptedException {
+    int count = batch.size();
+    for (int attempt = 1; !batch.isEmpty(); attempt++) {
+      try {
+        for (Map.Entry<ImportedMessage, List<FileRef>> entry : batch.entrySet()) {
+          for (int i = 0; i < entry.getValue().size(); i++) {
+            upload(entry.getKey().sender(), entry.getKey().files().get(i).file(), entry.getValue().get(i));
+          }
+        }
+        cluster.write(new ImportAdmin.ImportMessages(PLAIN, List.copyOf(batch.keySet())));
+        batch.clear();
+      } catch (ChatException.Refused e) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+        items = cluster.status(source).items();
+        batch.keySet().removeIf(this::isStored);
+      }
+    }
+    batchBytes = 0;
+    onSent.accept(count);
+  }
+
+  /// Uploads a file and waits for a majority. After a failover it starts where that server is.
+  private void upload(String sender, String id, FileRef file) throws IOException, InterruptedException {
+    long size = files.size(file);
+    ImportAdmin question = new ImportAdmin.ImportFile(PLAIN, sender, id, size, 0, Optional.empty());
+    OkPayload.Uploaded progress = cluster.ask(question, OkPayload.Uploaded.class);
+    long pollsLeft = COPIES_MAX.dividedBy(COPIES_POLL);
+    while (progress.held() < size || (progress.copies() < progress.needed() && pollsLeft-- > 0)) {
+      if (progress.held() == size) {
+        Thread.sleep(COPIES_POLL);
+        progress = cluster.ask(question, OkPayload.Uploaded.class);
+        continue;
+      }
+      try (InputStream in = files.open(file)) {
+        long at = progress.held();
+        in.skipNBytes(at);
+        while (at == progress.held() && at < size) {
+          byte[] piece = in.readNBytes((int) Math.min(progress.pieceMax(), size - at));
+          if (piece.length == 0) {
+            throw new ImportException("%s changed during the import: repeat the command", file.name());
+          }
+          Optional<String> data = Optional.of(Base64.getEncoder().encodeToString(piece));
+          progress = cluster.ask(new ImportAdmin.ImportFile(PLAIN, sender, id, size, at, data), OkPayload.Uploaded.class);
+          at += piece.length;
+        }
+      }
+    }
+  }
+}

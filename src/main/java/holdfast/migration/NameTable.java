@@ -1,0 +1,104 @@
+package holdfast.migration;
+
+import holdfast.api.NameSyntax;
+import holdfast.util.OwnerOnly;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The table of names that an operator corrects before an import: lines of tab-separated values.
+final class NameTable {
+  static final String PERSON = "person";
+  static final String ROOM = "room";
+  static final String NEW = "new";
+  static final String EXISTING = "existing";
+  static final String PUBLIC = "public";
+  static final String PRIVATE = "private";
+  static final String WITH_OWNER = "private+owner";
+
+  private static final int COLUMNS = 5;
+  private static final int CELL_CHARACTERS_MAX = 400;
+  private static final String HEAD =
+      """
+      # Correct the last two columns, then import with --yes. Tabs separate the columns.
+      # A person is a `new` account, or an `existing` one, which gets that person's direct messages.
+      # A room is `public`, `private`, or `private+owner`, which the --owner joins.
+      # kind\tid\tin the export\tname\tsetting
+      """;
+
+  private final Path file;
+  private final Map<String, Row> rows = new HashMap<>();
+  private final StringBuilder proposal = new StringBuilder(HEAD);
+
+  /// @param place the file and the line
+  record Row(String name, String setting, String place) {}
+
+  /// Reads the table, if it exists.
+  NameTable(Path file, Workspace workspace) throws IOException {
+    this.file = file;
+    Set<String> ids = new HashSet<>();
+    workspace.people.keySet().forEach(key -> ids.add(id(PERSON, key)));
+    workspace.channels.keySet().forEach(key -> ids.add(id(ROOM, key)));
+    List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).replace("\uFEFF", "").strip();
+      if (!line.isEmpty() && !line.startsWith("#")) {
+        add(line.split("\t", -1), file + ", line " + (i + 1), ids);
+      }
+    }
+  }
+
+  private void add(String[] cells, String place, Set<String> ids) throws ImportException {
+    if (cells.length != COLUMNS) {
+      throw new ImportException("%s must have %d columns, separated by tabs", place, COLUMNS);
+    }
+    String id = id(cells[0], cells[1]);
+    if (!ids.remove(id)) {
+      throw new ImportException("%s is repeated, or belongs to another export: remove the line or the file", place);
+    }
+    boolean isPerson = cells[0].equals(PERSON);
+    List<String> settings = isPerson ? List.of(NEW, EXISTING) : List.of(PUBLIC, PRIVATE, WITH_OWNER);
+    if (!settings.contains(cells[4].strip())) {
+      throw new ImportException("%s: the setting must be one of %s", place, settings);
+    }
+    String name =
+        NameSyntax.account(cells[3].strip().replaceFirst("^[#@]", ""))
+            .orElseThrow(() -> new ImportException("%s: a name is a letter or digit, then up to 31 letters, digits, underscores, dots or hyphens", place));
+    rows.put(id, new Row(name, cells[4].strip(), place));
+  }
+
+  private static String id(String kind, String key) {
+    return kind + "\t" + Texts.line(key, CELL_CHARACTERS_MAX);
+  }
+
+  Optional<Row> row(String kind, String key) {
+    return Optional.ofNullable(rows.get(id(kind, key)));
+  }
+
+  void propose(String kind, String key, String was, String name, String setting) {
+    proposal.append(String.join("\t", id(kind, key), Texts.line(was, CELL_CHARACTERS_MAX), name, setting)).append('\n');
+  }
+
+  /// Writes the proposed names, unless the table exists.
+  void saveProposal() throws IOException {
+    if (!Files.exists(file)) {
+      replace(file, proposal.toString());
+    }
+  }
+
+  /// Writes a file completely or not at all, readable only by its owner.
+  static void replace(Path file, String content) throws IOException {
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    OwnerOnly.createFile(part);
+    Files.writeString(part, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,146 @@
+package holdfast.migration;
+
+import holdfast.api.ImportAdmin;
+import holdfast.api.NameSyntax;
+import java.text.BreakIterator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Converts the texts of an export. Mentions are kept as references until the new names are known.
+final class Texts {
+  private static final String CODE = "```.*?```|`[^`\\n]++`";
+  private static final Pattern IN_CODE = Pattern.compile(CODE, Pattern.DOTALL);
+  private static final Pattern NOT_PROSE = Pattern.compile(CODE + "|https?://\\S++", Pattern.DOTALL);
+  private static final Pattern EMOJI_NAME = Pattern.compile(":([a-z0-9_+-]++(?:::skin-tone-[2-6])?+):");
+  private static final Pattern REFERENCE = Pattern.compile("\\x02([@#])([^\\x02\\x03\\x1f]*+)\\x1f([^\\x02\\x03]*+)\\x03");
+  private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\n\\t]]");
+
+  private Texts() {}
+
+  /// Returns a reference to a person (`@`) or channel (`#`). `label` is shown if `key` is unknown.
+  static String reference(char sigil, String key, String label) {
+    return "\u0002" + sigil + key + "\u001f" + label + "\u0003";
+  }
+
+  /// Replaces references, and removes what a message must not contain.
+  ///
+  /// @param names returns the name for a sigil and a key, without the sigil
+  static String resolve(String text, BiFunction<Character, String, Optional<String>> names) {
+    String resolved =
+        text.indexOf('\u0002') < 0
+            ? text
+            : replace(REFERENCE, text, found -> {
+              Optional<String> name = names.apply(found.group(1).charAt(0), found.group(2));
+              return found.group(1) + name.filter(it -> !it.equalsIgnoreCase(found.group(3))).orElse(found.group(3));
+            });
+    return NOT_TEXT.matcher(resolved).replaceAll("");
+  }
+
+  static String replace(Pattern pattern, String text, Function<MatchResult, String> by) {
+    return pattern.matcher(text).replaceAll(found -> Matcher.quoteReplacement(by.apply(found)));
+  }
+
+  /// Converts everything but code.
+  static String outsideCode(String text, UnaryOperator<String> convert) {
+    return outside(IN_CODE, text, convert);
+  }
+
+  /// Converts everything but code and links.
+  static String inProse(String text, UnaryOperator<String> convert) {
+    return outside(NOT_PROSE, text, convert);
+  }
+
+  private static String outside(Pattern kept, String text, UnaryOperator<String> convert) {
+    StringBuilder result = new StringBuilder();
+    int from = 0;
+    for (Matcher found = kept.matcher(text); found.find(); from = found.end()) {
+      result.append(convert.apply(text.substring(from, found.start()))).append(found.group());
+    }
+    return result.append(convert.apply(text.substring(from))).toString();
+  }
+
+  /// Replaces the names of emoji in prose, but not those inside a word, as in `a:b:c`.
+  static String withEmoji(String text) {
+    if (text.indexOf(':') < 0) {
+      return text;
+    }
+    return inProse(text, prose -> replace(EMOJI_NAME, prose, found ->
+        isInWord(prose, found.start() - 1) && isInWord(prose, found.end())
+            ? found.group()
+            : EmojiNames.emoji(found.group(1)).orElse(found.group())));
+  }
+
+  private static boolean isInWord(String text, int at) {
+    return at >= 0 && at < text.length() && text.charAt(at) <= 'z' && Character.isLetterOrDigit(text.charAt(at));
+  }
+
+  /// Joins the parts that are not blank, each once.
+  static String lines(Stream<String> parts) {
+    return parts.filter(part -> !part.isBlank()).distinct().collect(Collectors.joining("\n"));
+  }
+
+  /// Splits a text into parts of at most `max` code points, at line breaks where possible. Parts
+  /// that show nothing are dropped.
+  static List<String> split(String text, int max) {
+    List<String> parts = new ArrayList<>();
+    String rest = text;
+    while (!rest.isEmpty()) {
+      String part = cut(rest, max);
+      int lineEnd = part.length() == rest.length() ? -1 : rest.lastIndexOf('\n', part.length());
+      part = lineEnd > 0 ? rest.substring(0, lineEnd) : part;
+      rest = rest.substring(lineEnd > 0 ? lineEnd + 1 : part.length());
+      if (ImportAdmin.isVisible(part)) {
+        parts.add(part);
+      }
+    }
+    return parts;
+  }
+
+  /// Returns the first `max` code points or fewer, cut at a grapheme border if there is one.
+  static String cut(String text, int max) {
+    if (text.length() <= max || text.codePointCount(0, text.length()) <= max) {
+      return text;
+    }
+    int end = text.offsetByCodePoints(0, max);
+    BreakIterator graphemes = BreakIterator.getCharacterInstance(Locale.ROOT);
+    graphemes.setText(text);
+    int border = graphemes.isBoundary(end) ? end : graphemes.preceding(end);
+    return text.substring(0, border > 0 ? border : end);
+  }
+
+  /// Returns a text as one line of at most `max` code points.
+  static String line(String text, int max) {
+    return cut(text.replaceAll("[\\p{Cc}\\p{Cs}\\s]+", " ").strip(), max);
+  }
+
+  /// Returns a file name that a message may have: no path, and nothing that reverses text.
+  static String fileName(String name, int max) {
+    String safe = line(name.replaceAll("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]", "_"), Integer.MAX_VALUE);
+    String ending = safe.replaceFirst("^.*?(\\.\\w{1,8})?$", "$1");
+    String stem = safe.substring(0, safe.length() - ending.length());
+    return safe.matches("\\.*") ? "file" : cut(stem, max - ending.length()) + ending;
+  }
+
+  /// Returns a name in the letters of usernames and rooms, which may be empty or too long.
+  static String slug(String name) {
+    String folded = NameSyntax.sought(name);
+    return NameSyntax.account(name)
+        .orElseGet(() -> folded.replaceAll("[^a-z0-9_.-]+", "-").replaceAll("^[_.-]+|-+$", ""));
+  }
+
+  /// Returns `slug` with a suffix like `-2`, none for the `number` 1, within `max` characters.
+  static String numbered(String slug, int max, int number) {
+    String suffix = number == 1 ? "" : "-" + number;
+    return cut(slug, max - suffix.length()) + suffix;
+  }
+}

@@ -1,0 +1,111 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Room;
+import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
+import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/// Reads everything that people can read from a backup of any version, thread by thread. The backup
+/// has no indexes and is never changed, so temporary tables take their place.
+public final class BackupContent implements AutoCloseable {
+  private static final int CACHE_KIB = 16 << 10;
+
+  private final Sqlite main;
+  private final ChatRows rows;
+  private final boolean hasRoomOptions;
+
+  private BackupContent(Sqlite main) {
+    this.main = main;
+    this.rows = new ChatRows(main);
+    hasRoomOptions = main.number("SELECT count(*) FROM sqlite_master WHERE name = 'room_option'") > 0;
+    main.run("BEGIN");
+    main.run("CREATE TEMP TABLE root(low, high, id, PRIMARY KEY (low, high, id)) WITHOUT ROWID");
+    main.run("INSERT INTO root SELECT low, high, id FROM message WHERE reply_to = 0");
+    main.run("CREATE TEMP TABLE answer(id INTEGER PRIMARY KEY, root INTEGER, deleted INTEGER)");
+    main.run("CREATE INDEX temp.answer_by_root ON answer(root, id)");
+    PreparedQuery add = main.query("INSERT INTO answer SELECT ?1, coalesce((SELECT root FROM answer WHERE id = ?2), ?2), ?3");
+    main.query("SELECT id, reply_to, deleted FROM message WHERE reply_to > 0 ORDER BY id")
+        .visit(row -> add.with(row.getLong(1), row.getLong(2), row.getLong(3)).update() > 0);
+  }
+
+  /// Opens a backup.
+  ///
+  /// @throws StoreException if the file is none
+  public static BackupContent open(Path file) throws IOException, StoreException {
+    if (Schema.MAIN.versionInHeader(file).isEmpty()) {
+      throw StoreException.refused(file + " is not a backup of this or an earlier version");
+    }
+    return new BackupContent(Sqlite.openUntouched(file, CACHE_KIB));
+  }
+
+  /// All accounts, by name.
+  public List<Account> accounts() {
+    return main.query("SELECT " + ChatRows.ACCOUNT_COLUMNS + " FROM account ORDER BY username").list(ChatRows::readAccount);
+  }
+
+  /// The real name; empty if there is none.
+  public String realName(long account) {
+    return main.query("SELECT name FROM profile WHERE account = ?").with(account).first(row -> row.getString(1)).orElse("");
+  }
+
+  /// The open rooms, by name.
+  public List<Room> rooms() {
+    return main.query("SELECT " + ChatRows.ROOM_COLUMNS + " FROM room WHERE closed = 0 ORDER BY name").list(ChatRows::readRoom);
+  }
+
+  public RoomOptions options(long room) {
+    return hasRoomOptions ? rows.roomOptions(room) : RoomOptions.DEFAULT;
+  }
+
+  /// The memberships of an account, by the names of their rooms.
+  public List<RoomMember> memberships(long account) {
+    return main.query("SELECT room, account, role, joined FROM room_member JOIN room ON id = room WHERE account = ? ORDER BY name")
+        .with(account).list(ChatRows::readMember);
+  }
+
+  /// The direct conversations of which at least one account exists.
+  public List<ConversationId> directs() {
+    return main.query("SELECT DISTINCT low, high FROM root WHERE low > 0 AND EXISTS (SELECT 1 FROM account WHERE id IN (low, high) AND deleted = 0)")
+        .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
+  }
+
+  /// The ids of the messages that answer none, oldest first.
+  public long[] roots(ConversationId conversation) {
+    LongStream.Builder ids = LongStream.builder();
+    main.query("SELECT id FROM root WHERE low = ? AND high = ? ORDER BY id").with(conversation.low(), conversation.high())
+        .visit(row -> {
+          ids.add(row.getLong(1));
+          return true;
+        });
+    return ids.build().toArray();
+  }
+
+  /// The ids of a thread's replies that are not deleted, oldest first.
+  public List<Long> replies(long root) {
+    return main.query("SELECT id FROM answer WHERE root = ? AND deleted = 0 ORDER BY id").with(root).list(row -> row.getLong(1));
+  }
+
+  public Message message(long id) {
+    return rows.message(id).orElseThrow();
+  }
+
+  /// The reactions to a message, oldest first.
+  public List<Message.Reaction> reactions(long message) {
+    return new MessageRows(main).reactions(message);
+  }
+
+  @Override
+  public void close() {
+    main.close();
+  }
+}
