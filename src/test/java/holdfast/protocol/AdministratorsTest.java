@@ -56,6 +56,17 @@ final class AdministratorsTest {
       """
       ACCEPT_DATABASE
       ACCEPT_LOSS
+      IMPORT_STATUS
+      IMPORT_LOOKUP
+      IMPORT_ACCOUNT
+      IMPORT_ROOM
+      IMPORT_DIRECT
+      IMPORT_FILE
+      IMPORT_MESSAGES
+      IMPORT_MEMBERS
+      IMPORT_TALLY
+      END_IMPORT
+      ISSUE_CLAIM
       ADD_SERVER
       BACKUP_DATABASE
       BACKUP_FILE

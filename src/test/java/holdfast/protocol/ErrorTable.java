@@ -547,6 +547,21 @@ public final class ErrorTable {
       FOUND_CLUSTER | alice | {} | FORBIDDEN
       FOUND_CLUSTER | operator | {} | BAD_REQUEST
 
+      IMPORT_STATUS | operator | {} | BAD_REQUEST
+      IMPORT_LOOKUP | operator | {} | BAD_REQUEST
+      IMPORT_ACCOUNT | operator | {} | BAD_REQUEST
+      IMPORT_ROOM | operator | {} | BAD_REQUEST
+      IMPORT_DIRECT | operator | {} | BAD_REQUEST
+      IMPORT_FILE | operator | {} | BAD_REQUEST
+      IMPORT_MESSAGES | operator | {} | BAD_REQUEST
+      IMPORT_MEMBERS | operator | {} | BAD_REQUEST
+      IMPORT_TALLY | operator | {} | BAD_REQUEST
+      END_IMPORT | operator | {} | BAD_REQUEST
+      ISSUE_CLAIM | operator | {} | BAD_REQUEST
+      IMPORT_STATUS | alice | {'source':1} | FORBIDDEN
+      IMPORT_TALLY | operator | {'item':1,'last':1} | NO_SUCH_ROOM
+      IMPORT_DIRECT | operator | {'source':1,'item':1,'first':'nosuch','second':'bob'} | NO_SUCH_USER
+
       ACCEPT_LOSS | alice | {} | FORBIDDEN
       ACCEPT_LOSS | operator | {} | BAD_REQUEST
 

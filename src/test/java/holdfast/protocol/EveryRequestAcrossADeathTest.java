@@ -65,6 +65,17 @@ final class EveryRequestAcrossADeathTest {
           "ACCEPT_DATABASE",
           "FOUND_CLUSTER",
           "ACCEPT_LOSS",
+"IMPORT_STATUS",
+"IMPORT_LOOKUP",
+"IMPORT_ACCOUNT",
+"IMPORT_ROOM",
+"IMPORT_DIRECT",
+"IMPORT_FILE",
+"IMPORT_MESSAGES",
+"IMPORT_MEMBERS",
+"IMPORT_TALLY",
+"END_IMPORT",
+"ISSUE_CLAIM",
           "SURVIVE",
           "UNREPLAYABLE");
 

@@ -178,7 +178,7 @@ class ClientCodecTest {
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
-                    "bob", 4, 5, true, true, false, false, false, false, none())),
+                    "bob", 4, 5, true, true, false, false, false, false, false, none())),
             false),
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
@@ -259,6 +259,9 @@ class ClientCodecTest {
         new OkPayload.BackupPart(new SnapshotPart("", "a 1", 3, false, 65_537, new byte[] {7})),
         new OkPayload.BackupPiece("Bw=="),
         new OkPayload.Uploaded(9, 131_072, 1, 2),
+new OkPayload.ImportItems(List.of(new OkPayload.ImportItem(1, 2, "#r", 3, 4, 5, true, false)), true, 6, 7),
+new OkPayload.ImportName(true, false),
+new OkPayload.Tally(6, 5, 4, 3, 2, 1),
         new OkPayload.Links(List.of(new OkPayload.Link("a".repeat(32), "/f/x"))),
         new OkPayload.Checked(12, 0, none(), List.of(), List.of("torn")),
         new OkPayload.Unreplayables(0, 0, List.of(), false),
@@ -411,7 +414,7 @@ class ClientCodecTest {
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
-                    "anna", 4, 5, false, false, true, true, false, false, none())),
+                    "anna", 4, 5, false, false, false, true, true, false, false, none())),
             false),
         new OkPayload.Members(
             List.of(new OkPayload.MemberInfo("anna", "member", true, true)), false),
@@ -624,6 +627,17 @@ class ClientCodecTest {
             "ACCEPT_DATABASE",
             "FOUND_CLUSTER",
             "ACCEPT_LOSS",
+"IMPORT_STATUS",
+"IMPORT_LOOKUP",
+"IMPORT_ACCOUNT",
+"IMPORT_ROOM",
+"IMPORT_DIRECT",
+"IMPORT_FILE",
+"IMPORT_MESSAGES",
+"IMPORT_MEMBERS",
+"IMPORT_TALLY",
+"END_IMPORT",
+"ISSUE_CLAIM",
             "SURVIVE",
             "UNREPLAYABLE"),
         open);

@@ -47,12 +47,10 @@ public final class FileRows {
 
   /// Adds the rows for the files of a new message.
   void add(Message sent) {
-    // Imported files count against no account's quotas.
-    long payer = sent.isImported() ? 0 : sent.sender();
     int part = 0;
     for (StoredFile file : Attachment.stored(sent.files())) {
       main.query("INSERT INTO file(id, part, account, size, time, file) VALUES (?, ?, ?, ?, ?, ?)")
-          .with(sent.id(), part++, payer, file.size(), sent.time())
+          .with(sent.id(), part++, sent.sender(), file.size(), sent.sentAt())
           .set(6, file.id())
           .update();
     }

@@ -1,0 +1,55 @@
+// Claim links of imported accounts: #/claim/NAME/CODE. The code is a one-time password.
+
+import { html, useState } from '/lib/preact.js';
+import { client, sentence } from './client.js';
+import { go } from './address.js';
+import { Logo } from './logo.js';
+import { ConnectionStatus } from './status.js';
+
+const PASSWORD_MIN = 8; // Characters, as the servers demand.
+const NOT_VALID = 'This link was used already, or has expired. Sign in, or ask for a new link.';
+
+/** Lets an imported person choose a password, and signs them in. */
+export function Claim({ name, secret }) {
+  const [error, setError] = useState(null);
+  const [busy, setBusy] = useState(false);
+  const submit = async event => {
+    event.preventDefault();
+    const password = String(new FormData(event.target).get('password'));
+    if ([...password].length < PASSWORD_MIN) {
+      setError(`Choose a password of at least ${PASSWORD_MIN} characters.`);
+      return;
+    }
+    setBusy(true);
+    try {
+      await client.request('SET_PASSWORD', { username: name, old: secret, new: password }, { write: true });
+      await client.signIn(name, password);
+      go('#/', { replace: true });
+    } catch (failure) {
+      setError(failure.code === 'BAD_CREDENTIALS' ? NOT_VALID : sentence(failure));
+      setBusy(false);
+    }
+  };
+  return html`
+    <main class="sign-in">
+      <form class="sign-in-form" onSubmit=${submit} noValidate>
+        <${Logo} size=${44} />
+        <div>
+          <h1>Welcome, ${name}</h1>
+          <p class="lead">Your team has moved here with its history. Choose a password for your account.</p>
+        </div>
+        <div class="field">
+          <label for="name">Name</label>
+          <input id="name" class="input" name="name" autocomplete="username" value=${name} readonly />
+        </div>
+        <div class="field">
+          <label for="password">New password</label>
+          <input id="password" class="input" name="password" type="password" autocomplete="new-password" maxlength="256" autofocus />
+        </div>
+        <div class="sign-in-buttons"><button class="button primary" disabled=${busy}>Claim account</button><a
+          class="button" href="#/">Sign in instead</a></div>
+        ${error && html`<p class="notice bad" role="alert">${error}</p>`}
+      </form>
+      <${ConnectionStatus} />
+    </main>`;
+}

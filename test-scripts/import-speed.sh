@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# Imports a generated Mattermost export of MESSAGES (500,000) into three servers, and compares the time with that of
+# `bench --outstanding 64`. The launcher limits the tool's heap to 240 MiB.
+#   test-scripts/import-speed.sh [MESSAGES] [--kills N]
+#     --kills N   instead kills the tool and the primary N times, and verifies the result
+set -euo pipefail
+unset CDPATH
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+messages=500000
+kills=0
+while [ $# -gt 0 ]; do
+  case $1 in
+    --kills) kills=$2; shift 2 ;;
+    *[!0-9]* | '') sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//p}' "${BASH_SOURCE[0]}" >&2; exit 2 ;;
+    *) messages=$1; shift ;;
+  esac
+done
+
+program=${HOLDFAST:-$root/setup_distributed.sh}
+folder=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-import-XXXXXX")
+config=$folder/servers.properties
+for n in 1 2 3; do echo "server.$n=127.0.0.1:2829$n:2828$n"; done > "$config"
+printf '%s\n' http.address=off web.address=off >> "$config"
+holdfast() { "$program" "$@" --config "$config"; }
+trap 'holdfast down > /dev/null || true; rm -rf "$folder"' EXIT
+trap 'exit 130' INT TERM
+import=("$program" import "$folder/export.jsonl" --owner user0 --folder "$folder/work" --yes --config "$config")
+
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" "$root/src/test/java/holdfast/tools/GeneratedExport.java" "$folder/export.jsonl" "$messages" 100
+holdfast up > /dev/null
+
+# Each round kills the primary at the first line of progress. Every other round kills the tool, too; otherwise it must go on.
+for round in $(seq "$kills"); do
+  primary=$(holdfast status | awk 'tolower($0) ~ /primary/ && $1 ~ /^[123]$/ { print $1; exit }')
+  : > "$folder/progress.txt"
+  "${import[@]}" >> "$folder/progress.txt" 2>&1 &
+  tool=$!
+  await_lines() { while kill -0 "$tool" 2> /dev/null && [ "$(grep -c ' left ' "$folder/progress.txt")" -lt "$1" ]; do sleep 0.05; done; }
+  await_lines 1
+  kill -9 "$(head -n 1 "$folder/data/server-$primary/"*pid | cut -d ' ' -f 1)"
+  if [ $((round % 2)) -eq 0 ]; then await_lines 2; fi
+  kill -9 "$tool" 2> /dev/null || true
+  wait "$tool" 2> /dev/null || true
+  echo "round $round: killed server $primary and the tool at $(tail -n 1 "$folder/progress.txt")"
+  holdfast up > /dev/null
+done
+
+begun=$SECONDS
+"${import[@]}" | tee "$folder/result.txt"
+grep -Eq "^messages +$messages +$messages\$" "$folder/result.txt"
+if [ "$kills" -gt 0 ]; then
+  holdfast check
+else
+  echo "import: $messages messages in $((SECONDS - begun)) s; the aim is at least a third of this rate:"
+  holdfast bench --outstanding 64
+fi
