@@ -159,7 +159,9 @@ public final class FileRows {
         Long.MAX_VALUE,
         Long.MAX_VALUE,
         held -> {
+          if (!isImported(held.message())) {
           held.file().stored().forEach(file -> stored.add(StoredFile.charge(file.size())));
+          }
           return true;
         });
     long recent =
@@ -167,6 +169,11 @@ public final class FileRows {
             .with(account, recentSince, StoredFile.CHARGE_BYTES_MIN)
             .number();
     return new Usage(stored.sum(), recent);
+  }
+
+  /// The files of an imported message count against no account's share.
+  private boolean isImported(long message) {
+    return main.query("SELECT count(*) FROM message WHERE id = ? AND " + ImportRows.NOT_IMPORTED).with(message).number() == 0;
   }
 
   /// Visits the files that take space, newest first, while `visitor` returns true.

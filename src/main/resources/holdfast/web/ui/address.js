@@ -1,13 +1,13 @@
 // Addresses behind the '#': what is shown, so that links, the back key and reloading work.
 //   #/  #/town  #/@bob  #/town/123  #/town/about  #/town/pins  #/town/thread/120  #/town/thread/120/123
-//   #/-/mentions  #/-/admin/people/bob  #/join/CODE  #/ticket/TICKET  #/search/WORDS
+//   #/-/mentions  #/-/admin/people/bob  #/join/CODE  #/claim/NAME/CODE  #/ticket/TICKET  #/search/WORDS
 
 import { useEffect, useState } from '/lib/preact.js';
 import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
 
 const PANELS = ['about', 'pins']; // What can be shown beside a conversation.
 
-/** Returns { page: 'list' | 'conversation' | 'join' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
+/** Returns { page: 'list' | 'conversation' | 'join' | 'claim' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
 export function parseAddress(hash) {
   const [first = '', second = '', root = '', reply = ''] = hash
     .replace(/^#?\/?/, '')
@@ -28,6 +28,8 @@ export function parseAddress(hash) {
     };
   const panel = PANELS.includes(second) ? second : null;
   if (first === 'join' && second !== '' && !isSeq(second) && !panel) return { page: 'join', code: second };
+  const claim = /^#\/claim\/([a-z0-9_.-]+)\/([0-9a-f]{32})$/.exec(hash);
+  if (claim) return { page: 'claim', username: claim[1], secret: claim[2] };
   if (first === 'ticket' && second.startsWith('t1.')) return { page: 'ticket', ticket: second };
   if (first === 'search') return { page: 'search', query: second };
   return { page: 'conversation', name, seq: isSeq(second) ? Number(second) : null, panel };

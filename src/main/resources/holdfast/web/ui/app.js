@@ -4,6 +4,7 @@ import { html, useEffect } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { useAddress } from './address.js';
 import { Chat } from './chat.js';
+import { Claim } from './claim.js';
 import { loadDeferredViews } from './deferred.js';
 import { Layers, toast } from './layers.js';
 import { useParser } from './markdown.js';
@@ -20,8 +21,10 @@ export function App() {
     toast(notice.text);
     client.dismissNotice();
   }, [notice]);
+  const isClaim = address.page === 'claim';
   return html`
-    ${phase === 'signedOut' && html`<${SignIn} key=${address.code} invitation=${address.code} address=${address} />`}
+    ${phase === 'signedOut' && isClaim && html`<${Claim} name=${address.username} secret=${address.secret} />`}
+    ${phase === 'signedOut' && !isClaim && html`<${SignIn} key=${address.code} invitation=${address.code} address=${address} />`}
     ${phase === 'signedIn' && html`<${Chat} address=${address} />`}
     <${Layers} />`;
 }

@@ -40,6 +40,7 @@ export function Chat({ address }) {
 
   useEffect(() => {
     if (page === 'join') askInvitation(code);
+    if (page === 'claim') go('#/', { replace: true });
     if (['list', 'mentions', 'admin'].includes(page)) client.close();
     if (page !== 'conversation') return;
     deviceStorage.set(LAST_OPEN, name);
