@@ -37,7 +37,7 @@ for round in $(seq "$kills"); do
   tool=$!
   await_lines() { while kill -0 "$tool" 2> /dev/null && [ "$(grep -c ' left ' "$folder/progress.txt")" -lt "$1" ]; do sleep 0.05; done; }
   await_lines 1
-  kill -9 "$(head -n 1 "$folder/data/server-$primary/"*pid | cut -d ' ' -f 1)"
+  kill -9 "$(cat "$folder/data/server-$primary/pid")"
   if [ $((round % 2)) -eq 0 ]; then await_lines 2; fi
   kill -9 "$tool" 2> /dev/null || true
   wait "$tool" 2> /dev/null || true

@@ -33,8 +33,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
 
   /// Whether a text shows anything, as that of a message must.
   static boolean isVisible(String text) {
- return !text.codePoints().allMatch(TextRules::isInvisible);
- }
+    return !text.codePoints().allMatch(TextRules::isInvisible);
+  }
 
   /// The name of a person or, with its suffix, of a bot.
   private static String sender(String field, String name) {

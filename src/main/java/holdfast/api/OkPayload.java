@@ -591,7 +591,13 @@ public sealed interface OkPayload {
     static final long CHECKSUM_MASK = (1L << 53) - 1;
 
     public Tally plus(Tally other) {
-      return new Tally(messages + other.messages, replies + other.replies, edited + other.edited, reactions + other.reactions, files + other.files, (checksum + other.checksum) & CHECKSUM_MASK);
+      return new Tally(
+          messages + other.messages,
+          replies + other.replies,
+          edited + other.edited,
+          reactions + other.reactions,
+          files + other.files,
+          (checksum + other.checksum) & CHECKSUM_MASK);
     }
   }
 

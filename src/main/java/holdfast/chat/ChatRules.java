@@ -74,7 +74,8 @@ final class ChatRules {
         return refused.get();
       }
     }
-    Outcome outcome = imports.lockRefusal(change, write).orElseGet(() -> apply(change, actor, write));
+    Outcome outcome =
+        imports.lockRefusal(change, write).orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
       administrators.record(change, write);
     }

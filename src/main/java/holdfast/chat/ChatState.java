@@ -1,6 +1,5 @@
 package holdfast.chat;
 
-import holdfast.chat.model.ImportItem;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
@@ -9,6 +8,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
+import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;

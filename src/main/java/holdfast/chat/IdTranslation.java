@@ -114,30 +114,74 @@ public final class IdTranslation {
     };
   }
 
-  /// People's later writes depend on an import, so it is logged again. Its rules skip what the other
-  /// timeline has already.
+  /// People's later writes depend on an import, so it is logged again. Its rules skip what the
+  /// other timeline has already.
   private Optional<Command.Write> importWrite(Command.ImportWrite command, RequestKey key) {
     return switch (command) {
       case Command.ImportAccount c ->
-          Optional.of(new Command.ImportAccount(c.time(), key, c.source(), c.item(), c.username(), c.name(), c.folded(), c.disabled(), c.existing()));
+          Optional.of(
+              new Command.ImportAccount(
+                  c.time(),
+                  key,
+                  c.source(),
+                  c.item(),
+                  c.username(),
+                  c.name(),
+                  c.folded(),
+                  c.disabled(),
+                  c.existing()));
       case Command.ImportRoom c ->
-          Optional.of(new Command.ImportRoom(c.time(), key, c.source(), c.item(), c.room(), c.topic(), c.isPrivate(), c.options()));
+          Optional.of(
+              new Command.ImportRoom(
+                  c.time(),
+                  key,
+                  c.source(),
+                  c.item(),
+                  c.room(),
+                  c.topic(),
+                  c.isPrivate(),
+                  c.options()));
       case Command.ImportDirect c ->
-          conversation(c.conversation()).map(there -> new Command.ImportDirect(c.time(), key, c.source(), c.item(), there));
-      case Command.ImportMessage c -> conversation(c.conversation()).map(there -> importMessage(c, key, there));
+          conversation(c.conversation())
+              .map(there -> new Command.ImportDirect(c.time(), key, c.source(), c.item(), there));
+      case Command.ImportMessage c ->
+          conversation(c.conversation()).map(there -> importMessage(c, key, there));
       case Command.ImportMember c ->
-          conversation(c.conversation()).flatMap(there -> ids.apply(c.account()).map(whom -> new Command.ImportMember(c.time(), key, there, whom, c.owner())));
-      case Command.EndImport c -> Optional.of(new Command.EndImport(c.time(), key, c.item(), c.pins(), c.abandon()));
-      case Command.IssueClaim c -> ids.apply(c.account()).map(whom -> new Command.IssueClaim(c.time(), key, whom, c.passwordHash()));
+          conversation(c.conversation())
+              .flatMap(there ->
+                  ids.apply(c.account())
+                      .map(
+                          whom -> new Command.ImportMember(c.time(), key, there, whom, c.owner())));
+      case Command.EndImport c ->
+          Optional.of(new Command.EndImport(c.time(), key, c.item(), c.pins(), c.abandon()));
+      case Command.IssueClaim c ->
+          ids.apply(c.account())
+              .map(whom -> new Command.IssueClaim(c.time(), key, whom, c.passwordHash()));
     };
   }
 
-  private Command.Write importMessage(Command.ImportMessage c, RequestKey key, ConversationId conversation) {
+  private Command.Write importMessage(
+      Command.ImportMessage c, RequestKey key, ConversationId conversation) {
     List<Command.ImportedReaction> reactions =
         c.reactions().stream()
-            .flatMap(one -> ids.apply(one.account()).map(id -> new Command.ImportedReaction(one.emoji(), id)).stream())
+            .flatMap(one ->
+                ids
+                    .apply(one.account())
+                    .map(id -> new Command.ImportedReaction(one.emoji(), id))
+                    .stream())
             .toList();
-    return new Command.ImportMessage(c.time(), key, conversation, c.seq(), c.text(), c.replyTo(), c.edited(), c.deleted(), c.notice(), reactions, c.files());
+    return new Command.ImportMessage(
+        c.time(),
+        key,
+        conversation,
+        c.seq(),
+        c.text(),
+        c.replyTo(),
+        c.edited(),
+        c.deleted(),
+        c.notice(),
+        reactions,
+        c.files());
   }
 
   /// Keeps commands that lock an account out, and those that users' writes depend on. The operator

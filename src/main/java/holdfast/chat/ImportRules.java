@@ -224,7 +224,8 @@ final class ImportRules {
     if (conversation.isRoom()) {
       List<Long> pins =
           command.pins().stream()
-              .filter(seq -> state.messageAt(conversation, seq).filter(m -> !m.deleted()).isPresent())
+              .filter(
+                  seq -> state.messageAt(conversation, seq).filter(m -> !m.deleted()).isPresent())
               .distinct()
               .limit(RoomRules.PINS_MAX)
               .toList();

@@ -30,7 +30,10 @@ final class ExportCommand extends ConfiguredCommand {
   @Parameters(paramLabel = "FOLDER", description = "Folder to create; it must not exist.")
   private Path folder;
 
-  @Option(names = {"--backup", "--from"}, paramLabel = "FILE", description = "Export this backup instead of the running cluster.")
+  @Option(
+      names = {"--backup", "--from"},
+      paramLabel = "FILE",
+      description = "Export this backup instead of the running cluster.")
   private Optional<Path> backup = Optional.empty();
 
   @Override
@@ -46,7 +49,14 @@ final class ExportCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
       MattermostWriter.Summary written = MattermostWriter.write(source, folder);
-      say("%s: %d accounts, %d rooms, %d messages and %d files".formatted(folder, written.accounts(), written.rooms(), written.messages(), written.files()));
+      say(
+          "%s: %d accounts, %d rooms, %d messages and %d files"
+              .formatted(
+                  folder,
+                  written.accounts(),
+                  written.rooms(),
+                  written.messages(),
+                  written.files()));
       if (written.missingFiles() > 0) {
         complain("incomplete: the backup lacks %d files".formatted(written.missingFiles()));
       }

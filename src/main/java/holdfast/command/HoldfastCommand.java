@@ -1,8 +1,5 @@
 package holdfast.command;
 
-import picocli.CommandLine.Model.UsageMessageSpec;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.client.ChatException;
@@ -24,13 +21,16 @@ import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
@@ -66,8 +66,8 @@ public final class HoldfastCommand implements Runnable {
           RestoreCommand.class,
           CheckCommand.class,
           DumpCommand.class,
-ImportCommand.class,
-ExportCommand.class,
+          ImportCommand.class,
+          ExportCommand.class,
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
           FoundCommand.class,
@@ -79,7 +79,19 @@ ExportCommand.class,
 
   /// The headings of the help, each with the command that begins it, in the order of `SUBCOMMANDS`.
   static final Map<String, String> HEADINGS =
-      Map.of("up", "This machine", "chat", "Chatting", "add", "The cluster", "backup", "Data", "user", "People", "found", "Special cases");
+      Map.of(
+          "up",
+          "This machine",
+          "chat",
+          "Chatting",
+          "add",
+          "The cluster",
+          "backup",
+          "Data",
+          "user",
+          "People",
+          "found",
+          "Special cases");
 
   /// Commands that log to standard error. Logging is off for all others, because it would disturb
   /// their output.
@@ -119,7 +131,8 @@ ExportCommand.class,
     line.setParameterExceptionHandler(HoldfastCommand::onUsageError);
     line.setUsageHelpAutoWidth(true);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
-    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HoldfastCommand::groupedCommands);
+    line.getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HoldfastCommand::groupedCommands);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.registerConverter(Path.class, HoldfastCommand::path);
     line.registerConverter(ServerId.class, HoldfastCommand::serverId);
@@ -133,14 +146,18 @@ ExportCommand.class,
     String heading = "Commands";
     for (Map.Entry<String, CommandLine.Help> command : help.subcommands().entrySet()) {
       heading = HEADINGS.getOrDefault(command.getValue().commandSpec().name(), heading);
-      groups.computeIfAbsent(heading, _ -> new LinkedHashMap<>()).put(command.getKey(), command.getValue());
+      groups
+          .computeIfAbsent(heading, _ -> new LinkedHashMap<>())
+          .put(command.getKey(), command.getValue());
     }
     return groups;
   }
 
   private static String groupedCommands(CommandLine.Help help) {
     StringBuilder text = new StringBuilder();
-    groups(help).forEach((heading, commands) -> text.append(help.createHeading("%n%s:%n", heading)).append(help.commandList(commands)));
+    groups(help)
+        .forEach((heading, commands) ->
+            text.append(help.createHeading("%n%s:%n", heading)).append(help.commandList(commands)));
     return text.toString();
   }
 

@@ -38,19 +38,31 @@ final class ImportCommand extends ConfiguredCommand {
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "The export: a zip or a folder.")
   private Optional<Path> export = Optional.empty();
 
-  @Option(names = "--owner", paramLabel = "NAME", description = "Owner of the public rooms that have none: an imported person or an account.")
+  @Option(
+      names = "--owner",
+      paramLabel = "NAME",
+      description = "Owner of the public rooms that have none: an imported person or an account.")
   private Optional<String> owner = Optional.empty();
 
   @Option(names = "--yes", description = "Import it.")
   private boolean yes;
 
-  @Option(names = "--fetch-files", description = "Download the files that a Slack export only links.")
+  @Option(
+      names = "--fetch-files",
+      description = "Download the files that a Slack export only links.")
   private boolean fetchFiles;
 
-  @Option(names = "--folder", paramLabel = "FOLDER", description = "For the table of names, the claim links and temporary files (default: NAME.import in the current folder).")
+  @Option(
+      names = "--folder",
+      paramLabel = "FOLDER",
+      description =
+          "For the table of names, the claim links and temporary files (default: NAME.import in the current folder).")
   private Optional<Path> folder = Optional.empty();
 
-  @Option(names = "--abandon", description = "Give up an unfinished import: its unfinished rooms are removed, its accounts and direct messages stay.")
+  @Option(
+      names = "--abandon",
+      description =
+          "Give up an unfinished import: its unfinished rooms are removed, its accounts and direct messages stay.")
   private boolean abandon;
 
   @Override
@@ -65,7 +77,8 @@ final class ImportCommand extends ConfiguredCommand {
         return 0;
       }
       Path file = export.orElseThrow();
-      Path work = folder.isPresent() ? folder.get() : Path.of(file.toRealPath().getFileName() + ".import");
+      Path work =
+          folder.isPresent() ? folder.get() : Path.of(file.toRealPath().getFileName() + ".import");
       try (Importer importer = new Importer(file, work, cluster)) {
         say("%s: an export of %s".formatted(file, importer.read()));
         return run(importer);
@@ -87,7 +100,10 @@ final class ImportCommand extends ConfiguredCommand {
       say("Left out:");
       importer.omissions().forEach(spec.commandLine().getOut()::println);
     }
-    say("Space needed on each server: about %s for messages and %s for files".formatted(HumanUnits.size(importer.databaseBytes()), HumanUnits.size(importer.fileBytes())));
+    say(
+        "Space needed on each server: about %s for messages and %s for files"
+            .formatted(
+                HumanUnits.size(importer.databaseBytes()), HumanUnits.size(importer.fileBytes())));
     Optional<String> lack = importer.lackOfSpace();
     lack.ifPresent(this::complain);
     if (lack.isPresent()) {
@@ -97,21 +113,28 @@ final class ImportCommand extends ConfiguredCommand {
       say("Nothing was changed. Check the names in %s, then add --yes".formatted(importer.names()));
       return 0;
     }
-    Importer.Result result = importer.write(new ProgressBar(importer.messagesLeft(), spec.commandLine().getErr()));
+    Importer.Result result =
+        importer.write(new ProgressBar(importer.messagesLeft(), spec.commandLine().getErr()));
     printTable(importer.counts(), result.counts());
     if (Files.exists(importer.links())) {
-      say("Give each person their own link from %s. It works once, within %d days".formatted(importer.links(), ChatLimits.CLAIM_DAYS));
+      say(
+          "Give each person their own link from %s. It works once, within %d days"
+              .formatted(importer.links(), ChatLimits.CLAIM_DAYS));
     }
     if (!result.differing().isEmpty()) {
-      complain("these conversations differ from the export: " + String.join(", ", result.differing()));
+      complain(
+          "these conversations differ from the export: " + String.join(", ", result.differing()));
       return ExitStatus.FAILED;
     }
     return 0;
   }
 
   private void printTable(Map<String, Long> planned, Map<String, Long> stored) {
-    say(ROW.formatted("", "in the export", stored.isEmpty() ? "" : "in the cluster").stripTrailing());
-    planned.forEach((label, count) -> say(ROW.formatted(label, count, Objects.toString(stored.get(label), "")).stripTrailing()));
+    say(
+        ROW.formatted("", "in the export", stored.isEmpty() ? "" : "in the cluster")
+            .stripTrailing());
+    planned.forEach((label, count) ->
+        say(ROW.formatted(label, count, Objects.toString(stored.get(label), "")).stripTrailing()));
   }
 
   /// Shows progress and the time left: in place on a terminal, otherwise as a line for each tenth.
@@ -131,10 +154,14 @@ final class ImportCommand extends ConfiguredCommand {
     public void accept(long more) {
       done = Math.min(total, done + more);
       if (more > 0 && done * steps / total != (done - more) * steps / total) {
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) * (total - done) / done;
+        long leftMs =
+            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) * (total - done) / done;
         err.printf(
             "[%-20s] %d of %d messages, %s left  %s",
-            "#".repeat((int) (20 * done / total)), done, total, HumanUnits.span(leftMs),
+            "#".repeat((int) (20 * done / total)),
+            done,
+            total,
+            HumanUnits.span(leftMs),
             StandardOutput.isTerminal() && done < total ? "\r" : "\n");
         err.flush();
       }

@@ -1,13 +1,13 @@
 package holdfast.command;
 
-import holdfast.migration.Cluster;
-import holdfast.migration.ClaimLinks;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
 import holdfast.console.TerminalSanitizer;
+import holdfast.migration.ClaimLinks;
+import holdfast.migration.Cluster;
 import holdfast.operate.OperatorClient;
 import holdfast.util.As;
 import holdfast.util.OwnerOnly;

@@ -42,7 +42,10 @@ final class Archive implements Closeable {
   private static final long RECORD_BYTES_MAX = 16L << 20;
 
   private static final JsonMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
+      JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+          .build();
 
   private final Path path;
   private final Optional<ZipFile> zip;
@@ -96,7 +99,8 @@ final class Archive implements Closeable {
   }
 
   private static List<String> list(Path root, Path folder) throws IOException {
-    try (Stream<Path> found = Files.find(folder, Integer.MAX_VALUE, (_, it) -> it.isRegularFile())) {
+    try (Stream<Path> found =
+        Files.find(folder, Integer.MAX_VALUE, (_, it) -> it.isRegularFile())) {
       return found.map(file -> root.relativize(file).toString()).toList();
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -111,7 +115,8 @@ final class Archive implements Closeable {
       try {
         return new ZipFile(path.toFile(), Charset.forName("IBM437"));
       } catch (ZipException e) {
-        throw new ImportException("%s is not a complete zip file (%s): download it again", path, e.getMessage());
+        throw new ImportException(
+            "%s is not a complete zip file (%s): download it again", path, e.getMessage());
       }
     }
   }
@@ -138,7 +143,9 @@ final class Archive implements Closeable {
 
   long size(String name) throws IOException {
     String stored = files.get(name);
-    return zip.isPresent() ? zip.get().getEntry(stored).getSize() : Files.size(path.resolve(stored));
+    return zip.isPresent()
+        ? zip.get().getEntry(stored).getSize()
+        : Files.size(path.resolve(stored));
   }
 
   /// Reads a file to its end, so that damage shows before the first write.
@@ -154,7 +161,8 @@ final class Archive implements Closeable {
   /// `ZipFile` does not compare checksums.
   private void checkEnd(String name, CheckedInputStream in) throws IOException {
     if (zip.isPresent()
-        && (in.read() >= 0 || in.getChecksum().getValue() != zip.get().getEntry(files.get(name)).getCrc())) {
+        && (in.read() >= 0
+            || in.getChecksum().getValue() != zip.get().getEntry(files.get(name)).getCrc())) {
       throw new ZipException("wrong checksum");
     }
   }
@@ -171,7 +179,8 @@ final class Archive implements Closeable {
       }
       token = isArray ? parser.nextToken() : token;
       // Slack writes `null` for some empty lists.
-      while (token != null && !(isArray ? token == JsonToken.END_ARRAY : token == JsonToken.VALUE_NULL)) {
+      while (token != null
+          && !(isArray ? token == JsonToken.END_ARRAY : token == JsonToken.VALUE_NULL)) {
         place = name + ", line " + parser.currentTokenLocation().getLineNr();
         if (token != JsonToken.START_OBJECT) {
           throw damaged(place, "a JSON object is expected");
@@ -195,7 +204,8 @@ final class Archive implements Closeable {
   }
 
   private ImportException damaged(String place, String why) {
-    return new ImportException("%s: %s is damaged or cut short (%s): export it again", path, place, why);
+    return new ImportException(
+        "%s: %s is damaged or cut short (%s): export it again", path, place, why);
   }
 
   /// Returns the value at a path of field names as text; empty if it is missing or a container.

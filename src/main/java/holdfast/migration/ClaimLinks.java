@@ -1,5 +1,7 @@
 package holdfast.migration;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ImportAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import static holdfast.api.RequestHeader.PLAIN;
 
 /// Issues the links with which imported people choose their passwords.
 public final class ClaimLinks {
@@ -20,7 +21,11 @@ public final class ClaimLinks {
 
   public ClaimLinks(Cluster cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
-    this.page = cluster.hello().servers().stream().flatMap(server -> server.web().stream()).findFirst().orElse("");
+    this.page =
+        cluster.hello().servers().stream()
+            .flatMap(server -> server.web().stream())
+            .findFirst()
+            .orElse("");
   }
 
   /// Issues a link in place of the account's earlier one, and returns it.
@@ -35,12 +40,15 @@ public final class ClaimLinks {
   void issueAll(List<String> usernames, Path file) throws IOException, InterruptedException {
     Map<String, String> links = new TreeMap<>();
     if (Files.exists(file)) {
-      Files.readAllLines(file).stream().map(line -> line.split("\t", 2)).filter(cells -> cells.length == 2)
+      Files.readAllLines(file).stream()
+          .map(line -> line.split("\t", 2))
+          .filter(cells -> cells.length == 2)
           .forEach(cells -> links.put(cells[0], cells[1]));
     }
     usernames.forEach(username -> links.put(username, newLink(username)));
     StringBuilder content = new StringBuilder();
-    links.forEach((username, link) -> content.append(username).append('\t').append(link).append('\n'));
+    links.forEach(
+        (username, link) -> content.append(username).append('\t').append(link).append('\n'));
     NameTable.replace(file, content.toString());
     for (String username : usernames) {
       activate(username, links.get(username));
@@ -54,6 +62,7 @@ public final class ClaimLinks {
   }
 
   private void activate(String username, String link) throws IOException, InterruptedException {
-    cluster.write(new ImportAdmin.IssueClaim(PLAIN, username, link.substring(link.lastIndexOf('/') + 1)));
+    cluster.write(
+        new ImportAdmin.IssueClaim(PLAIN, username, link.substring(link.lastIndexOf('/') + 1)));
   }
 }

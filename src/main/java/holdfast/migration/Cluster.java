@@ -1,5 +1,7 @@
 package holdfast.migration;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.ImportAdmin;
 import holdfast.api.OkPayload;
@@ -13,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import static holdfast.api.RequestHeader.PLAIN;
 
 /// The cluster as an import sees it. Every request is repeated at another server if one fails.
 public final class Cluster {
@@ -26,7 +27,8 @@ public final class Cluster {
     this.client = client;
   }
 
-  <T extends OkPayload> T ask(ClientRequest request, Class<T> answer) throws IOException, InterruptedException {
+  <T extends OkPayload> T ask(ClientRequest request, Class<T> answer)
+      throws IOException, InterruptedException {
     try {
       return client.ask(request, answer);
     } catch (ConfigException e) {
@@ -43,7 +45,8 @@ public final class Cluster {
   }
 
   OkPayload.Hello hello() throws IOException, InterruptedException {
-    return ask(new ClientRequest.Hello(PLAIN, Optional.empty(), Optional.empty()), OkPayload.Hello.class);
+    return ask(
+        new ClientRequest.Hello(PLAIN, Optional.empty(), Optional.empty()), OkPayload.Hello.class);
   }
 
   Status status(long source) throws IOException, InterruptedException {

@@ -17,7 +17,8 @@ final class EmojiNames {
   private static final String SOURCE = "/jemoji/emojis.json";
 
   /// Mattermost's skin tones. Slack numbers them from 2.
-  private static final List<String> TONES = List.of("light", "medium_light", "medium", "medium_dark", "dark");
+  private static final List<String> TONES =
+      List.of("light", "medium_light", "medium", "medium_dark", "dark");
 
   private static final Pattern SLACK_TONE = Pattern.compile("::skin-tone-([2-6])$");
   private static final Map<String, String> EMOJI = new HashMap<>();
@@ -25,7 +26,8 @@ final class EmojiNames {
 
   static {
     try (InputStream source = EmojiNames.class.getResourceAsStream(SOURCE);
-        MappingIterator<JsonNode> all = JsonMapper.shared().readerFor(JsonNode.class).readValues(source)) {
+        MappingIterator<JsonNode> all =
+            JsonMapper.shared().readerFor(JsonNode.class).readValues(source)) {
       all.forEachRemaining(EmojiNames::learn);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -49,13 +51,15 @@ final class EmojiNames {
   }
 
   private static String inMattermost(String name) {
-    return SLACK_TONE.matcher(name)
+    return SLACK_TONE
+        .matcher(name)
         .replaceFirst(tone -> "_" + TONES.get(Integer.parseInt(tone.group(1)) - 2) + "_skin_tone");
   }
 
   /// Returns the emoji for a name without its outer colons.
   static Optional<String> emoji(String name) {
-    return Optional.ofNullable(EMOJI.get(name)).or(() -> Optional.ofNullable(EMOJI.get(inMattermost(name))));
+    return Optional.ofNullable(EMOJI.get(name))
+        .or(() -> Optional.ofNullable(EMOJI.get(inMattermost(name))));
   }
 
   /// Returns the reaction for a name. A custom emoji becomes `:name:`.

@@ -42,7 +42,9 @@ final class ExportFiles {
   }
 
   InputStream open(FileRef file) throws IOException {
-    return file.entry().isEmpty() ? Files.newInputStream(download(file)) : archive.read(file.entry());
+    return file.entry().isEmpty()
+        ? Files.newInputStream(download(file))
+        : archive.read(file.entry());
   }
 
   long size(FileRef file) throws IOException {
@@ -52,16 +54,21 @@ final class ExportFiles {
   /// Returns why a file cannot be imported, or empty.
   Optional<String> fault(FileRef file) throws IOException {
     if (file.entry().isEmpty() && !Files.exists(download(file))) {
-      return Optional.of(file.url().isEmpty() ? "files that the export does not contain" : "files that are only links, and were not downloaded (--fetch-files)");
+      return Optional.of(
+          file.url().isEmpty()
+              ? "files that the export does not contain"
+              : "files that are only links, and were not downloaded (--fetch-files)");
     }
     if (size(file) < 1 || size(file) > StoredFile.BYTES_MAX) {
-      return Optional.of("files that are empty or larger than " + (StoredFile.BYTES_MAX >> 20) + " MiB");
+      return Optional.of(
+          "files that are empty or larger than " + (StoredFile.BYTES_MAX >> 20) + " MiB");
     }
     if (file.url().isEmpty() || file.name().matches("(?i).*\\.(x?html?|txt)")) {
       return Optional.empty();
     }
     try (InputStream in = open(file)) {
-      return PAGE.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1)).lookingAt()
+      return PAGE.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1))
+              .lookingAt()
           ? Optional.of("files that are a sign-in page instead of their content")
           : Optional.empty();
     }
@@ -77,10 +84,16 @@ final class ExportFiles {
   /// Downloads the linked files that the folder lacks. One that fails stays missing.
   void fetchAll(Workspace workspace) throws IOException, InterruptedException {
     OwnerOnly.createDirectories(downloads);
-    try (HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_MAX).followRedirects(HttpClient.Redirect.NORMAL).build()) {
+    try (HttpClient http =
+        HttpClient.newBuilder()
+            .connectTimeout(CONNECT_MAX)
+            .followRedirects(HttpClient.Redirect.NORMAL)
+            .build()) {
       workspace.forEachPost(post -> {
         for (FileRef file : post.files()) {
-          if (file.entry().isEmpty() && file.url().startsWith("http") && !Files.exists(download(file))) {
+          if (file.entry().isEmpty()
+              && file.url().startsWith("http")
+              && !Files.exists(download(file))) {
             fetch(http, file);
           }
         }
@@ -96,7 +109,8 @@ final class ExportFiles {
       try {
         HttpRequest request = HttpRequest.newBuilder(URI.create(file.url())).build();
         status =
-            http.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofFile(part), StoredFile.BYTES_MAX))
+            http.sendAsync(
+                    request, BodyHandlers.limiting(BodyHandlers.ofFile(part), StoredFile.BYTES_MAX))
                 .get(DOWNLOAD_MAX.toSeconds(), TimeUnit.SECONDS)
                 .statusCode();
       } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package holdfast.migration;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -7,6 +8,7 @@ import java.util.Locale;
 public final class ImportException extends IOException {
   private static final long serialVersionUID = 1L;
 
+  @FormatMethod
   ImportException(String format, Object... values) {
     super(String.format(Locale.ROOT, format, values));
   }

@@ -1,5 +1,15 @@
 package holdfast.migration;
 
+import static holdfast.api.RequestHeader.PLAIN;
+import static holdfast.migration.Archive.first;
+import static holdfast.migration.NameTable.EXISTING;
+import static holdfast.migration.NameTable.NEW;
+import static holdfast.migration.NameTable.PERSON;
+import static holdfast.migration.NameTable.PRIVATE;
+import static holdfast.migration.NameTable.PUBLIC;
+import static holdfast.migration.NameTable.ROOM;
+import static holdfast.migration.NameTable.WITH_OWNER;
+
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportAccount;
 import holdfast.api.NameSyntax;
@@ -18,15 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import static holdfast.api.RequestHeader.PLAIN;
-import static holdfast.migration.Archive.first;
-import static holdfast.migration.NameTable.EXISTING;
-import static holdfast.migration.NameTable.NEW;
-import static holdfast.migration.NameTable.PERSON;
-import static holdfast.migration.NameTable.PRIVATE;
-import static holdfast.migration.NameTable.PUBLIC;
-import static holdfast.migration.NameTable.ROOM;
-import static holdfast.migration.NameTable.WITH_OWNER;
 
 /// Decides what each person and channel of an export becomes. What an earlier run has created keeps
 /// its name; otherwise the operator's table decides, and then the export.
@@ -58,9 +59,11 @@ final class ImportPlan {
 
   /// @param creation an `ImportRoom` or an `ImportDirect`
   /// @param members without the owners
-  record Conversation(long item, String name, ImportAdmin creation, List<String> owners, List<String> members) {}
+  record Conversation(
+      long item, String name, ImportAdmin creation, List<String> owners, List<String> members) {}
 
-  ImportPlan(Workspace workspace, Cluster cluster, NameTable table, String owner) throws IOException, InterruptedException {
+  ImportPlan(Workspace workspace, Cluster cluster, NameTable table, String owner)
+      throws IOException, InterruptedException {
     this.workspace = workspace;
     this.cluster = cluster;
     this.table = table;
@@ -68,13 +71,16 @@ final class ImportPlan {
     source = workspace.source();
     before = cluster.status(source);
     if (before.items().values().stream().anyMatch(item -> item.source() != source)) {
-      throw new ImportException("the import of another export is unfinished: repeat its command, or run `import --abandon`");
+      throw new ImportException(
+          "the import of another export is unfinished: repeat its command, or run `import --abandon`");
     }
     assigned.add(NameSyntax.fold(cluster.hello().cluster()));
     planAccounts();
     if (accounts.values().stream().noneMatch(it -> it.username().equals(owner) && !it.disabled())
         && !(NameSyntax.account(owner).isPresent() && cluster.lookUp(owner).person())) {
-      throw new ImportException("--owner %s is neither an active person of the export nor an account of the cluster", owner);
+      throw new ImportException(
+          "--owner %s is neither an active person of the export nor an account of the cluster",
+          owner);
     }
     planConversations();
   }
@@ -103,7 +109,8 @@ final class ImportPlan {
     List<Person> people = workspace.people.values().stream().distinct().toList();
     Map<Person, String> names = new HashMap<>();
     for (Person person : people) {
-      Optional<String> fixed = person.isBot() ? Optional.of(person.key()) : created(PERSON, person.key());
+      Optional<String> fixed =
+          person.isBot() ? Optional.of(person.key()) : created(PERSON, person.key());
       Optional<Row> row = table.row(PERSON, person.key());
       if (fixed.isPresent() || row.isPresent()) {
         names.put(person, fixed.isPresent() ? fixed.get() : checked(row.get()));
@@ -117,11 +124,28 @@ final class ImportPlan {
       }
     }
     for (Person person : people) {
-      String username = names.containsKey(person) ? names.get(person) : freeName("", first(Texts.slug(person.handle()), Texts.slug(person.name()), "user"));
-      boolean isExisting = table.row(PERSON, person.key()).filter(row -> row.setting().equals(EXISTING) && row.name().equals(username)).isPresent();
-      String name = Texts.line(person.name().replaceAll("[@\uFF20\uFE6B]", " "), REAL_NAME_CHARACTERS_MAX);
+      String username =
+          names.containsKey(person)
+              ? names.get(person)
+              : freeName("", first(Texts.slug(person.handle()), Texts.slug(person.name()), "user"));
+      boolean isExisting =
+          table
+              .row(PERSON, person.key())
+              .filter(row -> row.setting().equals(EXISTING) && row.name().equals(username))
+              .isPresent();
+      String name =
+          Texts.line(person.name().replaceAll("[@\uFF20\uFE6B]", " "), REAL_NAME_CHARACTERS_MAX);
       boolean isKept = isExisting || created(PERSON, person.key()).isPresent();
-      accounts.put(person.key(), new ImportAccount(PLAIN, source, item(PERSON, person.key()), username, name, person.disabled() && !isExisting, isKept));
+      accounts.put(
+          person.key(),
+          new ImportAccount(
+              PLAIN,
+              source,
+              item(PERSON, person.key()),
+              username,
+              name,
+              person.disabled() && !isExisting,
+              isKept));
       if (!person.isBot()) {
         table.propose(PERSON, person.key(), person.handle() + " " + person.name(), username, NEW);
       }
@@ -133,7 +157,9 @@ final class ImportPlan {
       throw new ImportException("%s: the cluster has no account named %s", row.place(), row.name());
     }
     if (row.setting().equals(NEW) && !take(row.name())) {
-      throw new ImportException("%s: the name %s is taken: choose another, or write `existing` if that account is this person's", row.place(), row.name());
+      throw new ImportException(
+          "%s: the name %s is taken: choose another, or write `existing` if that account is this person's",
+          row.place(), row.name());
     }
     return row.name();
   }
@@ -144,7 +170,8 @@ final class ImportPlan {
       boolean isWanted = channel.hasPosts || (channel.isListed && !channel.name.isEmpty());
       if (isWanted && !planDirect(channel)) {
         rooms.add(channel);
-        Optional<String> exact = table.row(ROOM, channel.key).map(Row::name).or(() -> NameSyntax.account(channel.name));
+        Optional<String> exact =
+            table.row(ROOM, channel.key).map(Row::name).or(() -> NameSyntax.account(channel.name));
         Optional<String> created = created(ROOM, channel.key);
         if (created.isPresent() || (exact.isPresent() && take("#" + exact.get()))) {
           roomNames.put(channel.key, created.orElseGet(() -> "#" + exact.orElseThrow()));
@@ -153,8 +180,15 @@ final class ImportPlan {
     }
     for (Channel channel : rooms) {
       if (!roomNames.containsKey(channel.key)) {
-        String wanted = channel.name.isEmpty() ? String.join("-", usernames(channel.members)).replace(Webhook.SUFFIX, "") : channel.name;
-        String slug = table.row(ROOM, channel.key).map(Row::name).orElse(first(Texts.slug(wanted), Texts.slug("room-" + channel.key)));
+        String wanted =
+            channel.name.isEmpty()
+                ? String.join("-", usernames(channel.members)).replace(Webhook.SUFFIX, "")
+                : channel.name;
+        String slug =
+            table
+                .row(ROOM, channel.key)
+                .map(Row::name)
+                .orElse(first(Texts.slug(wanted), Texts.slug("room-" + channel.key)));
         roomNames.put(channel.key, freeName("#", slug));
       }
     }
@@ -166,8 +200,12 @@ final class ImportPlan {
   /// Plans a direct conversation of one or two people, unless they have one already.
   private boolean planDirect(Channel channel) throws IOException, InterruptedException {
     List<String> pair = usernames(channel.members);
-    if (!channel.name.isEmpty() || pair.isEmpty() || channel.members.size() > 2
-        || !channel.members.stream().allMatch(key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot())) {
+    if (!channel.name.isEmpty()
+        || pair.isEmpty()
+        || channel.members.size() > 2
+        || !channel.members.stream()
+            .allMatch(
+                key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot())) {
       return false;
     }
     String name = pair.getFirst() + " " + pair.getLast();
@@ -177,7 +215,8 @@ final class ImportPlan {
     }
     assigned.add(name);
     long item = item(ROOM, channel.key);
-    ImportAdmin creation = new ImportAdmin.ImportDirect(PLAIN, source, item, pair.getFirst(), pair.getLast());
+    ImportAdmin creation =
+        new ImportAdmin.ImportDirect(PLAIN, source, item, pair.getFirst(), pair.getLast());
     conversations.put(channel.key, new Conversation(item, name, creation, List.of(), List.of()));
     return true;
   }
@@ -186,7 +225,9 @@ final class ImportPlan {
     Optional<Row> row = table.row(ROOM, channel.key);
     String setting = row.map(Row::setting).orElse(channel.isPrivate ? PRIVATE : PUBLIC);
     if (channel.isPrivate && setting.equals(PUBLIC)) {
-      throw new ImportException("%s: a private room stays private; its owner can change that after the import", row.orElseThrow().place());
+      throw new ImportException(
+          "%s: a private room stays private; its owner can change that after the import",
+          row.orElseThrow().place());
     }
     List<String> members = new ArrayList<>(usernames(active(channel.members)));
     List<String> owners = new ArrayList<>(usernames(active(channel.owners)));
@@ -199,11 +240,19 @@ final class ImportPlan {
     }
     members.removeAll(owners);
     long item = item(ROOM, channel.key);
-    String title = name.equals("#" + channel.title) ? "" : Texts.line(channel.title, TITLE_CHARACTERS_MAX);
+    String title =
+        name.equals("#" + channel.title) ? "" : Texts.line(channel.title, TITLE_CHARACTERS_MAX);
     String topic = Texts.cut(resolve(channel.topic), TOPIC_CHARACTERS_MAX);
-    ImportAdmin creation = new ImportAdmin.ImportRoom(PLAIN, source, item, name, title, topic, !setting.equals(PUBLIC), channel.isArchived);
+    ImportAdmin creation =
+        new ImportAdmin.ImportRoom(
+            PLAIN, source, item, name, title, topic, !setting.equals(PUBLIC), channel.isArchived);
     conversations.put(channel.key, new Conversation(item, name, creation, owners, members));
-    table.propose(ROOM, channel.key, first(channel.title, channel.name, String.join(", ", usernames(channel.members))), name, setting);
+    table.propose(
+        ROOM,
+        channel.key,
+        first(channel.title, channel.name, String.join(", ", usernames(channel.members))),
+        name,
+        setting);
   }
 
   private List<String> active(Collection<String> people) {
@@ -215,7 +264,12 @@ final class ImportPlan {
 
   /// Returns the usernames of the known people, sorted.
   private List<String> usernames(Collection<String> people) {
-    return people.stream().filter(workspace.people::containsKey).map(this::username).distinct().sorted().toList();
+    return people.stream()
+        .filter(workspace.people::containsKey)
+        .map(this::username)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   String username(String person) {
@@ -224,9 +278,11 @@ final class ImportPlan {
 
   /// Returns a text with the new names in its mentions.
   String resolve(String text) {
-    return Texts.resolve(text, (sigil, key) ->
-        sigil == '@'
-            ? Optional.of(key).filter(workspace.people::containsKey).map(this::username)
-            : Optional.ofNullable(roomNames.get(key)).map(room -> room.substring(1)));
+    return Texts.resolve(
+        text,
+        (sigil, key) ->
+            sigil == '@'
+                ? Optional.of(key).filter(workspace.people::containsKey).map(this::username)
+                : Optional.ofNullable(roomNames.get(key)).map(room -> room.substring(1)));
   }
 }

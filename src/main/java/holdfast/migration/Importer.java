@@ -1,5 +1,7 @@
 package holdfast.migration;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportAccount;
 import holdfast.api.NameSyntax;
@@ -27,7 +29,6 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import static holdfast.api.RequestHeader.PLAIN;
 
 /// One run of an import. `plan` reads and checks the whole export and changes nothing; `write`
 /// imports what the cluster lacks. All progress is in the cluster, so any run can continue another.
@@ -63,7 +64,9 @@ public final class Importer implements Closeable {
     this.folder = folder;
     archive = Archive.open(export);
     OwnerOnly.createDirectories(folder);
-    lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    lock =
+        FileChannel.open(
+            folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (lock.tryLock() == null) {
       throw new ImportException("another import is using %s: wait for its end", folder);
     }
@@ -86,7 +89,10 @@ public final class Importer implements Closeable {
     Optional<String> lines =
         archive.names().contains("users.json")
             ? Optional.empty()
-            : Stream.concat(Stream.of("import.jsonl").filter(archive.names()::contains), archive.names().stream().filter(name -> name.matches("[^/]+\\.jsonl"))).findFirst();
+            : Stream.concat(
+                    Stream.of("import.jsonl").filter(archive.names()::contains),
+                    archive.names().stream().filter(name -> name.matches("[^/]+\\.jsonl")))
+                .findFirst();
     if (lines.isPresent()) {
       new MattermostReader(archive, workspace).read(lines.get());
       return "Mattermost";
@@ -125,12 +131,15 @@ public final class Importer implements Closeable {
     return counts(
         plan.accounts.values().stream().map(ImportAccount::username).toList(),
         plan.conversations.values().stream().map(Conversation::name).toList(),
-        plan.conversations.values().stream().mapToLong(it -> it.owners().size() + it.members().size()).sum(),
+        plan.conversations.values().stream()
+            .mapToLong(it -> it.owners().size() + it.members().size())
+            .sum(),
         planned.pins.values().stream().mapToLong(Deque::size).sum(),
         expected.values().stream().reduce(Tally.NONE, Tally::plus));
   }
 
-  private static Map<String, Long> counts(List<String> usernames, List<String> conversations, long members, long pins, Tally tally) {
+  private static Map<String, Long> counts(
+      List<String> usernames, List<String> conversations, long members, long pins, Tally tally) {
     long bots = usernames.stream().filter(name -> name.endsWith(Webhook.SUFFIX)).count();
     long rooms = conversations.stream().filter(name -> name.startsWith("#")).count();
     Map<String, Long> counts = new LinkedHashMap<>();
@@ -150,7 +159,8 @@ public final class Importer implements Closeable {
 
   /// What is left out and why, one line per reason.
   public List<String> omissions() {
-    return Stream.concat(workspace.omissions.lines().stream(), planned.omissions.lines().stream()).toList();
+    return Stream.concat(workspace.omissions.lines().stream(), planned.omissions.lines().stream())
+        .toList();
   }
 
   /// The number of messages that the cluster lacks.
@@ -174,7 +184,8 @@ public final class Importer implements Closeable {
       return Optional.of("the files exceed what files.limit leaves: raise it on all servers");
     }
     return fileBytes + databaseBytes > plan.before.diskBytes()
-        ? Optional.of("the servers' disks are too full: each keeps 1 GiB and twice its database free")
+        ? Optional.of(
+            "the servers' disks are too full: each keeps 1 GiB and twice its database free")
         : Optional.empty();
   }
 
@@ -217,7 +228,8 @@ public final class Importer implements Closeable {
   private Tally readBack(long item, long last) throws IOException, InterruptedException {
     Tally all = Tally.NONE;
     while (all.messages() < last) {
-      Tally page = cluster.ask(new ImportAdmin.ImportTally(PLAIN, item, all.messages(), last), Tally.class);
+      Tally page =
+          cluster.ask(new ImportAdmin.ImportTally(PLAIN, item, all.messages(), last), Tally.class);
       if (page.messages() == 0) {
         break;
       }
@@ -230,19 +242,31 @@ public final class Importer implements Closeable {
   private void open(Conversation conversation) throws IOException, InterruptedException {
     for (boolean owners : List.of(true, false)) {
       List<String> usernames = owners ? conversation.owners() : conversation.members();
-      for (List<String> batch : usernames.stream().gather(Gatherers.windowFixed(ImportAdmin.BATCH_MAX)).toList()) {
+      for (List<String> batch :
+          usernames.stream().gather(Gatherers.windowFixed(ImportAdmin.BATCH_MAX)).toList()) {
         cluster.write(new ImportAdmin.ImportMembers(PLAIN, conversation.item(), batch, owners));
       }
     }
-    List<Long> pins = List.copyOf(planned.pins.getOrDefault(conversation.item(), new ArrayDeque<>()));
+    List<Long> pins =
+        List.copyOf(planned.pins.getOrDefault(conversation.item(), new ArrayDeque<>()));
     cluster.write(new ImportAdmin.EndImport(PLAIN, conversation.item(), pins, false));
   }
 
-  private Result finish(Tally total, List<String> differing) throws IOException, InterruptedException {
+  private Result finish(Tally total, List<String> differing)
+      throws IOException, InterruptedException {
     Map<Long, ImportItem> now = cluster.status(plan.source).items();
-    List<ImportItem> accounts = plan.accounts.values().stream().map(it -> now.get(it.item())).filter(Objects::nonNull).toList();
-    List<ImportItem> conversations = plan.conversations.values().stream().map(it -> now.get(it.item())).filter(Objects::nonNull).toList();
-    List<String> unclaimed = accounts.stream().filter(ImportItem::needsClaim).map(ImportItem::name).distinct().toList();
+    List<ImportItem> accounts =
+        plan.accounts.values().stream()
+            .map(it -> now.get(it.item()))
+            .filter(Objects::nonNull)
+            .toList();
+    List<ImportItem> conversations =
+        plan.conversations.values().stream()
+            .map(it -> now.get(it.item()))
+            .filter(Objects::nonNull)
+            .toList();
+    List<String> unclaimed =
+        accounts.stream().filter(ImportItem::needsClaim).map(ImportItem::name).distinct().toList();
     if (!unclaimed.isEmpty()) {
       new ClaimLinks(cluster).issueAll(unclaimed, links());
     }
@@ -258,7 +282,8 @@ public final class Importer implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try (lock; archive) {
+    try (lock;
+        archive) {
       workspace.close();
     }
   }

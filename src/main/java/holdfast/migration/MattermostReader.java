@@ -1,5 +1,9 @@
 package holdfast.migration;
 
+import static holdfast.migration.Archive.first;
+import static holdfast.migration.Archive.is;
+import static holdfast.migration.Archive.text;
+
 import holdfast.migration.Workspace.Channel;
 import holdfast.migration.Workspace.FileRef;
 import holdfast.migration.Workspace.Flag;
@@ -18,15 +22,14 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static holdfast.migration.Archive.first;
-import static holdfast.migration.Archive.is;
-import static holdfast.migration.Archive.text;
 import tools.jackson.databind.JsonNode;
 
 /// Reads Mattermost's bulk format: JSON lines, in which channels and users precede the posts.
 final class MattermostReader {
-  private static final Pattern MENTION = Pattern.compile("(?<![\\w/])([@~#])([A-Za-z0-9][\\w.-]{0,63})");
-  private static final Pattern LINK = Pattern.compile("!?\\[([^\\[\\]\\n]*+)]\\((https?://[^\\s()]++)\\)");
+  private static final Pattern MENTION =
+      Pattern.compile("(?<![\\w/])([@~#])([A-Za-z0-9][\\w.-]{0,63})");
+  private static final Pattern LINK =
+      Pattern.compile("!?\\[([^\\[\\]\\n]*+)]\\((https?://[^\\s()]++)\\)");
 
   private final Archive archive;
   private final Workspace workspace;
@@ -61,7 +64,8 @@ final class MattermostReader {
     String type = text(line, "type");
     JsonNode record = line.path(type);
     if (!hasVersion && !(type.equals("version") && text(record).equals("1"))) {
-      throw new ImportException("%s: %s does not begin a Mattermost bulk export of version 1", archive.path(), place);
+      throw new ImportException(
+          "%s: %s does not begin a Mattermost bulk export of version 1", archive.path(), place);
     }
     switch (type) {
       case "version" -> {
@@ -73,10 +77,21 @@ final class MattermostReader {
       case "user" -> user(record, required(record, "username", place));
       case "bot" -> {
         String username = required(record, "username", place);
-        workspace.people.put(username, workspace.people.get(workspace.bot(first(text(record, MattermostWriter.OWN_NAME), username))));
+        workspace.people.put(
+            username,
+            workspace.people.get(
+                workspace.bot(first(text(record, MattermostWriter.OWN_NAME), username))));
       }
-      case "direct_channel" -> direct(record.path("members").isEmpty() ? record.path("participants") : record.path("members"), place).topic = text(record, "header");
-      case "post" -> thread(named(text(record, "team"), required(record, "channel", place)), record, place);
+      case "direct_channel" ->
+          direct(
+                      record.path("members").isEmpty()
+                          ? record.path("participants")
+                          : record.path("members"),
+                      place)
+                  .topic =
+              text(record, "header");
+      case "post" ->
+          thread(named(text(record, "team"), required(record, "channel", place)), record, place);
       case "direct_post" -> thread(direct(record.path("channel_members"), place), record, place);
       default -> workspace.omissions.add("settings, such as roles and custom emoji");
     }
@@ -106,12 +121,18 @@ final class MattermostReader {
   }
 
   private void user(JsonNode user, String username) {
-    String name = first((text(user, "first_name") + " " + text(user, "last_name")).strip(), text(user, "nickname"));
+    String name =
+        first(
+            (text(user, "first_name") + " " + text(user, "last_name")).strip(),
+            text(user, "nickname"));
     if (!workspace.people.containsKey(username) || !workspace.people.get(username).isBot()) {
-      workspace.people.put(username, new Person(username, username, name, user.path("delete_at").asLong(0) > 0, false));
+      workspace.people.put(
+          username,
+          new Person(username, username, name, user.path("delete_at").asLong(0) > 0, false));
     }
     if (text(user, "roles").contains("system_guest")) {
-      workspace.omissions.add("restrictions of guests, who can join every public room here", username);
+      workspace.omissions.add(
+          "restrictions of guests, who can join every public room here", username);
     }
     for (JsonNode team : user.path("teams")) {
       for (JsonNode membership : team.path("channels")) {
@@ -127,7 +148,8 @@ final class MattermostReader {
   /// @param members usernames, or in newer exports objects with a username
   private Channel direct(JsonNode members, String place) throws ImportException {
     Set<String> usernames = new TreeSet<>();
-    members.forEach(member -> usernames.add(workspace.known(first(text(member), text(member, "username"), "unknown"))));
+    members.forEach(member ->
+        usernames.add(workspace.known(first(text(member), text(member, "username"), "unknown"))));
     if (usernames.isEmpty()) {
       throw new ImportException("%s: %s has no members: export it again", archive.path(), place);
     }
@@ -145,7 +167,8 @@ final class MattermostReader {
   }
 
   /// Adds a post and returns its key.
-  private String post(Channel channel, JsonNode post, String parent, String place) throws ImportException {
+  private String post(Channel channel, JsonNode post, String parent, String place)
+      throws ImportException {
     String key = Long.toString(++posts);
     JsonNode props = post.path("props");
     if (text(post, "type").startsWith("system_")) {
@@ -156,10 +179,20 @@ final class MattermostReader {
     if (text(post, "type").equals("me")) {
       message = "/me " + message.replaceFirst("(?s)^\\*(.*)\\*$", "$1");
     }
-    String text = markup(channel, Texts.lines(Stream.concat(Stream.of(message), props.path("attachments").valueStream().map(SlackFormat::attachmentOf))));
+    String text =
+        markup(
+            channel,
+            Texts.lines(
+                Stream.concat(
+                    Stream.of(message),
+                    props.path("attachments").valueStream().map(SlackFormat::attachmentOf))));
     String sender =
         is(props, "from_webhook")
-            ? workspace.bot(first(text(props, "override_username"), text(props, "webhook_display_name"), "webhook"))
+            ? workspace.bot(
+                first(
+                    text(props, "override_username"),
+                    text(props, "webhook_display_name"),
+                    "webhook"))
             : workspace.known(required(post, "user", place));
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     if (is(props, "from_bot") || workspace.people.get(sender).isBot()) {
@@ -172,19 +205,36 @@ final class MattermostReader {
       flags.add(Flag.DELETED);
     }
     List<Reaction> reactions =
-        post.path("reactions").valueStream()
-            .map(it -> new Reaction(EmojiNames.reaction(text(it, "emoji_name")), workspace.known(first(text(it, "user"), "unknown"))))
+        post.path("reactions")
+            .valueStream()
+            .map(it ->
+                new Reaction(
+                    EmojiNames.reaction(text(it, "emoji_name")),
+                    workspace.known(first(text(it, "user"), "unknown"))))
             .toList();
     List<FileRef> files = post.path("attachments").valueStream().map(it -> file(it)).toList();
     long micros = TimeUnit.MILLISECONDS.toMicros(post.path("create_at").asLong(0));
-    workspace.add(new Post(channel.key, key, micros, sender, text, parent, post.path("edit_at").asLong(0), flags, reactions, files), place);
+    workspace.add(
+        new Post(
+            channel.key,
+            key,
+            micros,
+            sender,
+            text,
+            parent,
+            post.path("edit_at").asLong(0),
+            flags,
+            reactions,
+            files),
+        place);
     return key;
   }
 
   private FileRef file(JsonNode attachment) {
     String path = Archive.normal(text(attachment, "path"));
     return new FileRef(
-        first(text(attachment, MattermostWriter.OWN_NAME), path.substring(path.lastIndexOf('/') + 1)),
+        first(
+            text(attachment, MattermostWriter.OWN_NAME), path.substring(path.lastIndexOf('/') + 1)),
         Stream.of("data/" + path, path).filter(archive.names()::contains).findFirst().orElse(""),
         "");
   }
@@ -192,13 +242,27 @@ final class MattermostReader {
   private String markup(Channel channel, String text) {
     String converted = text;
     if (!isOwn && text.contains("](")) {
-      converted = Texts.outsideCode(text, part -> Texts.replace(LINK, part, link ->
-          link.group(1).isBlank() || link.group(1).equals(link.group(2)) ? link.group(2) : link.group(1) + " (" + link.group(2) + ")"));
+      converted =
+          Texts.outsideCode(
+              text,
+              part ->
+                  Texts.replace(
+                      LINK,
+                      part,
+                      link ->
+                          link.group(1).isBlank() || link.group(1).equals(link.group(2))
+                              ? link.group(2)
+                              : link.group(1) + " (" + link.group(2) + ")"));
     }
     converted = isOwn ? converted : Texts.withEmoji(converted);
     String team = channel.key.substring(0, channel.key.indexOf('/') + 1);
-    String prefix = team.isEmpty() && teams.size() == 1 ? teams.keySet().iterator().next() + "/" : team;
-    return Texts.inProse(converted, prose -> Texts.replace(MENTION, prose, it -> mention(prefix, it.group(1).charAt(0), it.group(2))));
+    String prefix =
+        team.isEmpty() && teams.size() == 1 ? teams.keySet().iterator().next() + "/" : team;
+    return Texts.inProse(
+        converted,
+        prose ->
+            Texts.replace(
+                MENTION, prose, it -> mention(prefix, it.group(1).charAt(0), it.group(2))));
   }
 
   /// A name may be followed by punctuation that names can contain, as in `thanks @anna.`.
@@ -209,7 +273,9 @@ final class MattermostReader {
       if (sigil == '@' && !isOwn && name.equals("channel")) {
         return "@all" + word.substring(end);
       }
-      if (sigil == '@' && workspace.people.containsKey(name) && !(isOwn && workspace.people.get(name).isBot())) {
+      if (sigil == '@'
+          && workspace.people.containsKey(name)
+          && !(isOwn && workspace.people.get(name).isBot())) {
         return Texts.reference('@', name, label) + word.substring(end);
       }
       if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + name)) {

@@ -33,8 +33,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes a backup in Mattermost's bulk format: `import.jsonl`, and the files in `data`. Fields that
-/// begin with `holdfast_` keep what that format cannot express; Mattermost ignores them.
+/// Writes a backup in Mattermost's bulk format: `import.jsonl`, and the files in `data`. Fields
+/// that begin with `holdfast_` keep what that format cannot express; Mattermost ignores them.
 public final class MattermostWriter {
   static final String GENERATOR = "holdfast";
   static final String OWN_NAME = "holdfast_name";
@@ -63,7 +63,8 @@ public final class MattermostWriter {
   /// What was written, and the number of files that the backup lacks.
   public record Summary(long accounts, long rooms, long messages, long files, long missingFiles) {}
 
-  private MattermostWriter(BackupContent backup, List<FileDirectory> sources, Path folder, Writer out) {
+  private MattermostWriter(
+      BackupContent backup, List<FileDirectory> sources, Path folder, Writer out) {
     this.backup = backup;
     this.sources = sources;
     this.folder = folder;
@@ -75,8 +76,11 @@ public final class MattermostWriter {
     Path part = folder.resolve("import.part");
     Summary summary;
     try (BackupContent backup = BackupContent.open(backupFile);
-        Writer out = new BufferedWriter(new OutputStreamWriter(OwnerOnly.newFile(part), StandardCharsets.UTF_8))) {
-      summary = new MattermostWriter(backup, BackupFiles.placesOf(backupFile), folder, out).writeAll();
+        Writer out =
+            new BufferedWriter(
+                new OutputStreamWriter(OwnerOnly.newFile(part), StandardCharsets.UTF_8))) {
+      summary =
+          new MattermostWriter(backup, BackupFiles.placesOf(backupFile), folder, out).writeAll();
     }
     Files.move(part, folder.resolve("import.jsonl"));
     return summary;
@@ -95,10 +99,17 @@ public final class MattermostWriter {
     accounts();
     for (Room room : rooms) {
       for (long root : backup.roots(ConversationId.room(room.id()))) {
-        thread("post", object().put("team", TEAM).put("channel", channels.get(room.id())), root, room.pins());
+        thread(
+            "post",
+            object().put("team", TEAM).put("channel", channels.get(room.id())),
+            root,
+            room.pins());
       }
     }
-    List<ConversationId> directs = backup.directs().stream().sorted(Comparator.comparing(it -> members(it).toString())).toList();
+    List<ConversationId> directs =
+        backup.directs().stream()
+            .sorted(Comparator.comparing(it -> members(it).toString()))
+            .toList();
     for (ConversationId direct : directs) {
       line("direct_channel", object().set("members", members(direct)));
     }
@@ -115,15 +126,21 @@ public final class MattermostWriter {
     RoomOptions options = backup.options(room.id());
     channels.put(room.id(), name);
     ObjectNode channel =
-        object().put("team", TEAM).put("name", name).put("display_name", Archive.first(options.title(), own))
-            .put("type", room.isPrivate() ? "P" : "O").put("header", room.topic()).put("deleted_at", options.isArchived() ? ENDED : 0);
+        object()
+            .put("team", TEAM)
+            .put("name", name)
+            .put("display_name", Archive.first(options.title(), own))
+            .put("type", room.isPrivate() ? "P" : "O")
+            .put("header", room.topic())
+            .put("deleted_at", options.isArchived() ? ENDED : 0);
     line("channel", name.equals(own) ? channel : channel.put(OWN_NAME, own));
   }
 
   private void accounts() throws IOException {
     Set<String> taken = new HashSet<>();
     List<Account> accounts = backup.accounts();
-    List<Account> people = accounts.stream().filter(it -> !it.username().endsWith(Webhook.SUFFIX)).toList();
+    List<Account> people =
+        accounts.stream().filter(it -> !it.username().endsWith(Webhook.SUFFIX)).toList();
     for (Account person : people) {
       String username = unique(person.username().replace('~', '-'), taken);
       usernames.put(person.id(), username);
@@ -131,12 +148,25 @@ public final class MattermostWriter {
       String[] name = backup.realName(person.id()).split(" ", 2);
       // Mattermost requires an address, and Holdfast has none.
       ObjectNode user =
-          object().put("username", username).put("email", username + "@holdfast.invalid")
-              .put("first_name", name[0]).put("last_name", name.length > 1 ? name[1] : "").put("delete_at", isGone ? ENDED : 0);
-      ArrayNode memberships = user.putArray("teams").addObject().put("name", TEAM).put("roles", "team_user").putArray("channels");
+          object()
+              .put("username", username)
+              .put("email", username + "@holdfast.invalid")
+              .put("first_name", name[0])
+              .put("last_name", name.length > 1 ? name[1] : "")
+              .put("delete_at", isGone ? ENDED : 0);
+      ArrayNode memberships =
+          user.putArray("teams")
+              .addObject()
+              .put("name", TEAM)
+              .put("roles", "team_user")
+              .putArray("channels");
       for (RoomMember member : isGone ? List.<RoomMember>of() : backup.memberships(person.id())) {
-        memberships.addObject().put("name", channels.get(member.room()))
-            .put("roles", member.role() == RoomRole.OWNER ? "channel_admin channel_user" : "channel_user");
+        memberships
+            .addObject()
+            .put("name", channels.get(member.room()))
+            .put(
+                "roles",
+                member.role() == RoomRole.OWNER ? "channel_admin channel_user" : "channel_user");
       }
       line("user", user);
     }
@@ -145,7 +175,13 @@ public final class MattermostWriter {
         String own = bot.username().replace(Webhook.SUFFIX, "");
         usernames.put(bot.id(), unique(own, taken));
         String owner = people.isEmpty() ? "" : usernames.get(people.getFirst().id());
-        line("bot", object().put("username", usernames.get(bot.id())).put("display_name", own).put("owner", owner).put(OWN_NAME, own));
+        line(
+            "bot",
+            object()
+                .put("username", usernames.get(bot.id()))
+                .put("display_name", own)
+                .put("owner", owner)
+                .put(OWN_NAME, own));
       }
     }
   }
@@ -185,8 +221,10 @@ public final class MattermostWriter {
 
   private void fill(ObjectNode post, Message message, List<Long> pins) throws IOException {
     messages++;
-    post.put("user", username(message.sender())).put("message", message.deleted() ? "(deleted)" : message.text())
-        .put("create_at", message.sentAt()).put("edit_at", message.edited());
+    post.put("user", username(message.sender()))
+        .put("message", message.deleted() ? "(deleted)" : message.text())
+        .put("create_at", message.sentAt())
+        .put("edit_at", message.edited());
     if (message.deleted()) {
       post.putObject("props").put(DELETED, true);
     } else if (message.kind().isNotice()) {
@@ -196,8 +234,11 @@ public final class MattermostWriter {
       post.put("is_pinned", true);
     }
     for (Message.Reaction reaction : backup.reactions(message.id())) {
-      post.withArray("reactions").addObject().put("user", username(reaction.account()))
-          .put("emoji_name", EmojiNames.name(reaction.emoji())).put("create_at", message.sentAt());
+      post.withArray("reactions")
+          .addObject()
+          .put("user", username(reaction.account()))
+          .put("emoji_name", EmojiNames.name(reaction.emoji()))
+          .put("create_at", message.sentAt());
     }
     for (Attachment file : message.files()) {
       copy(file, post);

@@ -46,7 +46,8 @@ final class MessagePass {
 
   /// Takes a message, and the origin of each of its files.
   interface Visitor {
-    void visit(ImportedMessage message, List<FileRef> origins) throws IOException, InterruptedException;
+    void visit(ImportedMessage message, List<FileRef> origins)
+        throws IOException, InterruptedException;
   }
 
   MessagePass(Workspace workspace, ImportPlan plan, ExportFiles files) {
@@ -63,9 +64,14 @@ final class MessagePass {
   private void convert(Post post, Visitor visitor) throws IOException, InterruptedException {
     long item = plan.conversations.get(post.channel()).item();
     boolean isDeleted = post.flags().contains(Flag.DELETED);
-    int max = ClientRequest.TEXT_CHARACTERS_MAX - (post.files().isEmpty() ? 0 : PLACEHOLDERS_CHARACTERS_MAX);
+    int max =
+        ClientRequest.TEXT_CHARACTERS_MAX
+            - (post.files().isEmpty() ? 0 : PLACEHOLDERS_CHARACTERS_MAX);
     List<String> texts = isDeleted ? List.of("") : Texts.split(plan.resolve(post.text()), max);
-    List<List<FileRef>> groups = isDeleted ? List.of() : post.files().stream().gather(Gatherers.windowFixed(ClientRequest.FILES_MAX)).toList();
+    List<List<FileRef>> groups =
+        isDeleted
+            ? List.of()
+            : post.files().stream().gather(Gatherers.windowFixed(ClientRequest.FILES_MAX)).toList();
     int firstGroup = Math.max(0, texts.size() - 1);
     int count = Math.max(texts.size(), firstGroup + groups.size());
     if (count == 0) {
@@ -81,11 +87,20 @@ final class MessagePass {
         pin(plan.conversations.get(post.channel()), seq);
       }
       List<String> lines = new ArrayList<>(i < texts.size() ? List.of(texts.get(i)) : List.of());
-      List<FileRef> attached = attach(i >= firstGroup && !groups.isEmpty() ? groups.get(i - firstGroup) : List.of(), lines);
+      List<FileRef> attached =
+          attach(
+              i >= firstGroup && !groups.isEmpty() ? groups.get(i - firstGroup) : List.of(), lines);
       visitor.visit(
           new ImportedMessage(
-              item, seq, plan.username(post.sender()), TimeUnit.MICROSECONDS.toMillis(post.micros()), String.join("\n", lines), replyTo,
-              isDeleted ? 0 : Math.clamp(post.edited(), 0, TIME_MS_MAX), isDeleted, post.flags().contains(Flag.NOTICE),
+              item,
+              seq,
+              plan.username(post.sender()),
+              TimeUnit.MICROSECONDS.toMillis(post.micros()),
+              String.join("\n", lines),
+              replyTo,
+              isDeleted ? 0 : Math.clamp(post.edited(), 0, TIME_MS_MAX),
+              isDeleted,
+              post.flags().contains(Flag.NOTICE),
               i == 0 && !isDeleted ? reactions(post) : List.of(),
               attached.stream().map(MessagePass::sent).toList()),
           attached);
@@ -97,7 +112,8 @@ final class MessagePass {
     seqs.addLast(seq);
     if (seqs.size() > (conversation.name().startsWith("#") ? ImportAdmin.PINS_MAX : 0)) {
       seqs.removeFirst();
-      omissions.add("pins in direct conversations, or beyond a room's newest " + ImportAdmin.PINS_MAX);
+      omissions.add(
+          "pins in direct conversations, or beyond a room's newest " + ImportAdmin.PINS_MAX);
     }
   }
 
@@ -110,11 +126,15 @@ final class MessagePass {
         available.add(file);
       } else {
         omissions.add(fault.get());
-        lines.add(file.name().isEmpty() ? "[file not imported]" : "[file not imported: " + name(file) + "]");
+        lines.add(
+            file.name().isEmpty()
+                ? "[file not imported]"
+                : "[file not imported: " + name(file) + "]");
       }
     }
     if (lines.isEmpty()) {
-      lines.add(ImportAdmin.isVisible(name(available.getFirst())) ? name(available.getFirst()) : "file");
+      lines.add(
+          ImportAdmin.isVisible(name(available.getFirst())) ? name(available.getFirst()) : "file");
     }
     return available;
   }
@@ -125,7 +145,8 @@ final class MessagePass {
 
   /// The id is new in every run, since an abandoned import has used up its ids.
   private static ClientRequest.SentFile sent(FileRef file) {
-    return new ClientRequest.SentFile(UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);
+    return new ClientRequest.SentFile(
+        UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);
   }
 
   private List<ImportedReaction> reactions(Post post) {
@@ -133,8 +154,13 @@ final class MessagePass {
     Set<String> kinds = new HashSet<>();
     for (Reaction reaction : post.reactions()) {
       String emoji = reaction.emoji();
-      boolean fits = emoji.equals(Texts.line(emoji, EMOJI_CHARACTERS_MAX)) && !emoji.matches(".*\\p{Z}.*") && ImportAdmin.isVisible(emoji);
-      if (fits && kept.size() < ImportAdmin.REACTIONS_MAX && (kinds.size() < EMOJI_KINDS_MAX || kinds.contains(emoji))) {
+      boolean fits =
+          emoji.equals(Texts.line(emoji, EMOJI_CHARACTERS_MAX))
+              && !emoji.matches(".*\\p{Z}.*")
+              && ImportAdmin.isVisible(emoji);
+      if (fits
+          && kept.size() < ImportAdmin.REACTIONS_MAX
+          && (kinds.size() < EMOJI_KINDS_MAX || kinds.contains(emoji))) {
         kinds.add(emoji);
         kept.add(new ImportedReaction(emoji, plan.username(reaction.person())));
       } else {

@@ -1,5 +1,7 @@
 package holdfast.migration;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportedMessage;
 import holdfast.api.OkPayload;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import static holdfast.api.RequestHeader.PLAIN;
 
 /// Sends the messages that the cluster lacks, one batch at a time, each after its files.
 final class MessageSender implements MessagePass.Visitor {
@@ -42,7 +43,8 @@ final class MessageSender implements MessagePass.Visitor {
   private long batchBytes;
 
   /// @param onSent takes the number of messages in each batch
-  MessageSender(Cluster cluster, long source, ExportFiles files, LongConsumer onSent) throws IOException, InterruptedException {
+  MessageSender(Cluster cluster, long source, ExportFiles files, LongConsumer onSent)
+      throws IOException, InterruptedException {
     this.cluster = cluster;
     this.source = source;
     this.files = files;
@@ -56,12 +58,16 @@ final class MessageSender implements MessagePass.Visitor {
   }
 
   @Override
-  public void visit(ImportedMessage message, List<FileRef> origins) throws IOException, InterruptedException {
+  public void visit(ImportedMessage message, List<FileRef> origins)
+      throws IOException, InterruptedException {
     if (isStored(message)) {
       return;
     }
-    long bytes = MESSAGE_BYTES_MAX + (long) UTF_8_BYTES_MAX * message.text().length()
-        + (long) REACTION_BYTES_MAX * message.reactions().size() + (long) FILE_BYTES_MAX * origins.size();
+    long bytes =
+        MESSAGE_BYTES_MAX
+            + (long) UTF_8_BYTES_MAX * message.text().length()
+            + (long) REACTION_BYTES_MAX * message.reactions().size()
+            + (long) FILE_BYTES_MAX * origins.size();
     if (batch.size() == ImportAdmin.BATCH_MAX || batchBytes + bytes > BATCH_BYTES_MAX) {
       flush();
     }
@@ -76,7 +82,10 @@ final class MessageSender implements MessagePass.Visitor {
       try {
         for (Map.Entry<ImportedMessage, List<FileRef>> entry : batch.entrySet()) {
           for (int i = 0; i < entry.getValue().size(); i++) {
-            upload(entry.getKey().sender(), entry.getKey().files().get(i).file(), entry.getValue().get(i));
+            upload(
+                entry.getKey().sender(),
+                entry.getKey().files().get(i).file(),
+                entry.getValue().get(i));
           }
         }
         cluster.write(new ImportAdmin.ImportMessages(PLAIN, List.copyOf(batch.keySet())));
@@ -94,7 +103,8 @@ final class MessageSender implements MessagePass.Visitor {
   }
 
   /// Uploads a file and waits for a majority. After a failover it starts where that server is.
-  private void upload(String sender, String id, FileRef file) throws IOException, InterruptedException {
+  private void upload(String sender, String id, FileRef file)
+      throws IOException, InterruptedException {
     long size = files.size(file);
     ImportAdmin question = new ImportAdmin.ImportFile(PLAIN, sender, id, size, 0, Optional.empty());
     OkPayload.Uploaded progress = cluster.ask(question, OkPayload.Uploaded.class);
@@ -111,10 +121,14 @@ final class MessageSender implements MessagePass.Visitor {
         while (at == progress.held() && at < size) {
           byte[] piece = in.readNBytes((int) Math.min(progress.pieceMax(), size - at));
           if (piece.length == 0) {
-            throw new ImportException("%s changed during the import: repeat the command", file.name());
+            throw new ImportException(
+                "%s changed during the import: repeat the command", file.name());
           }
           Optional<String> data = Optional.of(Base64.getEncoder().encodeToString(piece));
-          progress = cluster.ask(new ImportAdmin.ImportFile(PLAIN, sender, id, size, at, data), OkPayload.Uploaded.class);
+          progress =
+              cluster.ask(
+                  new ImportAdmin.ImportFile(PLAIN, sender, id, size, at, data),
+                  OkPayload.Uploaded.class);
           at += piece.length;
         }
       }

@@ -62,16 +62,21 @@ final class NameTable {
     }
     String id = id(cells[0], cells[1]);
     if (!ids.remove(id)) {
-      throw new ImportException("%s is repeated, or belongs to another export: remove the line or the file", place);
+      throw new ImportException(
+          "%s is repeated, or belongs to another export: remove the line or the file", place);
     }
     boolean isPerson = cells[0].equals(PERSON);
-    List<String> settings = isPerson ? List.of(NEW, EXISTING) : List.of(PUBLIC, PRIVATE, WITH_OWNER);
+    List<String> settings =
+        isPerson ? List.of(NEW, EXISTING) : List.of(PUBLIC, PRIVATE, WITH_OWNER);
     if (!settings.contains(cells[4].strip())) {
       throw new ImportException("%s: the setting must be one of %s", place, settings);
     }
     String name =
         NameSyntax.account(cells[3].strip().replaceFirst("^[#@]", ""))
-            .orElseThrow(() -> new ImportException("%s: a name is a letter or digit, then up to 31 letters, digits, underscores, dots or hyphens", place));
+            .orElseThrow(() ->
+                new ImportException(
+                    "%s: a name is a letter or digit, then up to 31 letters, digits, underscores, dots or hyphens",
+                    place));
     rows.put(id, new Row(name, cells[4].strip(), place));
   }
 
@@ -84,7 +89,10 @@ final class NameTable {
   }
 
   void propose(String kind, String key, String was, String name, String setting) {
-    proposal.append(String.join("\t", id(kind, key), Texts.line(was, CELL_CHARACTERS_MAX), name, setting)).append('\n');
+    proposal
+        .append(
+            String.join("\t", id(kind, key), Texts.line(was, CELL_CHARACTERS_MAX), name, setting))
+        .append('\n');
   }
 
   /// Writes the proposed names, unless the table exists.

@@ -29,8 +29,15 @@ final class Omissions {
 
   List<String> lines() {
     return counts.entrySet().stream()
-        .map(it -> String.format(Locale.ROOT, "%9d  %s%s", it.getValue(), it.getKey(),
-            places.containsKey(it.getKey()) ? ": " + String.join("; ", places.get(it.getKey())) : ""))
+        .map(it ->
+            String.format(
+                Locale.ROOT,
+                "%9d  %s%s",
+                it.getValue(),
+                it.getKey(),
+                places.containsKey(it.getKey())
+                    ? ": " + String.join("; ", places.get(it.getKey()))
+                    : ""))
         .toList();
   }
 }

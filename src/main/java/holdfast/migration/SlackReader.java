@@ -1,5 +1,9 @@
 package holdfast.migration;
 
+import static holdfast.migration.Archive.first;
+import static holdfast.migration.Archive.is;
+import static holdfast.migration.Archive.text;
+
 import holdfast.migration.Workspace.Channel;
 import holdfast.migration.Workspace.FileRef;
 import holdfast.migration.Workspace.Flag;
@@ -19,9 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import static holdfast.migration.Archive.first;
-import static holdfast.migration.Archive.is;
-import static holdfast.migration.Archive.text;
 import tools.jackson.databind.JsonNode;
 
 /// Reads an export by Slack or by slackdump: lists of users and channels, and for each channel a
@@ -34,11 +35,13 @@ final class SlackReader {
   private static final Pattern LINK_TOKEN = Pattern.compile("[?&]t=xox[a-z]-[\\w-]++");
 
   /// Where slackdump stores a file, by the file's id.
-  private static final Pattern STORED_FILE = Pattern.compile("(?:__uploads/(F\\w+)/|(?:[^/]+/)?attachments/(F[A-Z0-9]+)-)[^/]+");
+  private static final Pattern STORED_FILE =
+      Pattern.compile("(?:__uploads/(F\\w+)/|(?:[^/]+/)?attachments/(F[A-Z0-9]+)-)[^/]+");
 
   /// Subtypes that report an event, or hold the text from before an edit or deletion.
   private static final Pattern EVENT =
-      Pattern.compile("(channel|group|sh_room|joiner|app_conversation|tabbed_canvas)_.*|(un)?pinned_item|bot_(add|remove|enable|disable)|reminder_(add|delete)|message_(changed|deleted)");
+      Pattern.compile(
+          "(channel|group|sh_room|joiner|app_conversation|tabbed_canvas)_.*|(un)?pinned_item|bot_(add|remove|enable|disable)|reminder_(add|delete)|message_(changed|deleted)");
 
   private final Archive archive;
   private final Workspace workspace;
@@ -52,7 +55,9 @@ final class SlackReader {
 
   void read() throws IOException {
     if (!archive.names().contains("users.json")) {
-      throw new ImportException("%s has no users.json (Slack) and no import.jsonl (Mattermost): give the complete export", archive.path());
+      throw new ImportException(
+          "%s has no users.json (Slack) and no import.jsonl (Mattermost): give the complete export",
+          archive.path());
     }
     archive.records("users.json", this::user);
     // Private lists come last, so that they win if two lists name one folder.
@@ -72,7 +77,9 @@ final class SlackReader {
       if (day.matches()) {
         Channel channel = byFolder.computeIfAbsent(day.group(1), this::unlisted);
         archive.records(name, (message, place) -> message(channel, message, place));
-      } else if (name.endsWith(".json") && !name.matches("(users|channels|groups|mpims|dms)\\.json") && !STORED_FILE.matcher(name).matches()) {
+      } else if (name.endsWith(".json")
+          && !name.matches("(users|channels|groups|mpims|dms)\\.json")
+          && !STORED_FILE.matcher(name).matches()) {
         workspace.omissions.add("JSON files without messages, such as canvases", name);
       }
     }
@@ -95,20 +102,27 @@ final class SlackReader {
             ? workspace.people.get(workspace.bot(handle))
             : new Person(id, handle, name, is(user, "deleted"), false));
     if (is(user, "is_restricted") && !is(user, "deleted")) {
-      workspace.omissions.add("restrictions of guests, who can join every public room here", handle);
+      workspace.omissions.add(
+          "restrictions of guests, who can join every public room here", handle);
     }
   }
 
   private void channel(String list, JsonNode record, String place) throws ImportException {
     Channel channel = workspace.channel(id(record, place));
     String name = Archive.normal(text(record, "name"));
-    boolean hasName = !list.equals("dms.json") && !list.equals("mpims.json") && !is(record, "is_mpim") && !is(record, "is_im");
+    boolean hasName =
+        !list.equals("dms.json")
+            && !list.equals("mpims.json")
+            && !is(record, "is_mpim")
+            && !is(record, "is_im");
     channel.isListed = true;
     channel.name = hasName ? first(name, channel.key) : "";
     channel.title = channel.name;
     channel.isPrivate = !list.equals("channels.json") || !hasName || is(record, "is_private");
     channel.isArchived = is(record, "is_archived");
-    channel.topic = markup(first(text(record, "topic", "value"), hasName ? text(record, "purpose", "value") : ""));
+    channel.topic =
+        markup(
+            first(text(record, "topic", "value"), hasName ? text(record, "purpose", "value") : ""));
     channel.owners.add(text(record, "creator"));
     record.path("members").forEach(member -> channel.members.add(text(member)));
     record.path("pins").forEach(pin -> channel.pins.add(text(pin, "id")));
@@ -150,18 +164,33 @@ final class SlackReader {
     List<Reaction> reactions = new ArrayList<>();
     for (JsonNode reaction : message.path("reactions")) {
       String emoji = EmojiNames.reaction(text(reaction, "name"));
-      reaction.path("users").forEach(user -> reactions.add(new Reaction(emoji, person(text(user)))));
+      reaction
+          .path("users")
+          .forEach(user -> reactions.add(new Reaction(emoji, person(text(user)))));
     }
     String root = text(message, "thread_ts");
     long edited = TimeUnit.MICROSECONDS.toMillis(micros(text(message, "edited", "ts")));
-    workspace.add(new Post(channel.key, key, micros(key), sender, text, root.equals(key) ? "" : root, edited, flags, reactions, files), place);
+    workspace.add(
+        new Post(
+            channel.key,
+            key,
+            micros(key),
+            sender,
+            text,
+            root.equals(key) ? "" : root,
+            edited,
+            flags,
+            reactions,
+            files),
+        place);
   }
 
   /// Parses seconds with six decimals exactly, which a `double` cannot. Returns 0 if invalid.
   private static long micros(String ts) {
     Matcher time = TIME.matcher(ts);
     return time.matches()
-        ? Long.parseLong(time.group(1) + (Objects.toString(time.group(2), "") + "000000").substring(0, 6))
+        ? Long.parseLong(
+            time.group(1) + (Objects.toString(time.group(2), "") + "000000").substring(0, 6))
         : 0;
   }
 
@@ -171,9 +200,16 @@ final class SlackReader {
     Person known = workspace.people.get(id);
     if (profile.isObject() && !id.isEmpty() && (known == null || known.handle().equals(id))) {
       // A person of another workspace, in a shared channel.
-      workspace.people.put(id, new Person(id, first(text(profile, "name"), id), text(profile, "real_name"), true, false));
+      workspace.people.put(
+          id,
+          new Person(
+              id, first(text(profile, "name"), id), text(profile, "real_name"), true, false));
     } else if (id.isEmpty() || (known == null && message.has("bot_id"))) {
-      return workspace.bot(first(text(message, "username"), text(message, "bot_profile", "name"), text(message, "bot_id")));
+      return workspace.bot(
+          first(
+              text(message, "username"),
+              text(message, "bot_profile", "name"),
+              text(message, "bot_id")));
     }
     return person(id);
   }
@@ -186,15 +222,27 @@ final class SlackReader {
     String text = text(message, "text");
     if (message.has("file")) {
       // Until 2018 the text only announced the file, with a link to it.
-      text = first(text(message, "comment", "comment"), subtype.equals("file_comment") ? text : "", text(message, "file", "initial_comment", "comment"));
+      text =
+          first(
+              text(message, "comment", "comment"),
+              subtype.equals("file_comment") ? text : "",
+              text(message, "file", "initial_comment", "comment"));
     }
     // `text` repeats rich text, and only summarizes any other block.
     boolean needsBlocks =
-        text.isBlank() || message.path("blocks").valueStream().anyMatch(block -> !text(block, "type").equals("rich_text"));
-    String body = first(needsBlocks ? withReferences(SlackFormat.blocksOf(message)) : "", markup(text));
-    List<String> parts = new ArrayList<>(List.of(subtype.equals("me_message") ? "/me " + body : body));
+        text.isBlank()
+            || message
+                .path("blocks")
+                .valueStream()
+                .anyMatch(block -> !text(block, "type").equals("rich_text"));
+    String body =
+        first(needsBlocks ? withReferences(SlackFormat.blocksOf(message)) : "", markup(text));
+    List<String> parts =
+        new ArrayList<>(List.of(subtype.equals("me_message") ? "/me " + body : body));
     for (JsonNode attachment : message.path("attachments")) {
-      if ((attachment.has("from_url") || attachment.has("original_url")) && !is(attachment, "is_share") && !body.isBlank()) {
+      if ((attachment.has("from_url") || attachment.has("original_url"))
+          && !is(attachment, "is_share")
+          && !body.isBlank()) {
         workspace.omissions.add("link previews");
       } else {
         parts.add(withReferences(SlackFormat.attachmentOf(attachment)));
@@ -204,35 +252,53 @@ final class SlackReader {
   }
 
   private static String withReferences(String text) {
-    return Texts.withEmoji(Texts.replace(BARE_ID, text, id -> Texts.reference(id.group(1).charAt(0), id.group(2), id.group(2))));
+    return Texts.withEmoji(
+        Texts.replace(
+            BARE_ID, text, id -> Texts.reference(id.group(1).charAt(0), id.group(2), id.group(2))));
   }
 
   /// Converts markup before it unescapes, so that an escaped `<` stays text.
   private static String markup(String text) {
-    String converted = Texts.replace(MARKUP, text, found -> linkOrMention(found.group(1), Objects.toString(found.group(2), "")));
-    return Texts.withEmoji(converted).replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
+    String converted =
+        Texts.replace(
+            MARKUP,
+            text,
+            found -> linkOrMention(found.group(1), Objects.toString(found.group(2), "")));
+    return Texts.withEmoji(converted)
+        .replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&amp;", "&");
   }
 
   private static String linkOrMention(String target, String label) {
     String rest = target.substring(1);
     return switch (target.charAt(0)) {
       case '@', '#' -> Texts.reference(target.charAt(0), rest, first(label, rest));
-      case '!' -> rest.matches("channel|everyone|group") ? "@all" : rest.equals("here") ? "@here" : first(label, "@" + rest);
+      case '!' ->
+          rest.matches("channel|everyone|group")
+              ? "@all"
+              : rest.equals("here") ? "@here" : first(label, "@" + rest);
       // Slack links what people type as `example.org`, and keeps that as the label.
       default ->
-          label.isEmpty() || label.equals(target) || label.equals(target.replaceFirst("^(mailto:|tel:|https?://)", ""))
+          label.isEmpty()
+                  || label.equals(target)
+                  || label.equals(target.replaceFirst("^(mailto:|tel:|https?://)", ""))
               ? first(label, target)
               : label + " (" + target + ")";
     };
   }
 
   private List<FileRef> files(JsonNode message) {
-    return (message.has("file") ? Stream.of(message.path("file")) : message.path("files").valueStream())
+    return (message.has("file")
+            ? Stream.of(message.path("file"))
+            : message.path("files").valueStream())
         .map(file ->
             new FileRef(
                 first(text(file, "name"), text(file, "title")),
                 storedFiles.getOrDefault(text(file, "id"), ""),
-                is(file, "is_external") ? "" : first(text(file, "url_private_download"), text(file, "url_private"))))
+                is(file, "is_external")
+                    ? ""
+                    : first(text(file, "url_private_download"), text(file, "url_private"))))
         .toList();
   }
 }

@@ -20,9 +20,12 @@ import java.util.stream.Stream;
 final class Texts {
   private static final String CODE = "```.*?```|`[^`\\n]++`";
   private static final Pattern IN_CODE = Pattern.compile(CODE, Pattern.DOTALL);
-  private static final Pattern NOT_PROSE = Pattern.compile(CODE + "|https?://\\S++", Pattern.DOTALL);
-  private static final Pattern EMOJI_NAME = Pattern.compile(":([a-z0-9_+-]++(?:::skin-tone-[2-6])?+):");
-  private static final Pattern REFERENCE = Pattern.compile("\\x02([@#])([^\\x02\\x03\\x1f]*+)\\x1f([^\\x02\\x03]*+)\\x03");
+  private static final Pattern NOT_PROSE =
+      Pattern.compile(CODE + "|https?://\\S++", Pattern.DOTALL);
+  private static final Pattern EMOJI_NAME =
+      Pattern.compile(":([a-z0-9_+-]++(?:::skin-tone-[2-6])?+):");
+  private static final Pattern REFERENCE =
+      Pattern.compile("\\x02([@#])([^\\x02\\x03\\x1f]*+)\\x1f([^\\x02\\x03]*+)\\x03");
   private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\n\\t]]");
 
   private Texts() {}
@@ -39,10 +42,15 @@ final class Texts {
     String resolved =
         text.indexOf('\u0002') < 0
             ? text
-            : replace(REFERENCE, text, found -> {
-              Optional<String> name = names.apply(found.group(1).charAt(0), found.group(2));
-              return found.group(1) + name.filter(it -> !it.equalsIgnoreCase(found.group(3))).orElse(found.group(3));
-            });
+            : replace(
+                REFERENCE,
+                text,
+                found -> {
+                  Optional<String> name = names.apply(found.group(1).charAt(0), found.group(2));
+                  return found.group(1)
+                      + name.filter(it -> !it.equalsIgnoreCase(found.group(3)))
+                          .orElse(found.group(3));
+                });
     return NOT_TEXT.matcher(resolved).replaceAll("");
   }
 
@@ -74,14 +82,23 @@ final class Texts {
     if (text.indexOf(':') < 0) {
       return text;
     }
-    return inProse(text, prose -> replace(EMOJI_NAME, prose, found ->
-        isInWord(prose, found.start() - 1) && isInWord(prose, found.end())
-            ? found.group()
-            : EmojiNames.emoji(found.group(1)).orElse(found.group())));
+    return inProse(
+        text,
+        prose ->
+            replace(
+                EMOJI_NAME,
+                prose,
+                found ->
+                    isInWord(prose, found.start() - 1) && isInWord(prose, found.end())
+                        ? found.group()
+                        : EmojiNames.emoji(found.group(1)).orElse(found.group())));
   }
 
   private static boolean isInWord(String text, int at) {
-    return at >= 0 && at < text.length() && text.charAt(at) <= 'z' && Character.isLetterOrDigit(text.charAt(at));
+    return at >= 0
+        && at < text.length()
+        && text.charAt(at) <= 'z'
+        && Character.isLetterOrDigit(text.charAt(at));
   }
 
   /// Joins the parts that are not blank, each once.
@@ -125,7 +142,8 @@ final class Texts {
 
   /// Returns a file name that a message may have: no path, and nothing that reverses text.
   static String fileName(String name, int max) {
-    String safe = line(name.replaceAll("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]", "_"), Integer.MAX_VALUE);
+    String safe =
+        line(name.replaceAll("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]", "_"), Integer.MAX_VALUE);
     String ending = safe.replaceFirst("^.*?(\\.\\w{1,8})?$", "$1");
     String stem = safe.substring(0, safe.length() - ending.length());
     return safe.matches("\\.*") ? "file" : cut(stem, max - ending.length()) + ending;

@@ -65,7 +65,11 @@ final class Workspace implements Closeable {
     }
   }
 
-  enum Flag { NOTICE, PINNED, DELETED }
+  enum Flag {
+    NOTICE,
+    PINNED,
+    DELETED
+  }
 
   /// A message.
   ///
@@ -73,8 +77,17 @@ final class Workspace implements Closeable {
   /// @param micros its time since the epoch
   /// @param parent the key of its thread's root; empty: none
   /// @param edited ms since the epoch; 0: never
-  record Post(String channel, String key, long micros, String sender, String text, String parent,
-      long edited, Set<Flag> flags, List<Reaction> reactions, List<FileRef> files) {}
+  record Post(
+      String channel,
+      String key,
+      long micros,
+      String sender,
+      String text,
+      String parent,
+      long edited,
+      Set<Flag> flags,
+      List<Reaction> reactions,
+      List<FileRef> files) {}
 
   record Reaction(String emoji, String person) {}
 
@@ -119,7 +132,8 @@ final class Workspace implements Closeable {
 
   /// Adds a post. Of two with the same key, the one that was edited last is kept.
   void add(Post post, String place) {
-    postsDigest += hash(post.channel() + " " + post.key() + " " + post.micros() + " " + post.sender());
+    postsDigest +=
+        hash(post.channel() + " " + post.key() + " " + post.micros() + " " + post.sender());
     if (post.micros() <= 0 || post.micros() > nowMicros) {
       omissions.add("messages whose time is missing, invalid or in the future", place);
       return;
@@ -129,17 +143,28 @@ final class Workspace implements Closeable {
     if (!channel.isListed) {
       channel.members.add(post.sender());
     }
-    sorted.query("INSERT INTO post VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET edited = ?4, json = ?5 WHERE edited < ?4")
-        .set(1, post.channel()).set(2, post.key()).set(3, post.micros()).set(4, post.edited())
-        .set(5, JsonMapper.shared().writeValueAsBytes(post)).update();
+    sorted
+        .query(
+            "INSERT INTO post VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET edited = ?4, json = ?5 WHERE edited < ?4")
+        .set(1, post.channel())
+        .set(2, post.key())
+        .set(3, post.micros())
+        .set(4, post.edited())
+        .set(5, JsonMapper.shared().writeValueAsBytes(post))
+        .update();
     if (!post.parent().isEmpty()) {
-      sorted.query("INSERT OR IGNORE INTO root VALUES (?, ?, 0)").set(1, post.channel()).set(2, post.parent()).update();
+      sorted
+          .query("INSERT OR IGNORE INTO root VALUES (?, ?, 0)")
+          .set(1, post.channel())
+          .set(2, post.parent())
+          .update();
     }
   }
 
   /// Identifies the export by its content, however it is packed.
   long source() {
-    return hash(postsDigest + " " + new TreeSet<>(people.keySet()) + new TreeSet<>(channels.keySet()));
+    return hash(
+        postsDigest + " " + new TreeSet<>(people.keySet()) + new TreeSet<>(channels.keySet()));
   }
 
   /// Returns a number from 1 to 2^52.
@@ -155,7 +180,9 @@ final class Workspace implements Closeable {
     List<Row> page = List.of(new Row(0, 0, new byte[0]));
     while (!page.isEmpty()) {
       page =
-          sorted.query("SELECT micros, rowid, json FROM post WHERE micros >= ?1 AND (micros > ?1 OR rowid > ?2) ORDER BY micros, rowid LIMIT ?3")
+          sorted
+              .query(
+                  "SELECT micros, rowid, json FROM post WHERE micros >= ?1 AND (micros > ?1 OR rowid > ?2) ORDER BY micros, rowid LIMIT ?3")
               .with(page.getLast().micros(), page.getLast().rowid(), PAGE_POSTS)
               .list(row -> new Row(row.getLong(1), row.getLong(2), row.getBytes(3)));
       for (Row row : page) {
@@ -166,15 +193,23 @@ final class Workspace implements Closeable {
 
   /// Records the seq of a post, if it has replies.
   void setSeq(Post post, long seq) {
-    sorted.query("UPDATE root SET seq = ? WHERE channel = ? AND key = ?").set(1, seq).set(2, post.channel()).set(3, post.key()).update();
+    sorted
+        .query("UPDATE root SET seq = ? WHERE channel = ? AND key = ?")
+        .set(1, seq)
+        .set(2, post.channel())
+        .set(3, post.key())
+        .update();
   }
 
   /// Returns the seq of a post's root, if that has been passed on before it.
   Optional<Long> parentSeq(Post post) {
     return post.parent().isEmpty()
         ? Optional.empty()
-        : sorted.query("SELECT seq FROM root WHERE channel = ? AND key = ? AND seq > 0")
-            .set(1, post.channel()).set(2, post.parent()).first(row -> row.getLong(1));
+        : sorted
+            .query("SELECT seq FROM root WHERE channel = ? AND key = ? AND seq > 0")
+            .set(1, post.channel())
+            .set(2, post.parent())
+            .first(row -> row.getLong(1));
   }
 
   @Override

@@ -242,8 +242,8 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// The account whose disk budget a write counts against: for a webhook, that of its maker;
-  /// for an import, none.
+  /// The account whose disk budget a write counts against: for a webhook, that of its maker; for an
+  /// import, none.
   private long payerOf(Command.Write write) {
     if (write instanceof Command.ImportWrite) {
       return 0;

@@ -1,7 +1,7 @@
 package holdfast.storage;
 
-import holdfast.chat.model.Message;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
 import holdfast.chat.model.RoomRole;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.sqlite.DiskFailedException;

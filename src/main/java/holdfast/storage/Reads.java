@@ -1,6 +1,5 @@
 package holdfast.storage;
 
-import holdfast.storage.chat.ImportReads;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
@@ -24,6 +23,7 @@ import holdfast.storage.chat.ConversationReads.Unread;
 import holdfast.storage.chat.ExportReads;
 import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.FileRows;
+import holdfast.storage.chat.ImportReads;
 import holdfast.storage.chat.ListReads;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.InviteCodeRow;

@@ -526,7 +526,10 @@ public final class MemoryChatState extends MemorySmallRows {
 
   @Override
   public Optional<Message> messageAt(ConversationId conversation, long seq) {
-    return messages.stream().filter(one -> one.seq() == seq && one.conversation().equals(conversation)).findFirst().flatMap(one -> message(one.id()));
+    return messages.stream()
+        .filter(one -> one.seq() == seq && one.conversation().equals(conversation))
+        .findFirst()
+        .flatMap(one -> message(one.id()));
   }
 
   @Override

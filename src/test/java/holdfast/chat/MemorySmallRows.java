@@ -1,10 +1,10 @@
 package holdfast.chat;
 
-import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.ImportItem;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.MessageFlag;
@@ -97,7 +97,7 @@ public abstract class MemorySmallRows implements ChatState {
         administrators,
         actions,
         roomOptions,
-importItems,
+        importItems,
         timelines,
         freeze,
         commandVersion);
@@ -432,7 +432,11 @@ importItems,
 
   @Override
   public List<ConversationId> lockedConversations() {
-    return importItems.values().stream().filter(ImportItem::locked).flatMap(item -> item.conversation().stream()).sorted().toList();
+    return importItems.values().stream()
+        .filter(ImportItem::locked)
+        .flatMap(item -> item.conversation().stream())
+        .sorted()
+        .toList();
   }
 
   @Override

@@ -1,39 +1,38 @@
 package holdfast.protocol;
 
-import holdfast.chat.model.ChatLimits;
-import holdfast.migration.Cluster;
-import holdfast.migration.Importer;
-import holdfast.operate.OperatorClient;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import picocli.CommandLine;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.model.ChatLimits;
 import holdfast.command.HoldfastCommand;
+import holdfast.migration.Cluster;
+import holdfast.migration.Importer;
+import holdfast.operate.OperatorClient;
 import holdfast.protocol.TestServers.Person;
 import holdfast.tools.GeneratedExport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// `import` and `export` against servers in this process.
 final class ImportTest {
@@ -54,17 +53,32 @@ final class ImportTest {
   }
 
   private static String importing(int status, Path home, Path export, String owner) {
-    return run(status, home, "import", export.toString(), "--owner", owner, "--folder", home.resolve("work").toString(), "--yes");
+    return run(
+        status,
+        home,
+        "import",
+        export.toString(),
+        "--owner",
+        owner,
+        "--folder",
+        home.resolve("work").toString(),
+        "--yes");
   }
 
   /// Claims an account with its link, and signs in.
   private RawClient claim(TestServers servers, String name) throws IOException {
-    String link = Files.readAllLines(folder.resolve("work/links.tsv")).stream().filter(line -> line.startsWith(name + "\t")).findFirst().orElseThrow();
+    String link =
+        Files.readAllLines(folder.resolve("work/links.tsv")).stream()
+            .filter(line -> line.startsWith(name + "\t"))
+            .findFirst()
+            .orElseThrow();
     String code = link.substring(link.lastIndexOf('/') + 1);
-    String claim = "{'username':'%s','old':'%s','new':'%s'}".formatted(name, code, TestServers.PASSWORD);
+    String claim =
+        "{'username':'%s','old':'%s','new':'%s'}".formatted(name, code, TestServers.PASSWORD);
     RawClient client = servers.client(servers.primary());
     client.error("USERNAME_TAKEN", "REGISTER", TestServers.credentials(name));
-    client.error("PASSWORD_EXPIRED", "LOGIN", "{'username':'%s','password':'%s'}".formatted(name, code));
+    client.error(
+        "PASSWORD_EXPIRED", "LOGIN", "{'username':'%s','password':'%s'}".formatted(name, code));
     client.ok("SET_PASSWORD", claim);
     client.error("BAD_CREDENTIALS", "SET_PASSWORD", claim);
     client.ok("LOGIN", TestServers.credentials(name));
@@ -72,23 +86,36 @@ final class ImportTest {
   }
 
   private static JsonNode history(RawClient client, String conversation) throws IOException {
-    return client.ok("HISTORY", "{'conversation':'%s','limit':200}".formatted(conversation), LINEARIZABLE).path("messages");
+    return client
+        .ok("HISTORY", "{'conversation':'%s','limit':200}".formatted(conversation), LINEARIZABLE)
+        .path("messages");
   }
 
   @ParameterizedTest
   @CsvSource({"slack.zip,slack", "slackdump.zip,slackdump", "mattermost.zip,mattermost"})
-  void anExportArrivesAsExpectedAndSurvivesARoundTrip(String input, String expected) throws Exception {
-    List<JsonNode> wanted = Files.readAllLines(INPUTS.resolve("expected/" + expected + ".jsonl")).stream().map(JsonMapper.shared()::readTree).toList();
+  void anExportArrivesAsExpectedAndSurvivesARoundTrip(String input, String expected)
+      throws Exception {
+    List<JsonNode> wanted =
+        Files.readAllLines(INPUTS.resolve("expected/" + expected + ".jsonl")).stream()
+            .map(JsonMapper.shared()::readTree)
+            .toList();
     Path first = folder.resolve("first");
     try (TestServers servers = TestServers.start(folder, 1)) {
       importing(0, folder, INPUTS.resolve(input), "ruta");
       run(0, folder, "export", first.toString());
-      importing(0, folder, INPUTS.resolve(input.equals("slack.zip") ? "bad/repacked-on-a-mac.zip" : input), "ruta");
+      importing(
+          0,
+          folder,
+          INPUTS.resolve(input.equals("slack.zip") ? "bad/repacked-on-a-mac.zip" : input),
+          "ruta");
       run(0, folder, "export", folder.resolve("again").toString());
       assertEquals(lines(first), lines(folder.resolve("again")));
-      assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(first)));
+      assertEquals(
+          "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(first)));
       try (RawClient ruta = claim(servers, "ruta")) {
-        ruta.ok("CONVERSATIONS", "{}").path("conversations").forEach(one -> assertEquals(0, one.path("unread").asInt(), one::toString));
+        ruta.ok("CONVERSATIONS", "{}")
+            .path("conversations")
+            .forEach(one -> assertEquals(0, one.path("unread").asInt(), one::toString));
         assertRooms(wanted, lines(first));
         assertMessages(ruta, wanted);
       }
@@ -97,7 +124,13 @@ final class ImportTest {
     try (TestServers _ = TestServers.start(other, 1)) {
       importing(0, other, first, "ruta");
       run(0, other, "backup", other.resolve("backup").toString());
-      run(0, other, "export", "--backup", other.resolve("backup").toString(), other.resolve("second").toString());
+      run(
+          0,
+          other,
+          "export",
+          "--backup",
+          other.resolve("backup").toString(),
+          other.resolve("second").toString());
     }
     assertEquals(lines(first), lines(other.resolve("second")));
   }
@@ -112,18 +145,29 @@ final class ImportTest {
 
   private static void assertRooms(List<JsonNode> wanted, List<String> exported) {
     List<JsonNode> lines = exported.stream().map(JsonMapper.shared()::readTree).toList();
-    assertEquals(all(wanted, "account").count(), all(lines, "user").count() + all(lines, "bot").count());
+    assertEquals(
+        all(wanted, "account").count(), all(lines, "user").count() + all(lines, "bot").count());
     assertEquals(all(wanted, "room").count(), all(lines, "channel").count());
-    all(wanted, "room").forEach(room -> {
-      String name = room.path("room").asString().substring(1).replace('.', '-');
-      JsonNode channel = all(lines, "channel").filter(it -> it.path("name").asString().equals(name)).findFirst().orElseThrow(() -> new AssertionError(name));
-      assertEquals(room.path("private").asBoolean(), channel.path("type").asString().equals("P"), name);
-      assertEquals(room.has("archived"), channel.path("deleted_at").asLong() > 0, name);
-      assertEquals(room.path("topic"), channel.path("header"));
-      assertEquals(
-          room.path("members").valueStream().toList(),
-          all(lines, "user").filter(user -> user.at("/teams/0/channels").toString().contains('"' + name + '"')).map(user -> user.path("username")).toList());
-    });
+    all(wanted, "room")
+        .forEach(room -> {
+          String name = room.path("room").asString().substring(1).replace('.', '-');
+          JsonNode channel =
+              all(lines, "channel")
+                  .filter(it -> it.path("name").asString().equals(name))
+                  .findFirst()
+                  .orElseThrow(() -> new AssertionError(name));
+          assertEquals(
+              room.path("private").asBoolean(), channel.path("type").asString().equals("P"), name);
+          assertEquals(room.has("archived"), channel.path("deleted_at").asLong() > 0, name);
+          assertEquals(room.path("topic"), channel.path("header"));
+          assertEquals(
+              room.path("members").valueStream().toList(),
+              all(lines, "user")
+                  .filter(
+                      user -> user.at("/teams/0/channels").toString().contains('"' + name + '"'))
+                  .map(user -> user.path("username"))
+                  .toList());
+        });
   }
 
   private static void assertMessages(RawClient ruta, List<JsonNode> wanted) throws IOException {
@@ -134,7 +178,10 @@ final class ImportTest {
         continue;
       }
       JsonNode found = history(ruta, conversation).path(message.path("seq").asInt() - 1);
-      for (String field : message.has("deleted") ? List.of("time", "deleted") : List.of("sender", "time", "text", "edited", "reply_to", "notice", "reactions")) {
+      for (String field :
+          message.has("deleted")
+              ? List.of("time", "deleted")
+              : List.of("sender", "time", "text", "edited", "reply_to", "notice", "reactions")) {
         if (message.has(field)) {
           assertEquals(message.path(field), found.path(field), found::toString);
         }
@@ -150,9 +197,23 @@ final class ImportTest {
         assertTrue(importing(4, folder, INPUTS.resolve("bad/" + bad), "ruta").contains(bad));
       }
       assertFalse(run(0, folder, "user", "list").contains("ruta"));
-      Map.of("times.zip", "messages +1 +1\n", "repacked-on-windows.zip", "messages +1 +1\n", "paths-that-leave", "files +0 +0\n")
+      Map.of(
+              "times.zip",
+              "messages +1 +1\n",
+              "repacked-on-windows.zip",
+              "messages +1 +1\n",
+              "paths-that-leave",
+              "files +0 +0\n")
           .forEach((input, row) -> {
-            String printed = run(0, folder, "import", INPUTS.resolve("bad/" + input).toString(), "--owner=ruta", "--yes", "--folder=" + folder.resolve(input));
+            String printed =
+                run(
+                    0,
+                    folder,
+                    "import",
+                    INPUTS.resolve("bad/" + input).toString(),
+                    "--owner=ruta",
+                    "--yes",
+                    "--folder=" + folder.resolve(input));
             assertTrue(Pattern.compile(row).matcher(printed).find(), printed);
           });
     }
@@ -167,14 +228,23 @@ final class ImportTest {
       servers.register("mio_1987");
       ruta.ok("CREATE_ROOM", "{'room':'#general'}");
       ruta.ok("SEND", "{'to':'@tomas.k','text':'before'}");
-      run(0, folder, "import", INPUTS.resolve("slack.zip").toString(), "--owner=ruta", "--folder=" + table.getParent());
-      Files.writeString(table, Files.readString(table).replaceAll("\t(ruta|tomas\\.k)-2\tnew", "\t$1\texisting"));
+      run(
+          0,
+          folder,
+          "import",
+          INPUTS.resolve("slack.zip").toString(),
+          "--owner=ruta",
+          "--folder=" + table.getParent());
+      Files.writeString(
+          table, Files.readString(table).replaceAll("\t(ruta|tomas\\.k)-2\tnew", "\t$1\texisting"));
       importing(0, folder, INPUTS.resolve("slack.zip"), "ruta");
       assertEquals(0, history(ruta, "#general").size());
       assertEquals(1, history(ruta, "@tomas.k").size());
       assertEquals(1, history(ruta, "#ruta-tomas.k").size());
       assertEquals("mio_1987-2", history(ruta, "#general-2").path(2).path("sender").asString());
-      await().until(() -> ruta.ok("SEARCH", "{'query':'porcelain'}").toString().contains("1772442300000"));
+      await()
+          .until(() ->
+              ruta.ok("SEARCH", "{'query':'porcelain'}").toString().contains("1772442300000"));
     }
   }
 
@@ -185,11 +255,14 @@ final class ImportTest {
       importer.read();
       importer.plan("user0");
       AtomicLong sent = new AtomicLong();
-      assertThrows(IllegalStateException.class, () -> importer.write(count -> {
-        if (sent.addAndGet(count) > 300) {
-          throw new IllegalStateException("interrupted");
-        }
-      }));
+      assertThrows(
+          IllegalStateException.class,
+          () ->
+              importer.write(count -> {
+                if (sent.addAndGet(count) > 300) {
+                  throw new IllegalStateException("interrupted");
+                }
+              }));
     }
   }
 
@@ -198,7 +271,9 @@ final class ImportTest {
     Path export = folder.resolve("generated.jsonl");
     GeneratedExport.write(export, 1_500, 4);
     AtomicLong aheadMs = new AtomicLong();
-    try (TestServers servers = TestServers.startWithClocks(folder, List.of(() -> Instant.now().plusMillis(aheadMs.get())))) {
+    try (TestServers servers =
+        TestServers.startWithClocks(
+            folder, List.of(() -> Instant.now().plusMillis(aheadMs.get())))) {
       Person alice = servers.person("alice");
       String note = "{'to':'@%s','text':'once'}".formatted(alice.name());
       try (RawClient client = servers.as(alice, 1)) {
@@ -215,11 +290,17 @@ final class ImportTest {
       servers.awaitPrimary();
       try (RawClient client = servers.as(alice, 1)) {
         assertEquals(1, client.ok("SEND", note, "'request_id':'before'").path("seq").asInt());
-        assertTrue(Pattern.compile("messages +1500 +1500\n").matcher(importing(0, folder, export, "user0")).find());
+        assertTrue(
+            Pattern.compile("messages +1500 +1500\n")
+                .matcher(importing(0, folder, export, "user0"))
+                .find());
         aheadMs.set(2 * ChatLimits.DAY_MS);
         client.ok("SEND", note);
       }
-      assertTrue(Pattern.compile("messages +1500 +1500\n").matcher(importing(0, folder, export, "user0")).find());
+      assertTrue(
+          Pattern.compile("messages +1500 +1500\n")
+              .matcher(importing(0, folder, export, "user0"))
+              .find());
       claim(servers, "user1").close();
       run(0, folder, "check");
     }

@@ -130,7 +130,11 @@ public record Account(
 
   /// Whether the password is an operator's and too old to be used at `time`.
   public boolean isResetOver(long time) {
-    return isReset() && time - reset > (isUnclaimed() ? ChatLimits.CLAIM_DAYS * ChatLimits.DAY_MS : ChatLimits.ONE_TIME_PASSWORD_MS);
+    return isReset()
+        && time - reset
+            > (isUnclaimed()
+                ? ChatLimits.CLAIM_DAYS * ChatLimits.DAY_MS
+                : ChatLimits.ONE_TIME_PASSWORD_MS);
   }
 
   /// Distinguishes this password from the account's earlier and later ones.

@@ -1,8 +1,8 @@
 package holdfast.service.admin;
 
-import holdfast.api.ImportAdmin;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.ImportAdmin;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;

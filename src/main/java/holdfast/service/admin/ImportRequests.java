@@ -1,6 +1,5 @@
 package holdfast.service.admin;
 
-import java.util.function.BiFunction;
 import static holdfast.service.write.WriteHandler.UNSTAMPED;
 
 import holdfast.api.ClientRequest;
@@ -41,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -150,7 +150,8 @@ final class ImportRequests {
     return reads.imports(rows -> {
       Map<Long, String> names = new HashMap<>();
       return rows.messages(conversation, request.after(), last).stream()
-          .map(found -> asImported(request.item(), found, id -> names.computeIfAbsent(id, rows::username)))
+          .map(found ->
+              asImported(request.item(), found, id -> names.computeIfAbsent(id, rows::username)))
           .map(ImportedMessage::tally)
           .reduce(OkPayload.Tally.NONE, OkPayload.Tally::plus);
     });
@@ -171,11 +172,13 @@ final class ImportRequests {
         message.kind().isNotice(),
         found.reactions().stream()
             .map(one ->
-                new ImportedReaction(one.emoji(), Account.nameInUse(usernames.apply(one.account()))))
+                new ImportedReaction(
+                    one.emoji(), Account.nameInUse(usernames.apply(one.account()))))
             .toList(),
         message.files().stream()
             .map(file ->
-                new ClientRequest.SentFile(file.content().id(), file.name(), Optional.empty(), 0, 0))
+                new ClientRequest.SentFile(
+                    file.content().id(), file.name(), Optional.empty(), 0, 0))
             .toList());
   }
 
@@ -373,10 +376,7 @@ final class ImportRequests {
 
   /// Looks up all keys in one read, and refuses with `missing` and the key if one is not found.
   private <K, V> Map<K, V> findAll(
-      Set<K> keys,
-      BiFunction<ImportReads, K, Optional<V>> find,
-      ErrorCode code,
-      String missing)
+      Set<K> keys, BiFunction<ImportReads, K, Optional<V>> find, ErrorCode code, String missing)
       throws RequestRefused, InterruptedException {
     Map<K, V> found =
         consistency.confirmed(

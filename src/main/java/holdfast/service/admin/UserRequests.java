@@ -209,7 +209,7 @@ final class UserRequests {
         account.lastSeen(),
         account.isDisabled(),
         account.isReset(),
-account.isUnclaimed(),
+        account.isUnclaimed(),
         account.isGuest(),
         presence.isOnline(account.id()),
         row.administrator(),

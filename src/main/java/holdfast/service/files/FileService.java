@@ -174,11 +174,13 @@ public final class FileService {
     return Math.max(0, keeper.room());
   }
 
-  private Receipt upload(long account, ClientRequest.Upload request, boolean isImported) throws RequestRefused {
+  private Receipt upload(long account, ClientRequest.Upload request, boolean isImported)
+      throws RequestRefused {
     Uploads.Progress progress;
     try {
       progress =
-          uploads.append(account, request.file(), request.size(), request.at(), request.piece(), isImported);
+          uploads.append(
+              account, request.file(), request.size(), request.at(), request.piece(), isImported);
     } catch (IOException e) {
       throw diskFailure(e);
     }

@@ -166,9 +166,9 @@ final class Uploads {
       if (upload == null) {
         endIdle(account.id());
         checkSpace(account, StoredFile.charge(size));
-if (!isImported) {
-checkQuotas(account, usage, unsent, StoredFile.charge(size));
-}
+        if (!isImported) {
+          checkQuotas(account, usage, unsent, StoredFile.charge(size));
+        }
         upload = new Upload(account, size, directory.draft());
         uploads.put(key, upload);
       }

@@ -43,7 +43,9 @@ public final class PasswordVerifier {
       throws RequestRefused, InterruptedException {
     try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
       boolean matches =
- account.isUnclaimed() ? isClaimCode(password, account, origin) : hasher.verify(password, account.passwordHash(), origin);
+          account.isUnclaimed()
+              ? isClaimCode(password, account, origin)
+              : hasher.verify(password, account.passwordHash(), origin);
       if (matches) {
         attempt.succeeded();
       } else {

@@ -1,8 +1,8 @@
 package holdfast.service.request;
 
-import holdfast.api.ImportAdmin;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.ImportAdmin;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
 import holdfast.api.ServerAdmin;
@@ -106,7 +106,8 @@ public final class AuditLog {
       case ImportAdmin.ImportAccount r -> Optional.of("import account " + r.username());
       case ImportAdmin.ImportRoom r -> Optional.of("import room " + r.room());
       case ImportAdmin.IssueClaim r -> Optional.of("issue a claim link for " + r.username());
-      case ImportAdmin.EndImport r when r.abandon() -> Optional.of("abandon import item " + r.item());
+      case ImportAdmin.EndImport r when r.abandon() ->
+          Optional.of("abandon import item " + r.item());
       case ImportAdmin _ -> Optional.empty();
       case ServerAdmin.MemberRequest r ->
           Optional.of(description(r.change()) + (r.loseFiles() ? ", even if files are lost" : ""));

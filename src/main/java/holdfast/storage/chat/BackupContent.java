@@ -27,13 +27,16 @@ public final class BackupContent implements AutoCloseable {
   private BackupContent(Sqlite main) {
     this.main = main;
     this.rows = new ChatRows(main);
-    hasRoomOptions = main.number("SELECT count(*) FROM sqlite_master WHERE name = 'room_option'") > 0;
+    hasRoomOptions =
+        main.number("SELECT count(*) FROM sqlite_master WHERE name = 'room_option'") > 0;
     main.run("BEGIN");
     main.run("CREATE TEMP TABLE root(low, high, id, PRIMARY KEY (low, high, id)) WITHOUT ROWID");
     main.run("INSERT INTO root SELECT low, high, id FROM message WHERE reply_to = 0");
     main.run("CREATE TEMP TABLE answer(id INTEGER PRIMARY KEY, root INTEGER, deleted INTEGER)");
     main.run("CREATE INDEX temp.answer_by_root ON answer(root, id)");
-    PreparedQuery add = main.query("INSERT INTO answer SELECT ?1, coalesce((SELECT root FROM answer WHERE id = ?2), ?2), ?3");
+    PreparedQuery add =
+        main.query(
+            "INSERT INTO answer SELECT ?1, coalesce((SELECT root FROM answer WHERE id = ?2), ?2), ?3");
     main.query("SELECT id, reply_to, deleted FROM message WHERE reply_to > 0 ORDER BY id")
         .visit(row -> add.with(row.getLong(1), row.getLong(2), row.getLong(3)).update() > 0);
   }
@@ -50,17 +53,23 @@ public final class BackupContent implements AutoCloseable {
 
   /// All accounts, by name.
   public List<Account> accounts() {
-    return main.query("SELECT " + ChatRows.ACCOUNT_COLUMNS + " FROM account ORDER BY username").list(ChatRows::readAccount);
+    return main.query("SELECT " + ChatRows.ACCOUNT_COLUMNS + " FROM account ORDER BY username")
+        .list(ChatRows::readAccount);
   }
 
   /// The real name; empty if there is none.
   public String realName(long account) {
-    return main.query("SELECT name FROM profile WHERE account = ?").with(account).first(row -> row.getString(1)).orElse("");
+    return main.query("SELECT name FROM profile WHERE account = ?")
+        .with(account)
+        .first(row -> row.getString(1))
+        .orElse("");
   }
 
   /// The open rooms, by name.
   public List<Room> rooms() {
-    return main.query("SELECT " + ChatRows.ROOM_COLUMNS + " FROM room WHERE closed = 0 ORDER BY name").list(ChatRows::readRoom);
+    return main.query(
+            "SELECT " + ChatRows.ROOM_COLUMNS + " FROM room WHERE closed = 0 ORDER BY name")
+        .list(ChatRows::readRoom);
   }
 
   public RoomOptions options(long room) {
@@ -69,20 +78,24 @@ public final class BackupContent implements AutoCloseable {
 
   /// The memberships of an account, by the names of their rooms.
   public List<RoomMember> memberships(long account) {
-    return main.query("SELECT room, account, role, joined FROM room_member JOIN room ON id = room WHERE account = ? ORDER BY name")
-        .with(account).list(ChatRows::readMember);
+    return main.query(
+            "SELECT room, account, role, joined FROM room_member JOIN room ON id = room WHERE account = ? ORDER BY name")
+        .with(account)
+        .list(ChatRows::readMember);
   }
 
   /// The direct conversations of which at least one account exists.
   public List<ConversationId> directs() {
-    return main.query("SELECT DISTINCT low, high FROM root WHERE low > 0 AND EXISTS (SELECT 1 FROM account WHERE id IN (low, high) AND deleted = 0)")
+    return main.query(
+            "SELECT DISTINCT low, high FROM root WHERE low > 0 AND EXISTS (SELECT 1 FROM account WHERE id IN (low, high) AND deleted = 0)")
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
   }
 
   /// The ids of the messages that answer none, oldest first.
   public long[] roots(ConversationId conversation) {
     LongStream.Builder ids = LongStream.builder();
-    main.query("SELECT id FROM root WHERE low = ? AND high = ? ORDER BY id").with(conversation.low(), conversation.high())
+    main.query("SELECT id FROM root WHERE low = ? AND high = ? ORDER BY id")
+        .with(conversation.low(), conversation.high())
         .visit(row -> {
           ids.add(row.getLong(1));
           return true;
@@ -92,7 +105,9 @@ public final class BackupContent implements AutoCloseable {
 
   /// The ids of a thread's replies that are not deleted, oldest first.
   public List<Long> replies(long root) {
-    return main.query("SELECT id FROM answer WHERE root = ? AND deleted = 0 ORDER BY id").with(root).list(row -> row.getLong(1));
+    return main.query("SELECT id FROM answer WHERE root = ? AND deleted = 0 ORDER BY id")
+        .with(root)
+        .list(row -> row.getLong(1));
   }
 
   public Message message(long id) {

@@ -327,7 +327,7 @@ public final class ConversationReads {
     List<ConversationId> locked = new ImportRows(main).lockedDirects(account);
     for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
       if (!locked.contains(direct)) {
-      entries.add(entry(account, direct, 0));
+        entries.add(entry(account, direct, 0));
       }
     }
     return entries;

@@ -160,7 +160,7 @@ public final class FileRows {
         Long.MAX_VALUE,
         held -> {
           if (!isImported(held.message())) {
-          held.file().stored().forEach(file -> stored.add(StoredFile.charge(file.size())));
+            held.file().stored().forEach(file -> stored.add(StoredFile.charge(file.size())));
           }
           return true;
         });
@@ -173,7 +173,10 @@ public final class FileRows {
 
   /// The files of an imported message count against no account's share.
   private boolean isImported(long message) {
-    return main.query("SELECT count(*) FROM message WHERE id = ? AND " + ImportRows.NOT_IMPORTED).with(message).number() == 0;
+    return main.query("SELECT count(*) FROM message WHERE id = ? AND " + ImportRows.NOT_IMPORTED)
+            .with(message)
+            .number()
+        == 0;
   }
 
   /// Visits the files that take space, newest first, while `visitor` returns true.

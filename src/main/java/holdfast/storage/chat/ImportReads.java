@@ -70,7 +70,8 @@ public final class ImportReads {
   /// Returns the number of a room's members; 0 for a direct conversation.
   public int members(ConversationId conversation) {
     return conversation.isRoom()
-        ? (int) main.query("SELECT members FROM room WHERE id = ?").with(conversation.high()).number()
+        ? (int)
+            main.query("SELECT members FROM room WHERE id = ?").with(conversation.high()).number()
         : 0;
   }
 

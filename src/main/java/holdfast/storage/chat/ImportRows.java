@@ -15,7 +15,8 @@ public final class ImportRows {
   public static final String NOT_IMPORTED =
       "request_id NOT GLOB '" + Message.IMPORTED_ID_PREFIX + "*'";
 
-  private static final String ITEMS = "SELECT id, source, account, low, high, locked FROM import_item";
+  private static final String ITEMS =
+      "SELECT id, source, account, low, high, locked FROM import_item";
 
   private final Sqlite main;
 

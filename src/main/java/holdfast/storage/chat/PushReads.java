@@ -39,7 +39,8 @@ public final class PushReads {
         WHERE meant.account <> sender AND EXISTS (
           SELECT 1 FROM login_session WHERE account = meant.account AND push_endpoint <> '')
         ORDER BY message.id
-      """.formatted(ImportRows.NOT_IMPORTED);
+      """
+          .formatted(ImportRows.NOT_IMPORTED);
 
   private final Sqlite main;
 

@@ -1,12 +1,12 @@
 package holdfast.storage.chat;
 
-import holdfast.chat.model.ImportItem;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
@@ -396,8 +396,8 @@ public final class SqliteChatState extends AccountRelations {
         .set(12, message.request().payload().low())
         .set(13, ChatRows.KINDS.indexOf(message.kind()))
         .set(14, message.files().isEmpty() ? "" : FileRows.encode(message.files()))
-.set(15, message.edited())
-.set(16, message.deleted() ? 1 : 0);
+        .set(15, message.edited())
+        .set(16, message.deleted() ? 1 : 0);
     addMessage.set(10, message.request().requestId());
     addMessage.update();
     if (!message.files().isEmpty()) {

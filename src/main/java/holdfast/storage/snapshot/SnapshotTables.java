@@ -32,7 +32,7 @@ public final class SnapshotTables {
           "admin_action",
           "room_option",
           "webhook",
-"import_item",
+          "import_item",
           "timeline",
           "state");
 

@@ -1,6 +1,5 @@
 package holdfast.storage.snapshot;
 
-import holdfast.storage.chat.ImportRows;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.dedup.RememberedRequest;
@@ -12,6 +11,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.storage.chat.FileRows;
+import holdfast.storage.chat.ImportRows;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
@@ -91,7 +91,8 @@ final class TimelineMove {
             SELECT id, time, sender, request_id, payload_high, payload_low, low, high, text, reply_to,
               notice, files FROM message WHERE id > ? AND id <= ? AND deleted = 0 AND %s
               ORDER BY id
-            """.formatted(ImportRows.NOT_IMPORTED))
+            """
+                .formatted(ImportRows.NOT_IMPORTED))
         .with(idOf(common), idOf(start))
         .visit(row -> {
           into.accept(row.getLong(1), writes.commandOf(sendOf(row)));

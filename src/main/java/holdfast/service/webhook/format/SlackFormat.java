@@ -1,6 +1,5 @@
 package holdfast.service.webhook.format;
 
-import tools.jackson.databind.JsonNode;
 import static holdfast.service.webhook.format.Texts.first;
 import static holdfast.service.webhook.format.Texts.join;
 import static holdfast.service.webhook.format.Texts.labelled;
@@ -14,6 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Slack's incoming webhooks, which Mattermost and Rocket.Chat share: `text`, Block Kit and
 /// attachments. An instance reads one body.
