@@ -226,51 +226,58 @@ class ClientCodecTest {
   }
 
   static Stream<OkPayload> operatorsPayloads() {
+    return Stream.concat(
+        Stream.of(
+            new OkPayload.Invitation(Optional.of("#r"), Optional.of("alice")),
+            new OkPayload.Profiles(
+                List.of(
+                    new OkPayload.ProfileInfo(
+                        "anna", Optional.of("Anna"), Optional.of("7"), none()))),
+            new OkPayload.Webhooks(
+                List.of(new OkPayload.WebhookInfo("00ff", "ci[bot]", "bob", 5, true))),
+            new OkPayload.Push("BA", Optional.of("https://a/b")),
+            new OkPayload.Push("BA", Optional.empty()),
+            new OkPayload.AdminChallenge("00ff", "ab12"),
+            new OkPayload.PrimaryMoved("2", 8),
+            new OkPayload.InviteCodes(
+                List.of(
+                    new OkPayload.InviteCodeInfo(
+                        "id-00ff00ff00ff00ff", Optional.of("#r"), 2, 5, Optional.of("alice")),
+                    new OkPayload.InviteCodeInfo(
+                        "id-00ff00ff00ff00fe", Optional.empty(), 1, 5, Optional.empty())),
+                true),
+            new OkPayload.Exported(
+                Optional.of(
+                    new OkPayload.ExportedAccount(
+                        "bob",
+                        4,
+                        5,
+                        true,
+                        Map.of("theme", "dark"),
+                        List.of("eve"),
+                        List.of(new OkPayload.ExportedRoom("#r", "owner")))),
+                List.of(),
+                Optional.of("i2.3fa9c012.0")),
+            new OkPayload.BackupPart(new SnapshotPart("", "a 1", 3, false, 65_537, new byte[] {7})),
+            new OkPayload.BackupPiece("Bw=="),
+            new OkPayload.Uploaded(9, 131_072, 1, 2),
+            new OkPayload.ImportItems(
+                List.of(new OkPayload.ImportItem(1, 2, "#r", 3, 4, 5, true, false)), true, 6, 7),
+            new OkPayload.ImportName(true, false),
+            new OkPayload.Tally(6, 5, 4, 3, 2, 1),
+            new OkPayload.Links(List.of(new OkPayload.Link("a".repeat(32), "/f/x"))),
+            new OkPayload.Checked(12, 0, none(), List.of(), List.of("torn")),
+            new OkPayload.Unreplayables(0, 0, List.of(), false),
+            new OkPayload.Unreplayables(
+                3,
+                2,
+                List.of(new OkPayload.UnreplayableCommand(1, 7, "{\"v\":1}", "the name is taken")),
+                true)),
+        moreOperatorsPayloads());
+  }
+
+  private static Stream<OkPayload> moreOperatorsPayloads() {
     return Stream.of(
-        new OkPayload.Invitation(Optional.of("#r"), Optional.of("alice")),
-        new OkPayload.Profiles(
-            List.of(
-                new OkPayload.ProfileInfo("anna", Optional.of("Anna"), Optional.of("7"), none()))),
-        new OkPayload.Webhooks(
-            List.of(new OkPayload.WebhookInfo("00ff", "ci[bot]", "bob", 5, true))),
-        new OkPayload.Push("BA", Optional.of("https://a/b")),
-        new OkPayload.Push("BA", Optional.empty()),
-        new OkPayload.AdminChallenge("00ff", "ab12"),
-        new OkPayload.PrimaryMoved("2", 8),
-        new OkPayload.InviteCodes(
-            List.of(
-                new OkPayload.InviteCodeInfo(
-                    "id-00ff00ff00ff00ff", Optional.of("#r"), 2, 5, Optional.of("alice")),
-                new OkPayload.InviteCodeInfo(
-                    "id-00ff00ff00ff00fe", Optional.empty(), 1, 5, Optional.empty())),
-            true),
-        new OkPayload.Exported(
-            Optional.of(
-                new OkPayload.ExportedAccount(
-                    "bob",
-                    4,
-                    5,
-                    true,
-                    Map.of("theme", "dark"),
-                    List.of("eve"),
-                    List.of(new OkPayload.ExportedRoom("#r", "owner")))),
-            List.of(),
-            Optional.of("i2.3fa9c012.0")),
-        new OkPayload.BackupPart(new SnapshotPart("", "a 1", 3, false, 65_537, new byte[] {7})),
-        new OkPayload.BackupPiece("Bw=="),
-        new OkPayload.Uploaded(9, 131_072, 1, 2),
-        new OkPayload.ImportItems(
-            List.of(new OkPayload.ImportItem(1, 2, "#r", 3, 4, 5, true, false)), true, 6, 7),
-        new OkPayload.ImportName(true, false),
-        new OkPayload.Tally(6, 5, 4, 3, 2, 1),
-        new OkPayload.Links(List.of(new OkPayload.Link("a".repeat(32), "/f/x"))),
-        new OkPayload.Checked(12, 0, none(), List.of(), List.of("torn")),
-        new OkPayload.Unreplayables(0, 0, List.of(), false),
-        new OkPayload.Unreplayables(
-            3,
-            2,
-            List.of(new OkPayload.UnreplayableCommand(1, 7, "{\"v\":1}", "the name is taken")),
-            true),
         new OkPayload.Checked(
             1_012,
             1_000,

@@ -137,47 +137,57 @@ public class CommandCodecTest {
   }
 
   private static List<Command.Write> commonWrites() {
+    return Stream.concat(
+            Stream.<Command.Write>of(
+                new Command.Register(
+                    TIME,
+                    new RequestKey(0, Optional.of("alice"), "r", DIGEST),
+                    "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA"),
+                new Command.LogoutAll(TIME, BY_ALICE),
+                new Command.Send(
+                    TIME,
+                    BY_ALICE,
+                    new ConversationId(3, LARGE_ID),
+                    "line\n\t\"quoted\\\" 🐙 é \u0001",
+                    Optional.empty()),
+                new Command.Send(
+                    TIME, BY_ALICE, ConversationId.room(LARGE_ID), "x", Optional.of(LARGE_ID)),
+                new Command.Send(
+                    TIME, BY_ALICE, ConversationId.direct(5, 5), "x", Optional.empty()),
+                plainSend(),
+                new Command.Send(TIME, PLAIN, ConversationId.room(9), "", Optional.empty()),
+                new Command.Edit(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, "zoë 🐙"),
+                new Command.Delete(
+                    TIME, BY_ALICE, ConversationId.direct(4, 9), List.of(1L, LARGE_ID), true),
+                new Command.Delete(TIME, BY_ALICE, ConversationId.room(9), List.of(7L), false),
+                new Command.React(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, "🐙", true),
+                new Command.MarkRead(TIME, BY_ALICE, ConversationId.room(9), 0),
+                new Command.MarkRead(TIME, BY_ALICE, ConversationId.direct(9, 4), LARGE_ID),
+                new Command.CreateRoom(TIME, BY_ALICE, "#r", "a topic", true),
+                new Command.JoinRoom(TIME, BY_ALICE, 9),
+                new Command.LeaveRoom(TIME, BY_ALICE, LARGE_ID),
+                new Command.SetPassword(TIME, BY_ALICE, "$argon2id$v=19$x", new Digest(7, -8)),
+                new Command.DeleteAccount(TIME, BY_ALICE, new Digest(7, -8)),
+                new Command.SetPreference(TIME, BY_ALICE, "mute.@bob", Optional.of("\n\"yes\"")),
+                new Command.SetPreference(TIME, BY_ALICE, "mute.@bob", Optional.empty()),
+                new Command.Block(TIME, BY_ALICE, LARGE_ID),
+                new Command.Unblock(TIME, BY_ALICE, 9),
+                new Command.Invite(TIME, BY_ALICE, LARGE_ID, 9),
+                new Command.Kick(TIME, BY_ALICE, 9, LARGE_ID),
+                new Command.Ban(TIME, BY_ALICE, 9, LARGE_ID),
+                new Command.ResetPassword(TIME, BY_OPERATOR, LARGE_ID, "$argon2id$"),
+                new Command.DisableAccount(TIME, BY_OPERATOR, 9, true),
+                new Command.EndSession(TIME, BY_ALICE, 123_456_789, 0),
+                new Command.EndSession(TIME, BY_ALICE, 123_456_789, 987_654_321),
+                new Command.UseTicket(
+                    TIME, BY_ALICE, 3, 123_456_789, 987_654_321, TIME + 60_000, "phone"),
+                new Command.SetPush(TIME, BY_ALICE, 7, Optional.empty())),
+            moreCommonWrites().stream())
+        .toList();
+  }
+
+  private static List<Command.Write> moreCommonWrites() {
     return List.of(
-        new Command.Register(
-            TIME,
-            new RequestKey(0, Optional.of("alice"), "r", DIGEST),
-            "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA"),
-        new Command.LogoutAll(TIME, BY_ALICE),
-        new Command.Send(
-            TIME,
-            BY_ALICE,
-            new ConversationId(3, LARGE_ID),
-            "line\n\t\"quoted\\\" 🐙 é \u0001",
-            Optional.empty()),
-        new Command.Send(TIME, BY_ALICE, ConversationId.room(LARGE_ID), "x", Optional.of(LARGE_ID)),
-        new Command.Send(TIME, BY_ALICE, ConversationId.direct(5, 5), "x", Optional.empty()),
-        plainSend(),
-        new Command.Send(TIME, PLAIN, ConversationId.room(9), "", Optional.empty()),
-        new Command.Edit(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, "zoë 🐙"),
-        new Command.Delete(
-            TIME, BY_ALICE, ConversationId.direct(4, 9), List.of(1L, LARGE_ID), true),
-        new Command.Delete(TIME, BY_ALICE, ConversationId.room(9), List.of(7L), false),
-        new Command.React(TIME, BY_ALICE, ConversationId.room(9), LARGE_ID, "🐙", true),
-        new Command.MarkRead(TIME, BY_ALICE, ConversationId.room(9), 0),
-        new Command.MarkRead(TIME, BY_ALICE, ConversationId.direct(9, 4), LARGE_ID),
-        new Command.CreateRoom(TIME, BY_ALICE, "#r", "a topic", true),
-        new Command.JoinRoom(TIME, BY_ALICE, 9),
-        new Command.LeaveRoom(TIME, BY_ALICE, LARGE_ID),
-        new Command.SetPassword(TIME, BY_ALICE, "$argon2id$v=19$x", new Digest(7, -8)),
-        new Command.DeleteAccount(TIME, BY_ALICE, new Digest(7, -8)),
-        new Command.SetPreference(TIME, BY_ALICE, "mute.@bob", Optional.of("\n\"yes\"")),
-        new Command.SetPreference(TIME, BY_ALICE, "mute.@bob", Optional.empty()),
-        new Command.Block(TIME, BY_ALICE, LARGE_ID),
-        new Command.Unblock(TIME, BY_ALICE, 9),
-        new Command.Invite(TIME, BY_ALICE, LARGE_ID, 9),
-        new Command.Kick(TIME, BY_ALICE, 9, LARGE_ID),
-        new Command.Ban(TIME, BY_ALICE, 9, LARGE_ID),
-        new Command.ResetPassword(TIME, BY_OPERATOR, LARGE_ID, "$argon2id$"),
-        new Command.DisableAccount(TIME, BY_OPERATOR, 9, true),
-        new Command.EndSession(TIME, BY_ALICE, 123_456_789, 0),
-        new Command.EndSession(TIME, BY_ALICE, 123_456_789, 987_654_321),
-        new Command.UseTicket(TIME, BY_ALICE, 3, 123_456_789, 987_654_321, TIME + 60_000, "phone"),
-        new Command.SetPush(TIME, BY_ALICE, 7, Optional.empty()),
         new Command.SetPush(
             TIME,
             BY_ALICE,

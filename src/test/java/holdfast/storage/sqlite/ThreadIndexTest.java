@@ -149,6 +149,7 @@ final class ThreadIndexTest {
       old.run("DROP TABLE administrator");
       old.run("DROP TABLE admin_action");
       old.run("DROP TABLE room_option");
+      old.run("DROP TABLE import_item");
       old.run("PRAGMA user_version=1");
     }
     return copy;
