@@ -351,6 +351,8 @@ final class SingleSignOnTest {
       app.ok("LOGIN", password("irc.user", kept));
       app.error("SIGN_IN_AGAIN", "APP_PASSWORD", "{}");
       advance(Duration.ofDays(2));
+      // A backup learns the cluster's time from the next heartbeat.
+      await().until(() -> app.ask("LOGIN", token(person)).path("type").asString().equals("ERROR"));
       app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", kept));
       app.error("BAD_CREDENTIALS", "LOGIN", token(person));
       app.ok("LOGIN", token(withPassword));
