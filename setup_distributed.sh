@@ -17,8 +17,9 @@ usage() {
 Holdfast: a chat cluster that keeps talking while its servers die.
 
   ./setup_distributed.sh up         start the servers of this machine; returns when they serve
+  ./setup_distributed.sh 1          run server 1 in this terminal; likewise 2, 3, ... on their machines
   ./setup_distributed.sh open       let everybody in your network chat in a browser: prints the address
-  ./setup_distributed.sh status     which server is primary, which are up, how many more may fail
+  ./setup_distributed.sh status     which server is primary, which are up, how many more failures the cluster tolerates
   ./setup_distributed.sh chat       chat in this terminal
   ./setup_distributed.sh down       stop the servers; messages stay
   ./setup_distributed.sh demo       five servers, two people chatting, two servers killed, nothing lost

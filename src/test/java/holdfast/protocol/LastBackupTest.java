@@ -1,6 +1,5 @@
 package holdfast.protocol;
 
-import java.util.Arrays;
 import static holdfast.protocol.FileClient.download;
 import static holdfast.protocol.FileClient.link;
 import static holdfast.protocol.FileClient.picture;
@@ -17,6 +16,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
