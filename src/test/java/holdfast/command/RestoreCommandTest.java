@@ -5,12 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.RoomOptions;
 import holdfast.protocol.FileClient;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import holdfast.storage.ChatDump;
+import holdfast.storage.chat.AdminReads;
+import holdfast.storage.chat.ChatRows;
+import holdfast.storage.chat.ImportRows;
 import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import holdfast.util.Facts;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -143,6 +150,41 @@ final class RestoreCommandTest {
             .map(ChatDump.StoredMessage::seq)
             .toList());
     assertFalse(Salvage.isNeeded(database));
+  }
+
+  /// A server discards a database in which it meets such a row, so a restored one must have none.
+  @Test
+  void rowsThatCannotBeDecodedAreNotRestored() throws Exception {
+    Path database = folder.resolve("data/server-1/holdfast.db");
+    try (TestServers servers = TestServers.start(folder, 1);
+        RawClient client = servers.client(1)) {
+      client.ok("LOGIN", TestServers.credentials(servers.person("alice").name()));
+      client.ok("CREATE_ROOM", "{'room':'#town'}");
+      client.ok("SET_ROOM", "{'room':'#town','title':'Town'}");
+    }
+    Path damaged = Files.copy(database, folder.resolve("damaged-1.db"));
+    try (Sqlite rows = Sqlite.open(damaged, 1_024)) {
+      rows.run("UPDATE room_option SET posting = 'MEMBERR'");
+      rows.run("UPDATE room_event SET change = 'TITLD' WHERE change = 'TITLE'");
+      rows.run("UPDATE request SET code = 'LIMIU'");
+      rows.run("INSERT INTO admin_action VALUES (1, 1, 0, 'ANNOUNCD', 0, 0, '')");
+      rows.run("INSERT INTO import_item VALUES (1, 1, 1, 0, 0, 1), (2, 1, 0, 0, 7, 1)");
+    }
+
+    assertEquals(0, run(folder, "restore", damaged.toString(), "--yes"), printed::toString);
+
+    Facts.assertMentions(
+        printed.toString(), "room_event", "admin_action", "import_item", "archived");
+    try (Sqlite rows = Sqlite.openUntouched(database, 1_024)) {
+      ChatRows chat = new ChatRows(rows);
+      assertEquals(
+          new RoomOptions("Town", RoomOptions.Posting.NOBODY),
+          chat.roomOptions(chat.roomNamed("#town").orElseThrow().id()));
+      assertEquals(List.of(), new AdminReads(rows).actions(Long.MAX_VALUE, 1).items());
+      assertEquals(List.of(ConversationId.room(7)), new ImportRows(rows).locked());
+      assertEquals(0, rows.number("SELECT count(*) FROM room_event WHERE change = 'TITLD'"));
+      assertEquals(0, rows.number("SELECT count(*) FROM request WHERE code = 'LIMIU'"));
+    }
   }
 
   @Test

@@ -1,7 +1,11 @@
 package holdfast.storage.snapshot;
 
+import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.RunningDigest;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.EntryId;
+import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.IndexCheck;
 import holdfast.storage.index.IndexDamage;
@@ -34,19 +38,47 @@ public final class Salvage {
   private static final List<Repair> REPAIRS =
       List.of(
           new Repair(
+              "mark",
               "invalid rows of table mark, left out",
               "DELETE FROM mark WHERE " + MessageSalvage.INVALID_PLACE + " OR account < 1"),
           new Repair(
+              "message_change",
               "invalid rows of table message_change, left out",
               "DELETE FROM message_change WHERE "
                   + MessageSalvage.INVALID_PLACE
                   + " OR kind NOT BETWEEN 0 AND 5"),
           new Repair(
-              "rooms whose pins are lost", "UPDATE room SET pins = '' WHERE pins GLOB '*[^0-9 ]*'"),
+              "room",
+              "rooms whose pins are lost",
+              "UPDATE room SET pins = '' WHERE pins GLOB '*[^0-9 ]*'"),
           new Repair(
+              "room_member",
               "members whose role is lost",
               "UPDATE room_member SET role = 0 WHERE role NOT BETWEEN 0 AND 2"),
           new Repair(
+              "room_event",
+              "invalid rows of table room_event, left out",
+              "DELETE FROM room_event WHERE change NOT IN " + namesOf(RoomChange.values())),
+          new Repair(
+              "admin_action",
+              "invalid rows of table admin_action, left out",
+              "DELETE FROM admin_action WHERE kind NOT IN " + namesOf(AdminAction.Kind.values())),
+          new Repair(
+              "import_item",
+              "invalid rows of table import_item, left out",
+              "DELETE FROM import_item WHERE low NOT BETWEEN 0 AND high OR (locked AND high = 0)"),
+          new Repair(
+              "request",
+              "refused requests whose reason is lost",
+              "UPDATE request SET code = '%s' WHERE code <> '' AND code NOT IN %s"
+                  .formatted(Refusal.BAD_REQUEST, namesOf(Refusal.values()))),
+          new Repair(
+              "room_option",
+              "rooms that have lost who may post in them, now archived",
+              "UPDATE room_option SET posting = '%s' WHERE posting NOT IN %s"
+                  .formatted(Posting.NOBODY, namesOf(Posting.values()))),
+          new Repair(
+              "room",
               "rooms whose name is lost, now private and named #lost-ID",
               """
               INSERT INTO room(id, name, topic, private, closed, members)
@@ -54,6 +86,7 @@ public final class Salvage {
                 WHERE room NOT IN (SELECT id FROM room) GROUP BY room
               """),
           new Repair(
+              "account",
               "accounts that are lost, now without a password and named lost-ID",
               """
               INSERT INTO account(id, username, password_hash, generation, created, last_seen)
@@ -65,6 +98,7 @@ public final class Salvage {
               """
                   .formatted(Webhook.NO_PASSWORD)),
           new Repair(
+              "room",
               "rooms whose number of members has changed",
               """
               UPDATE room SET members = (SELECT count(*) FROM room_member WHERE room = id)
@@ -75,11 +109,16 @@ public final class Salvage {
   private final Sqlite target;
   private final List<String> losses = new ArrayList<>();
 
-  private record Repair(String what, String sql) {}
+  private record Repair(String table, String what, String sql) {}
 
   private Salvage(DamagedFile source, Sqlite target) {
     this.source = source;
     this.target = target;
+  }
+
+  /// The names of `constants`, as an SQL list.
+  private static String namesOf(Enum<?>[] constants) {
+    return Stream.of(constants).map(Enum::name).collect(Collectors.joining("', '", "('", "')"));
   }
 
   /// Whether `file` is a database of Holdfast that a server has found damaged, or that is found
@@ -149,7 +188,7 @@ public final class Salvage {
     repairState();
     losses.addAll(new MessageSalvage(source, target).run());
     for (Repair repair : REPAIRS) {
-      int rows = target.query(repair.sql).update();
+      int rows = known.contains(repair.table) ? target.query(repair.sql).update() : 0;
       if (rows > 0) {
         losses.add("%s: %d".formatted(repair.what, rows));
       }

@@ -150,6 +150,7 @@ final class ThreadIndexTest {
       old.run("DROP TABLE admin_action");
       old.run("DROP TABLE room_option");
       old.run("DROP TABLE import_item");
+      old.run("DROP INDEX account_by_identity");
       old.run("PRAGMA user_version=1");
     }
     return copy;
