@@ -2,8 +2,8 @@ package holdfast.storage;
 
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.StoredFile;
-import holdfast.storage.chat.FileRows;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class BackupFiles {
       }
       return sqlite
           .prepare("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
-          .list(row -> Attachment.stored(FileRows.decode(row.getString(1))))
+          .list(row -> Attachment.stored(FilesColumn.decode(row.getString(1))))
           .stream()
           .flatMap(List::stream)
           .toList();

@@ -14,6 +14,7 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -285,7 +286,7 @@ public sealed class ChatRows permits AccountRelations {
         row.getLong(14),
         row.getBoolean(15),
         KINDS.get(row.getInt(13)),
-        FileRows.decode(row.getString(16)));
+        FilesColumn.decode(row.getString(16)));
   }
 
   /// The number of a role on disk; higher roles have higher numbers.

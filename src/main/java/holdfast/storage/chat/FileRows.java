@@ -3,8 +3,8 @@ package holdfast.storage.chat;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.StoredFile;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -12,18 +12,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /// The files of messages, through one connection. The column `message.files` describes them, and is
 /// cleared with the text. The table `file` finds them by id and by sender. Its rows stay after the
 /// deletion, so that no id is sent twice: deleting a message never has to spare another's file.
 public final class FileRows {
-  /// Between the fields of an attachment in the column. Attachments are separated by newlines.
-  private static final String TAB = "\t";
-
-  /// The last field of a removed attachment. No single wrong bit can produce it.
-  private static final String REMOVED = "removed";
-
   private final Sqlite main;
 
   /// A file that was sent.
@@ -86,7 +79,7 @@ public final class FileRows {
           return new SentFile(
               id,
               row.getLong(2),
-              Attachment.stored(decode(row.getString(3))).stream()
+              Attachment.stored(FilesColumn.decode(row.getString(3))).stream()
                   .filter(file -> file.id().equals(id))
                   .findFirst());
         });
@@ -126,7 +119,7 @@ public final class FileRows {
     Set<StoredFile> named = new HashSet<>();
     main.query("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
         .visit(row -> {
-          Attachment.stored(decode(row.getString(1))).stream()
+          Attachment.stored(FilesColumn.decode(row.getString(1))).stream()
               .filter(files::contains)
               .forEach(named::add);
           return true;
@@ -193,7 +186,7 @@ public final class FileRows {
                 + " ORDER BY file.id DESC")
         .with(beforeId, beforeTime, account.orElse(0))
         .visit(row -> {
-          for (Attachment file : decode(row.getString(4))) {
+          for (Attachment file : FilesColumn.decode(row.getString(4))) {
             if (!file.removed()
                 && !visitor.test(new Held(row.getLong(1), row.getLong(2), row.getLong(3), file))) {
               return false;
@@ -207,42 +200,5 @@ public final class FileRows {
   /// recently (survivor rule 8). Their files have no row yet.
   public boolean mayReplay(long now) {
     return main.query("SELECT held_id <> 0 OR held_until > ? FROM state").with(now).number() != 0;
-  }
-
-  /// The value of the column `message.files`.
-  static String encode(List<Attachment> files) {
-    return files.stream()
-        .map(file ->
-            String.join(
-                    TAB,
-                    file.content().key(),
-                    file.name(),
-                    file.type(),
-                    file.preview().map(StoredFile::key).orElse(""),
-                    Integer.toString(file.width()),
-                    Integer.toString(file.height()))
-                + (file.removed() ? TAB + REMOVED : ""))
-        .collect(Collectors.joining("\n"));
-  }
-
-  /// Reads the column `message.files`.
-  public static List<Attachment> decode(String column) {
-    if (column.isEmpty()) {
-      return List.of();
-    }
-    List<Attachment> files = new ArrayList<>();
-    for (String line : column.split("\n", -1)) {
-      String[] fields = line.split(TAB, -1);
-      files.add(
-          new Attachment(
-              StoredFile.ofKey(fields[0]).orElseThrow(),
-              fields[1],
-              fields[2],
-              StoredFile.ofKey(fields[3]),
-              Integer.parseInt(fields[4]),
-              Integer.parseInt(fields[5]),
-              fields.length > 6 && fields[6].equals(REMOVED)));
-    }
-    return List.copyOf(files);
   }
 }

@@ -20,6 +20,7 @@ import holdfast.chat.model.Timelines;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
 import holdfast.storage.index.ReplyIndex;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
@@ -395,7 +396,7 @@ public final class SqliteChatState extends AccountRelations {
         .set(11, message.request().payload().high())
         .set(12, message.request().payload().low())
         .set(13, ChatRows.KINDS.indexOf(message.kind()))
-        .set(14, message.files().isEmpty() ? "" : FileRows.encode(message.files()))
+        .set(14, message.files().isEmpty() ? "" : FilesColumn.encode(message.files()))
         .set(15, message.edited())
         .set(16, message.deleted() ? 1 : 0);
     addMessage.set(10, message.request().requestId());
@@ -462,7 +463,7 @@ public final class SqliteChatState extends AccountRelations {
   public void setFiles(long message, List<Attachment> newFiles) {
     mustChange(
         main.query("UPDATE message SET files = ? WHERE id = ?")
-            .set(1, FileRows.encode(newFiles))
+            .set(1, FilesColumn.encode(newFiles))
             .set(2, message));
   }
 

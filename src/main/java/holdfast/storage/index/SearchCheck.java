@@ -1,8 +1,8 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.chat.FileRows;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
@@ -86,7 +86,7 @@ public final class SearchCheck {
                     SearchTerms.documentOf(
                         new ConversationId(row.getLong(2), row.getLong(3)),
                         row.getString(4),
-                        FileRows.decode(row.getString(5))))));
+                        FilesColumn.decode(row.getString(5))))));
   }
 
   private static int sumOf(String document) {

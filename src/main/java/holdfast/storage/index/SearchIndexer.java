@@ -2,9 +2,9 @@ package holdfast.storage.index;
 
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
-import holdfast.storage.chat.FileRows;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Threads;
 import holdfast.util.LogThrottle;
@@ -228,6 +228,6 @@ public final class SearchIndexer implements AutoCloseable {
         row.getLong(1),
         new ConversationId(row.getLong(2), row.getLong(3)),
         Objects.requireNonNull(row.getString(4)),
-        FileRows.decode(row.getString(5)));
+        FilesColumn.decode(row.getString(5)));
   }
 }

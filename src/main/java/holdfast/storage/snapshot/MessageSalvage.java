@@ -2,9 +2,9 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
-import holdfast.storage.chat.FileRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
@@ -71,7 +71,7 @@ final class MessageSalvage {
         target
             .query("SELECT files FROM message WHERE id = ?")
             .with(id)
-            .first(row -> FileRows.decode(row.getString(1)));
+            .first(row -> FilesColumn.decode(row.getString(1)));
       } catch (DiskFailedException e) {
         target.query("UPDATE message SET files = '' WHERE id = ?").with(id).update();
         losses.add("%s: its files are lost".formatted(describe(placeOf(id).orElseThrow())));

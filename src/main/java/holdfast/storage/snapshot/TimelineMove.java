@@ -10,10 +10,10 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
-import holdfast.storage.chat.FileRows;
 import holdfast.storage.chat.ImportRows;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
@@ -168,7 +168,7 @@ final class TimelineMove {
         row.getString(9),
         Optional.of(row.getLong(10)).filter(id -> id > 0),
         List.of(Message.Kind.values()).get(row.getInt(11)).isNotice(),
-        FileRows.decode(row.getString(12)));
+        FilesColumn.decode(row.getString(12)));
   }
 
   private static long idOf(LogPosition position) {
