@@ -101,7 +101,8 @@ final class DocumentsTest {
 
   /// The names of the source files, and of the external classes and headers in documents.
   private static Set<String> classes() throws IOException {
-    Set<String> names = new TreeSet<>(Set.of("Thread", "Origin"));
+    Set<String> names =
+        new TreeSet<>(Set.of("Thread", "Socket", "ServerSocket", "SSLSocket", "Origin", "Range"));
     try (Stream<Path> files = Files.walk(Path.of("src"))) {
       files
           .map(file -> file.getFileName().toString())

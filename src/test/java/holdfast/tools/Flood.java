@@ -112,12 +112,7 @@ public final class Flood {
   private void attack(Socket socket) throws IOException {
     OutputStream out = socket.getOutputStream();
     switch (kind) {
-      case TOKENS -> {
-        byte[] login = line(waitingLogin("x".repeat(FRAME_BYTES)));
-        while (true) {
-          out.write(login);
-        }
-      }
+      case TOKENS -> repeat(out, line(waitingLogin("x".repeat(FRAME_BYTES))));
       case LINES -> {
         out.write("x".repeat(FRAME_BYTES).getBytes(UTF_8));
         awaitEnd(socket);
@@ -143,11 +138,7 @@ public final class Flood {
           out.write(frame);
         }
       }
-      case DEAF -> {
-        while (true) {
-          out.write(line("HELP"));
-        }
-      }
+      case DEAF -> repeat(out, line("HELP"));
       case NOISE -> sendNoise(out);
       case REGISTER -> {
         out.write(
@@ -170,14 +161,16 @@ public final class Flood {
         awaitEnd(socket);
       }
       case HEADERS -> sendHeaders(socket);
-      case FILES -> {
-        byte[] request =
-            "GET /lib/preact-core.js HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8);
-        while (true) {
-          out.write(request);
-        }
-      }
+      case FILES ->
+          repeat(
+              out, "GET /lib/preact-core.js HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
       case FRAGMENTS -> sendFragments(out);
+    }
+  }
+
+  private static void repeat(OutputStream out, byte[] bytes) throws IOException {
+    while (true) {
+      out.write(bytes);
     }
   }
 

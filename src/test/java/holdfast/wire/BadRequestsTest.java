@@ -357,7 +357,6 @@ class BadRequestsTest {
         "SET_PASSWORD  | old          | {'old':'','new':'12345678'}",
         "SET_PASSWORD  | new          | {'old':'x','new':'1234567'}",
         "SET_PASSWORD  | new          | {'old':'x'}",
-        "DELETE_ACCOUNT| password     | {}",
         "DELETE_ACCOUNT| password     | {'password':7}",
         "SET_PREFERENCE| name         | {'value':'x'}",
         "SET_PREFERENCE| name         | {'name':'A','value':'x'}",

@@ -141,6 +141,10 @@ class ClientCodecTest {
   }
 
   static Stream<OkPayload> payloads() {
+    return Stream.concat(serverAndAccountPayloads(), conversationPayloads());
+  }
+
+  private static Stream<OkPayload> serverAndAccountPayloads() {
     List<ServerAddress> one = List.of(new ServerAddress("1", "::1", 8091));
     ServerStatus status = aStatus();
     return Stream.of(
@@ -184,7 +188,11 @@ class ClientCodecTest {
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.empty()),
         new OkPayload.Preferences(Map.of("mute.@bob", "yes")),
-        new OkPayload.Preferences(Map.of()),
+        new OkPayload.Preferences(Map.of()));
+  }
+
+  private static Stream<OkPayload> conversationPayloads() {
+    return Stream.of(
         conversations(),
         new OkPayload.History(
             List.of(
