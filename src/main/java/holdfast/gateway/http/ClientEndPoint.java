@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
+import org.eclipse.jetty.http2.HTTP2Connection;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
@@ -78,6 +79,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   private volatile Optional<String> rejection = Optional.empty();
   private volatile Optional<HandshakeSlots.Slot> slot = Optional.empty();
+  private volatile Optional<Http2Backlog> backlog = Optional.empty();
   private volatile Runnable onEvicted = this::close;
   private volatile int tlsBytes;
   private volatile Protocol protocol = Protocol.UNDECIDED;
@@ -90,7 +92,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   // Guarded by `this`.
   private int requests;
-  private int countedBytes = -1;
+  private long countedBytes = -1;
 
   /// The memory of the head that is arriving, and of the largest one: the parser keeps its space.
   private int headBytes;
@@ -222,7 +224,13 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   private void beginHttp(EndPoint transport, boolean isHttp2) {
     setProtocol(isHttp2 ? Protocol.HTTP_2 : Protocol.HTTP_1);
-    transport.upgrade(connector.newHttp(this, transport, isHttp2));
+    Connection http = connector.newHttp(this, transport, isHttp2);
+    if (http instanceof HTTP2Connection http2) {
+      Http2Backlog frames = new Http2Backlog(http2.getSession());
+      http2.getSession().addEventListener(frames);
+      backlog = Optional.of(frames);
+    }
+    transport.upgrade(http);
   }
 
   /// Marks the connection as a WebSocket, which sets its own deadlines from now on.
@@ -336,8 +344,9 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   /// Counts what Jetty holds now. Called after each task, and after each write that may wait.
   public synchronized void countMemory() {
-    int held = tlsBytes + protocol.bytes + largestHeadBytes + heldBytes.get();
-    int bytes = Math.max(held, settings.connectionBytesMin());
+    long queued = backlog.map(frames -> frames.settle(getWriteFlusher().isPending())).orElse(0L);
+    long held = tlsBytes + protocol.bytes + largestHeadBytes + heldBytes.get() + queued;
+    long bytes = Math.max(held, settings.connectionBytesMin());
     if (bytes != countedBytes) {
       countedBytes = bytes;
       account.fix(bytes);

@@ -13,7 +13,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpURI;
@@ -41,7 +40,6 @@ public final class Exchange {
   private final EndPoint transport;
   private final ClientEndPoint connection;
   private final boolean isHttp2;
-  private final int heldBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean hasFailed;
 
@@ -71,20 +69,10 @@ public final class Exchange {
     connection =
         (ClientEndPoint) (transport instanceof EndPoint.Wrapper tls ? tls.unwrap() : transport);
     isHttp2 = connection.isHttp2();
-    // The connection has counted a head of HTTP/1 while it arrived.
-    heldBytes = REQUEST_BYTES + (isHttp2 ? headBytes(request) : 0);
-    connection.beginRequest(heldBytes);
+    connection.beginRequest(REQUEST_BYTES);
     request.addFailureListener(_ -> hasFailed = true);
     response.getHeaders().put("X-Content-Type-Options", "nosniff");
     response.getHeaders().put("Referrer-Policy", "no-referrer");
-  }
-
-  private static int headBytes(Request request) {
-    int bytes = request.getHttpURI().asString().length();
-    for (HttpField header : request.getHeaders()) {
-      bytes += header.getName().length() + String.valueOf(header.getValue()).length();
-    }
-    return bytes + request.getHeaders().size() * ClientEndPoint.HEAD_BYTES_PER_LINE;
   }
 
   // ---- the request
@@ -342,7 +330,7 @@ public final class Exchange {
       }
       isEnded = true;
     }
-    connection.endRequest(heldBytes);
+    connection.endRequest(REQUEST_BYTES);
     ended.countDown();
     if (failure.isEmpty()) {
       callback.succeeded();

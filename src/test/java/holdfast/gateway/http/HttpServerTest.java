@@ -18,8 +18,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,7 @@ final class HttpServerTest {
   private static final String POST = "POST / HTTP/1.1\nHost: localhost\n";
   private static final String CHUNKED = "Transfer-Encoding: chunked";
   private static final int BODY_BYTES_MAX = 200_000;
+  private static final int FRAMES = 20_000;
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final List<Socket> sockets = new ArrayList<>();
@@ -175,6 +178,64 @@ final class HttpServerTest {
       assertEquals(HttpClient.Version.HTTP_2, answer.version());
       assertEquals(body, answer.body());
     }
+  }
+
+  /// Opens HTTP/2 with the largest windows, and begins a request on stream 1.
+  private Socket beginHttp2Request() throws IOException {
+    Socket socket = server.connectHttp2();
+    sockets.add(socket);
+    String settings = "000006 04 00 00000000 0004 40000000";
+    String windowUpdate = "000004 08 00 00000000 40000000";
+    String getWithOpenBody = "000006 01 04 00000001 82 87 84 010161";
+    sendHex(socket, settings + windowUpdate + getWithOpenBody);
+    return socket;
+  }
+
+  private static void sendHex(Socket socket, String hex) throws IOException {
+    socket.getOutputStream().write(HexFormat.of().parseHex(hex.replace(" ", "")));
+  }
+
+  @Test
+  void unreadHttp2DataCountsByItsFramesUntilItsStreamEnds() throws Exception {
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
+    sendHex(beginHttp2Request(), "000001 00 00 00000001 78".repeat(FRAMES));
+    await().until(() -> server.budget().used() > FRAMES * Http2Backlog.FRAME_BYTES);
+    waiting.get().respondText(200, "not read");
+    await().until(() -> server.budget().used() < FRAMES * 10);
+  }
+
+  @Test
+  void http2WindowUpdatesCountWhileTheClientReadsNothing() throws Exception {
+    byte[] large = new byte[32 << 20];
+    server = new TestHttpServer(exchange -> exchange.respond(200, large), Limits.AMPLE, true);
+    Socket socket = beginHttp2Request();
+    await()
+        .until(() -> {
+          sendHex(socket, "000004 08 00 00000000 00000001".repeat(FRAMES));
+          return server.budget().used() > FRAMES * Http2Backlog.FRAME_BYTES;
+        });
+    socket.getInputStream().skipNBytes(large.length);
+    await().until(() -> server.budget().used() < FRAMES * 10);
+  }
+
+  /// Their responses stay queued behind the write in progress, with the requests.
+  @Test
+  void http2StreamsThatWereResetCountWhileTheClientReadsNothing() throws Exception {
+    byte[] large = new byte[32 << 20];
+    server = new TestHttpServer(exchange -> exchange.respond(200, large), Limits.AMPLE, true);
+    Socket socket = beginHttp2Request();
+    String getAndReset =
+        "00006e 01 05 %1$08x 82 87 84 010161 000178 64"
+            + "78".repeat(100)
+            + "000004 03 00 %1$08x 00000008";
+    AtomicInteger stream = new AtomicInteger(1);
+    await()
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> {
+          sendHex(socket, getAndReset.formatted(stream.addAndGet(2)));
+          return server.budget().used() > 200 * Http2Backlog.STREAM_BYTES;
+        });
   }
 
   @Test

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /// An `HttpServer` with TLS on a free port, and clients that trust it.
@@ -99,6 +101,16 @@ public final class TestHttpServer implements AutoCloseable {
 
   public Socket connectEncrypted() throws IOException {
     return trusting.getSocketFactory().createSocket(connect(), HOST, port.port(), true);
+  }
+
+  /// Connects with HTTP/2 and sends its preface. The first SETTINGS frame is left to the caller.
+  Socket connectHttp2() throws IOException {
+    SSLSocket socket = (SSLSocket) connectEncrypted();
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {"h2"});
+    socket.setSSLParameters(parameters);
+    send(socket, "PRI * HTTP/2.0\n\nSM\n\n");
+    return socket;
   }
 
   /// A client that offers HTTP/2.
