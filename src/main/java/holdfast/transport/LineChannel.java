@@ -100,7 +100,9 @@ final class LineChannel implements ClientChannel {
   private void readLines(LineHandler handler) throws IOException {
     LineReader.Result next = input.readLine();
     while (next instanceof LineReader.Line(byte[] line) && !isClosed()) {
+      long begunNanos = System.nanoTime();
       handler.onLine(line);
+      pace.onWork(System.nanoTime() - begunNanos);
       pace.onLine(line.length, account.isTrusted());
       if (isClosed()) {
         return;

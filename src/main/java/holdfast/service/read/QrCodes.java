@@ -2,15 +2,28 @@ package holdfast.service.read;
 
 import holdfast.api.OkPayload;
 import io.nayuki.qrcodegen.QrCode;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Answers QR_CODE. The page asks over its WebSocket, so a ticket in the text reaches no URL or
 /// log.
 final class QrCodes {
+  /// A long text takes tens of milliseconds. On virtual threads, which have no time slices, a few
+  /// such requests would delay all clients.
+  private static final Executor ENCODER =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("qr-codes").daemon().factory());
+
   private QrCodes() {}
 
+  /// Blocks until the text is encoded.
   static OkPayload.QrCode of(String text) {
+    return CompletableFuture.supplyAsync(() -> encode(text), ENCODER).join();
+  }
+
+  private static OkPayload.QrCode encode(String text) {
     QrCode code = QrCode.encodeText(text, QrCode.Ecc.MEDIUM);
     return new OkPayload.QrCode(IntStream.range(0, code.size).mapToObj(y -> row(code, y)).toList());
   }

@@ -181,7 +181,8 @@ public final class ReadHandler {
     }
   }
 
-  /// Runs a query when it is the turn of `reader`. It must not wait for anything but the read pool.
+  /// Runs a query when it is the turn of `reader`. It must not wait for anything but the read pool
+  /// or the QR encoder.
   private <T> T inTurn(String reader, ReadConsistency.Query<T> query)
       throws RequestRefused, InterruptedException {
     if (!turns.await(reader).join()) {

@@ -19,6 +19,9 @@ public final class LinePacer {
   /// Time that one line of a stranger takes of the shared rate: 20,000 lines per second.
   private static final long STRANGER_LINE_NANOS = 50_000;
 
+  /// Time that handling lines may take before the thread lets others run, however few they are.
+  static final long WORK_NANOS_MAX = 5_000_000;
+
   /// The end of the last turn that strangers have reserved.
   private final AtomicLong reservedNanos = new AtomicLong(System.nanoTime());
 
@@ -30,6 +33,9 @@ public final class LinePacer {
   /// The pace of one connection. Owned by its thread.
   public final class Pace {
     private int lines;
+
+    /// The time spent on lines since the last pause.
+    private long workNanos;
 
     private Pace() {}
 
@@ -43,6 +49,22 @@ public final class LinePacer {
       }
     }
 
+    /// Counts the time that a line's handler took, and lets other threads run if it adds up.
+    public void onWork(long nanos) {
+      if (isDueAfter(nanos)) {
+        LockSupport.parkNanos(1);
+      }
+    }
+
+    boolean isDueAfter(long nanos) {
+      workNanos += nanos;
+      if (workNanos < WORK_NANOS_MAX) {
+        return false;
+      }
+      workNanos = 0;
+      return true;
+    }
+
     long pauseAfter(int bytes, boolean isTrusted, long nowNanos) {
       lines += 1 + bytes / LINE_BYTES;
       if (lines < (isTrusted ? TURN_LINES : STRANGER_TURN_LINES)) {
@@ -50,6 +72,7 @@ public final class LinePacer {
       }
       long turnNanos = lines * STRANGER_LINE_NANOS;
       lines = 0;
+      workNanos = 0;
       if (isTrusted) {
         return 1;
       }

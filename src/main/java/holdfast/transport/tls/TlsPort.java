@@ -1,6 +1,7 @@
 package holdfast.transport.tls;
 
 import holdfast.transport.budget.ConnectionBudget;
+import holdfast.transport.budget.LinePacer;
 import holdfast.transport.budget.Origin;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -34,6 +35,7 @@ public final class TlsPort {
   private final ServerCertificates certificates;
   private final Predicate<Socket> allowsPlain;
   private final HandshakeSlots slots = new HandshakeSlots();
+  private final LinePacer pacer = new LinePacer();
 
   /// Limits the handshakes that compute at the same time. Thousands may connect at once, and those
   /// who are connected need processors, too.
@@ -121,6 +123,11 @@ public final class TlsPort {
   /// the handshake it gives up the processor while it waits, and enforces the deadlines.
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Account account;
+
+    /// Counts each read as a line. Key updates, empty records and records of one byte keep the
+    /// thread busy without ever completing a line.
+    private final LinePacer.Pace pace = pacer.newPace();
+
     private Optional<HandshakeSlots.Slot> handshake;
     private int largestRecord;
 
@@ -141,6 +148,7 @@ public final class TlsPort {
         largestRecord = length;
       }
       if (handshake.isEmpty()) {
+        pace.onLine(0, account.isTrusted());
         return in.read(bytes, offset, length);
       }
       processors.release();

@@ -1,6 +1,7 @@
 package holdfast.transport.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.stream.IntStream;
@@ -29,6 +30,14 @@ final class LinePacerTest {
     assertEquals(0, pausesOf(LinePacer.STRANGER_TURN_LINES - 1, false));
     assertEquals(0, pausesOf(LinePacer.TURN_LINES - 1, true));
     assertEquals(1, pausesOf(LinePacer.TURN_LINES, true), "only lets the others run");
+  }
+
+  @Test
+  void aFewCostlyLinesLetOthersRun() {
+    LinePacer.Pace pace = pacer.newPace();
+    assertFalse(pace.isDueAfter(LinePacer.WORK_NANOS_MAX - 1));
+    assertTrue(pace.isDueAfter(1));
+    assertFalse(pace.isDueAfter(1));
   }
 
   @Test

@@ -49,6 +49,7 @@ final class TlsPortTest {
   private final ConnectionBudget budget = new ConnectionBudget(30_000_000, 30_000_000);
   private final List<LineServer> servers = new CopyOnWriteArrayList<>();
   private ServerSocket listener;
+  private Thread serving;
   private ServerCertificates certificates = certificates(AUTHORITY, Instant.now());
 
   private static ClusterAuthority authority(String secret, KeySalt salt) {
@@ -104,6 +105,26 @@ final class TlsPortTest {
     }
   }
 
+  /// Key updates never become a line. A thread that handled them without a pause would keep its
+  /// carrier from all other clients.
+  @Test
+  void aFloodOfKeyUpdatesIsPaced() throws IOException {
+    try (SecuredSocket socket = encrypted(ServerTrust.of(AUTHORITY.fingerprint()))) {
+      say(socket.out(), "hello\n");
+      assertEquals("hello\n", hear(socket.in(), 6));
+      await()
+          .until(() -> {
+            for (int i = 0; i < 100; i++) {
+              // In TLS 1.3, a further handshake is a key update.
+              socket.tls().orElseThrow().startHandshake();
+            }
+            return serving.getState() == Thread.State.TIMED_WAITING;
+          });
+      say(socket.out(), "again\n");
+      assertEquals("again\n", hear(socket.in(), 6));
+    }
+  }
+
   private static final class Echo implements LineHandler {
     private final ClientChannel line;
 
@@ -147,7 +168,7 @@ final class TlsPortTest {
   private void serve(boolean plainAllowed) throws IOException {
     Socket accepted = listener.accept();
     LineServer server = server(plainAllowed);
-    Thread.startVirtualThread(() -> server.serve(accepted, 10_000_000, Echo::new));
+    serving = Thread.startVirtualThread(() -> server.serve(accepted, 10_000_000, Echo::new));
   }
 
   private LineServer server(boolean plainAllowed) {
