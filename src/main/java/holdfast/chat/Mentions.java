@@ -14,7 +14,8 @@ public final class Mentions {
   /// The number of names that `namesInProse` finds; more are ignored.
   static final int PROSE_NAMES_MAX = 32;
 
-  /// Code and links, as in Markdown.
+  /// Code and links, as in Markdown. An address ends before the next link, so that a text of
+  /// unclosed links is not scanned once for each.
   private static final Pattern NOT_PROSE =
       Pattern.compile(
           """
@@ -22,7 +23,7 @@ public final class Mentions {
           | (?<!`)(`{3,}+) (?s:.+?) (?<!`)\\1(?!`)               # a code block
           | (?m:^) \\x20{0,3} `{3,}+ [^`\\n]*+ \\n (?s:.*)       # one that is never closed
           | (?<!`)(`{1,2}+) [^\\n]+? (?<!`)\\2(?!`)              # inline code
-          | \\[ [^\\[\\]\\n]*+ \\] \\( \\w++: [^\\s)]++ \\)      # a link with a label
+          | \\[ [^\\[\\]\\n]*+ \\] \\( \\w++: (?: (?!\\]\\() [^\\s)] )++ \\)  # a link with a label
           | (?: :// | \\b(?i:www)\\. ) \\S++                     # an address
           """,
           Pattern.COMMENTS);

@@ -111,4 +111,11 @@ final class MentionRulesTest {
   void namesBesideCodeAndLinksAreMentions(String text) {
     assertEquals(Set.of("bob"), Mentions.namesInProse(text));
   }
+
+  /// With a scan for each link, a text of this length would take an hour.
+  @Test
+  void unclosedLinksAreScannedOnce() {
+    assertEquals(Set.of("bob"), Mentions.namesInProse("[](a:".repeat(500_000) + " @bob"));
+    assertEquals(Set.of(), Mentions.namesInProse("[@bob](a:" + "x".repeat(500_000) + ")"));
+  }
 }
