@@ -50,8 +50,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Creates a private room and adds its members without an invitation. As with a direct message,
-  /// only a block prevents that.
+  /// Creates a private room and adds its members without an invitation. As with a direct message, a
+  /// block prevents that. Groups can fill only half of the rooms that an account may be in.
   Outcome createGroup(ChatChange change, long creator, Command.CreateGroup group) {
     long room = change.id();
     List<Long> others = group.accounts().stream().filter(id -> id != creator).distinct().toList();
@@ -63,8 +63,10 @@ final class RoomRules {
       if (state.isBlocked(account, creator)) {
         return change.refused(Refusal.BLOCKED, name + " has blocked you");
       }
-      if (isInTooMany(account)) {
-        return change.refused(Refusal.LIMIT, name + " is in too many rooms");
+      // Without a reserve, strangers could keep an account out of every room that it chooses.
+      if (state.roomsOf(account).size() >= Math.ceilDiv(roomsMax(account), 2)) {
+        return change.refused(
+            Refusal.LIMIT, name + " is in too many rooms to be added; invite them to a room");
       }
     }
     Outcome created =

@@ -292,6 +292,23 @@ final class RoomRulesTest {
   }
 
   @Test
+  void groupsOfOthersLeaveAnAccountRoomsOfItsOwn() {
+    ChatBench small = new ChatBench(new ChatLimits(1_000, 10, 5, 4));
+    small.apply(new Command.Members(small.now(), false, Command.VERSION_1_1));
+    long victim = small.account("victim");
+    assertDone(strangersGroup(small, "one", victim));
+    assertDone(strangersGroup(small, "two", victim));
+    assertEquals(Refusal.LIMIT, ChatBench.refusal(strangersGroup(small, "three", victim)));
+    assertDone(small.create(victim, "#own"));
+  }
+
+  private static ApplyResult strangersGroup(ChatBench bench, String name, long with) {
+    RequestKey request = ChatBench.request(bench.account(name), "group", name);
+    return bench.apply(
+        new Command.CreateGroup(bench.now(), request, "#" + name, name, List.of(with)));
+  }
+
+  @Test
   void aBannedAccountCanNeitherJoinNorBeInvited() {
     makeDen();
     ApplyResult banned = chat.ban(moderator, DEN, member);
