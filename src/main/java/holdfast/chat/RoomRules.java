@@ -77,8 +77,18 @@ final class RoomRules {
     if (created instanceof Outcome.Done) {
       others.forEach(account -> add(change, account, room, true));
       setOptions(change, creator, room, new RoomOptions(group.title(), Posting.MEMBERS));
+      notifyOfAllMessages(creator, group.room());
+      others.forEach(account -> notifyOfAllMessages(account, group.room()));
     }
     return created;
+  }
+
+  /// Sets the preference `notify.#room`, so that a group notifies like a direct message. Other
+  /// people create groups, so half of an account's preferences stay reserved for its own choices.
+  private void notifyOfAllMessages(long account, String room) {
+    if (state.preferenceCount(account) < limits.preferencesMax() / 2) {
+      state.setPreference(account, "notify." + room, "all");
+    }
   }
 
   private void open(ChatChange change, long creator, String name, String topic, boolean isPrivate) {

@@ -95,6 +95,10 @@ export class Sync {
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#store.change({ notice: { text: `${event.by} invites you to ${event.room}.` } });
     }
+    // A new group sets a preference of its members.
+    if (type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change)) {
+      this.#timers.once('preferences', REFRESH_PAUSE_MS, () => this.loadPreferences());
+    }
     const left = type === 'PRESENCE' && !event.online && event.username;
     const met = type === 'MESSAGE' && event.conversation.startsWith('@') && event.conversation.slice(1);
     const { presence } = this.#store.state;

@@ -3,7 +3,7 @@
 import { own } from '../core/messages.js';
 import { unreadIn } from '../core/state.js';
 import { html, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, title, useChat, useProfile } from './client.js';
+import { client, isMuted, isRoom, senderName, title, useChat, useProfile, wantsAll } from './client.js';
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
@@ -108,7 +108,8 @@ function Row({ conversation, isCurrent, me }) {
   const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
-  const isUrgent = unread > 0 && !muted && (mentions > 0 || !isRoom(name));
+  const notifiesOfAll = useChat(state => !isRoom(name) || wantsAll(state.preferences, name));
+  const isUrgent = unread > 0 && !muted && (mentions > 0 || notifiesOfAll);
   const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : isRoom(name) ? conversation.title || name.slice(1) : title(name);
