@@ -108,9 +108,11 @@ final class WebPageAdminIT {
     anna.page().getByText("Not signed in anywhere.").waitFor();
     screenshot(anna, "reset");
 
+    assertThat(colleague.page().locator("form .notice")).containsText("has reset the password");
     colleague.textbox("Name").fill("jorg.muller");
     colleague.textbox("Password").fill(password);
     colleague.button("Sign in").tap();
+    assertThat(colleague.textbox("New password")).isFocused();
     colleague.textbox("New password").fill("a better password");
     colleague.button("Sign in").tap();
     colleague.page().getByText("Your password was reset by administrator anna").waitFor();
@@ -185,6 +187,8 @@ final class WebPageAdminIT {
       assertThat(anna.page().locator(".head-text p")).hasText("#anna-cat-jorg.muller");
     }
     link(colleague, "Back to the list").tap();
-    link(colleague, "anna, cat, Jörg").waitFor();
+    link(colleague, "anna, cat, Jörg").tap();
+    button(colleague, "About #anna-cat-jorg.muller").tap();
+    assertThat(colleague.page().getByLabel("All messages")).isChecked();
   }
 }

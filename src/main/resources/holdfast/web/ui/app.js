@@ -17,7 +17,7 @@ export function App() {
   useEffect(loadDeferredViews, []);
   useParser();
   useEffect(() => {
-    if (!notice) return;
+    if (!notice || phase === 'signedOut') return; // The sign-in form shows it.
     toast(notice.text);
     client.dismissNotice();
   }, [notice]);

@@ -89,9 +89,11 @@ export function SignIn({ invitation, address }) {
   const takesGuests = useChat(state => state.connection.takesGuests);
   const form = useRef();
   const notice = useRef();
-  const error = result.error ?? invited.error;
+  const signOutReason = useChat(state => state.notice?.text);
+  const error = result.error ?? signOutReason ?? invited.error;
   // A phone's keyboard may cover it. An attempt that fails as the one before shows it again.
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [result, error]);
+  useEffect(() => form.current?.elements.newPassword?.focus(), [needs.newPassword]);
 
   const signIn = async (name, password, newPassword) => {
     if (newPassword)
@@ -101,6 +103,7 @@ export function SignIn({ invitation, address }) {
 
   const submit = async event => {
     event.preventDefault();
+    client.dismissNotice();
     const button = event.submitter?.value;
     const creates = button === 'create';
     const visits = button === 'guest';
