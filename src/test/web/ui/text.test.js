@@ -133,6 +133,7 @@ test('a labelled link shows the host that it really leads to', () => {
 
 test('emoji names are replaced, except in code and within words', () => {
   assert.equal(withEmoji(':tada: done :+1::+1:, :nonsense:'), '🎉 done 👍👍, :nonsense:');
+  assert.match(withEmoji(':+1::skin-tone-3::tada:'), /^👍\u{1F3FC}?🎉$/u);
   for (const text of ['root:x:0:0', '`a :tada: b`', '```\n:tada:\n```', 'https://example.org/:tada:']) assert.equal(withEmoji(text), text);
   for (const emoji of ['👍🏽', '🇱🇹', '1️⃣', '👩🏽‍❤️‍💋‍👨🏿', '🏴󠁧󠁢󠁳󠁣󠁴󠁿']) assert.deepEqual(searchEmoji(emoji).map(found => found.emoji), [emoji]);
 });

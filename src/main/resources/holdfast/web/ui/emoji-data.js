@@ -89,13 +89,17 @@ export function searchEmoji(query) {
   });
 }
 
+// Text copied from Slack has skin tones as a second name, numbered from 2.
+const NAME_WITH_TONE = /:([^:]+):(?::skin-tone-([2-6]):)?/g;
+
+function emojiFor(code, name, tone = '1') {
+  const entry = all.find(({ names }) => names.includes(name));
+  return entry ? inTone(entry, Number(tone) - 1) : code;
+}
+
 /** Replaces known names such as `:tada:`, except in code. */
 export const withEmoji = text =>
-  text.replace(NAME, (match, run) =>
-    run
-      ? run.replace(/:([^:]+):/g, (code, name) => all.find(({ names }) => names.includes(name))?.emoji ?? code)
-      : match,
-  );
+  text.replace(NAME, (match, run) => (run ? run.replace(NAME_WITH_TONE, emojiFor) : match));
 
 /** Whether a text has the beginning of a name, so that the complete list will be needed. */
 export const hasEmojiName = text => /(?<![^\s(]):[a-z0-9_+-]{2}/.test(text);
