@@ -188,6 +188,8 @@ final class WebPageAdminIT {
     }
     link(colleague, "Back to the list").tap();
     link(colleague, "anna, cat, Jörg").tap();
+    colleague.textbox("Message").fill("@ca"); // A member who has never written.
+    assertThat(colleague.page().getByRole(AriaRole.OPTION)).hasText("@cat");
     button(colleague, "About #anna-cat-jorg.muller").tap();
     assertThat(colleague.page().getByLabel("All messages")).isChecked();
   }

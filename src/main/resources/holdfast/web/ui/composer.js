@@ -75,6 +75,13 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   useLayoutEffect(() => fit(box.current), [text]);
+  // Members and their real names are loaded at the first `@`, and may arrive after the last letter.
+  const members = useChat(state => state.open?.members);
+  const profiles = useChat(state => state.profiles);
+  useEffect(() => {
+    const before = box.current.value.slice(0, box.current.selectionStart);
+    if (box.current.matches(':focus') && /@\S*$/.test(before) && !choices?.at) setChoices(complete(before));
+  }, [members, profiles]);
 
   const write = value => {
     setText(value);
