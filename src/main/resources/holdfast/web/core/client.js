@@ -65,6 +65,9 @@ class Client {
   #typedAt = -Infinity;
   #noticeId = 0;
 
+  // Single sign-on ends the old login before the connection has the new one.
+  #isReplacingLogin = false;
+
   /** @param {Environment} env */
   constructor(env) {
     const storage = new Storage(env.storage);
@@ -187,6 +190,29 @@ class Client {
     return this.#signIn({ ticket }, { requestId: this.#env.randomId() });
   }
 
+  // Exchanges the provider's code for a token, which replaces the session that there is.
+  async signInBySso(payload) {
+    this.#isReplacingLogin = true;
+    try {
+      const { username, token } = await this.#requests.add({
+        type: 'SSO_TOKEN',
+        payload,
+        patience: WRITE_PATIENCE_MS,
+        pauseMax: LOGIN_PAUSE_MAX_MS,
+      });
+      const mustLogOut = this.#session.token !== null && !payload.link;
+      const isOtherAccount = username !== this.#session.username;
+      if (isOtherAccount) this.#endAccount();
+      this.#session.begin({ username, token, cursor: null });
+      // Not through Session.end: all tabs would end the old session at once, and take that for the end of the new one.
+      if (mustLogOut) await this.#connector.connection?.call('LOGOUT', { end: true }, {}, SIGN_OUT_PATIENCE_MS);
+      if (isOtherAccount) this.#beginAccount();
+    } finally {
+      this.#isReplacingLogin = false;
+      this.#connector.restart();
+    }
+  }
+
   async #signIn(payload, options = {}) {
     const answer = await this.#requests.add({
       type: 'LOGIN',
@@ -197,7 +223,7 @@ class Client {
     });
     this.#session.begin(answer);
     this.#beginAccount();
-    this.#store.change({ isAdministrator: answer.administrator === true });
+    this.#store.change({ isAdministrator: answer.administrator === true, isSso: answer.sso === true });
     this.#load(answer);
   }
 
@@ -248,6 +274,7 @@ class Client {
   // Another tab may have changed the password: then it has a new token for this one, too. Returns whether there was a login.
   // Only the first refusal counts: later ones on the same connection say nothing about the new token.
   #onLoginRefused(error) {
+    if (this.#isReplacingLogin) return false;
     const { token } = this.#session;
     if (token) this.#timers.once('refused', TOKEN_PATIENCE_MS, () => this.#renewLogin(token, error));
     return token !== null;
@@ -269,11 +296,17 @@ class Client {
   #onStored(name) {
     if (name?.startsWith('outbox.')) this.#outbox.claimOthers();
     else if (name?.startsWith('draft.')) this.#drafts.onStored(name);
-    else if ((name === null || name === 'session') && this.#session.read()) {
+    else if (name === null || name === 'session') this.#onSessionStored();
+  }
+
+  // Reconnects also if only the token is new: the other tab may be about to end the old one's session.
+  #onSessionStored() {
+    const { token } = this.#session;
+    if (this.#session.read()) {
       this.#endAccount();
       if (this.#session.token) this.#beginAccount();
-      this.#connector.restart();
     }
+    if (this.#session.token !== token) this.#connector.restart();
   }
 
   // ---- connection
@@ -282,14 +315,19 @@ class Client {
     const { server_id: id, host, client_port: port, web = null } = connection.server;
     this.#store.change({ servers: this.#servers.list });
     this.#showConnection('connected', { id, address: `${host}:${port}`, web }, connection.isSolo);
-    this.#store.change({ connection: { ...this.state.connection, takesGuests: connection.takesGuests } });
+    const { takesGuests, sso } = connection;
+    this.#store.change({ connection: { ...this.state.connection, takesGuests, sso } });
     this.#showRefusal(null);
     this.#showPrimary(connection.hasPrimary);
     this.#requests.use(connection);
     if (!login) return;
     this.#files.forgetLinks();
     this.#session.keepToken(login.token, login.guest === true);
-    this.#store.change({ isGuest: this.#session.isGuest, isAdministrator: login.administrator === true });
+    this.#store.change({
+      isGuest: this.#session.isGuest,
+      isAdministrator: login.administrator === true,
+      isSso: login.sso === true,
+    });
     this.#profiles.refresh();
     if (!this.#session.cursor || login.reset) this.#load(login);
     else {

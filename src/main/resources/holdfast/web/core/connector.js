@@ -123,12 +123,13 @@ export class Connector {
   async #enter(connection, search) {
     const hello = await this.#greet(connection);
     if (!hello?.payload) return null;
-    const { server_id: serverId, servers, solo, primary, guests } = hello.payload;
+    const { server_id: serverId, servers, solo, primary, guests, sso } = hello.payload;
     this.#servers.learn(servers, connection.address, serverId);
     connection.server = this.#servers.byId(serverId) ?? { server_id: serverId };
     connection.isSolo = solo === true;
     connection.hasPrimary = primary != null;
     connection.takesGuests = guests === true;
+    connection.sso = sso ?? null;
     if (search.reason === ASKED_TO_LEAVE) await this.#drain();
     await this.#session.endTokens(connection);
     return this.#session.token ? this.#logIn(connection) : { login: null };

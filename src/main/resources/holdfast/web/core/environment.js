@@ -42,7 +42,7 @@ function browserName(agent) {
   return ({ Edg: 'Edge', OPR: 'Opera' }[browser] ?? browser) + (device ? ` on ${device}` : '');
 }
 
-function randomId() {
+export function randomId() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('');
 }

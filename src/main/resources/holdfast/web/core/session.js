@@ -22,6 +22,7 @@ export class Session {
     this.username = stored?.username ?? null;
     this.token = stored?.token ?? null;
     this.isGuest = stored?.guest === true;
+    if (this.username !== before) this.cursor = null;
     return this.username !== before;
   }
 

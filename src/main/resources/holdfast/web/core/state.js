@@ -16,6 +16,8 @@ export const INITIAL = {
   // Signed in without a password.
   isGuest: false,
   isAdministrator: false,
+  // The account uses single sign-on, and has no password.
+  isSso: false,
   // The account was created on this page, and may still lack a real name.
   isNew: false,
   // `takesGuests`: one may enter without a password. `noPrimarySince`: since when this server knows of no primary, so that writes wait; else null.
@@ -25,6 +27,8 @@ export const INITIAL = {
     since: 0,
     solo: false,
     takesGuests: false,
+    // The host name of the provider of single sign-on, if there is one.
+    sso: null,
     noPrimarySince: null,
     refusal: null,
   },

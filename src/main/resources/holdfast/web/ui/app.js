@@ -12,6 +12,7 @@ import { SignIn } from './sign-in.js';
 
 export function App() {
   const phase = useChat(state => state.phase);
+  const me = useChat(state => state.me);
   const notice = useChat(state => state.notice);
   const address = useAddress();
   useEffect(loadDeferredViews, []);
@@ -25,6 +26,6 @@ export function App() {
   return html`
     ${phase === 'signedOut' && isClaim && html`<${Claim} name=${address.username} secret=${address.secret} />`}
     ${phase === 'signedOut' && !isClaim && html`<${SignIn} key=${address.code} invitation=${address.code} address=${address} />`}
-    ${phase === 'signedIn' && html`<${Chat} address=${address} />`}
+    ${phase === 'signedIn' && html`<${Chat} key=${me} address=${address} />`}
     <${Layers} />`;
 }

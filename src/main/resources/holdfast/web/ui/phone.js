@@ -1,10 +1,11 @@
 // Settings: a link with a ticket, which signs in another device once.
 
 import { html, useEffect, useState } from '/lib/preact.js';
-import { client, sentence } from './client.js';
+import { client, useChat } from './client.js';
 import { ticketLink } from './address.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
+import { showUnconfirmed } from './sso.js';
 
 const VALID_MS = 60_000; // As the servers have it.
 const QUIET = 4; // Empty modules around a QR code, without which cameras do not find it.
@@ -12,6 +13,7 @@ const QUIET = 4; // Empty modules around a QR code, without which cameras do not
 const isLoopback = host => /^((.+\.)?localhost|127(\.\d+){3}|\[::1\])$/.test(host);
 
 export function Phone({ children }) {
+  const isSso = useChat(state => state.isSso);
   const [password, setPassword] = useState('');
   const [link, setLink] = useState(null);
   useEffect(() => {
@@ -21,13 +23,10 @@ export function Phone({ children }) {
   }, [link]);
   const create = event => {
     event.preventDefault();
-    client.request('TICKET', { password }).then(
-      ({ ticket }) => {
-        setPassword('');
-        setLink(ticketLink(ticket));
-      },
-      error => toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(error)),
-    );
+    client.request('TICKET', isSso ? {} : { password }).then(({ ticket }) => {
+      setPassword('');
+      setLink(ticketLink(ticket));
+    }, showUnconfirmed);
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('The link is copied.')));
   const isHereOnly = isLoopback(location.hostname);
@@ -39,9 +38,9 @@ export function Phone({ children }) {
         machine.</p>`}
       ${!link ? html`<form class="form" onSubmit=${create}>
           ${children}
-          <div class="field"><label for="ticket-password">Your password</label><input id="ticket-password" class="input" type="password"
+          ${!isSso && html`<div class="field"><label for="ticket-password">Your password</label><input id="ticket-password" class="input" type="password"
             autocomplete="current-password" required maxlength="256" value=${password}
-            onInput=${event => setPassword(event.target.value)} /></div>
+            onInput=${event => setPassword(event.target.value)} /></div>`}
           <div class="buttons"><button class="button">${isHereOnly ? 'Show a link' : 'Show a code'}</button></div>
         </form>` : html`
         ${!isHereOnly && html`<${Code} text=${link} />`}

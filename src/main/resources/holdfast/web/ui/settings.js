@@ -9,6 +9,8 @@ import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsTex
 import { useRequest } from './panel.js';
 import { Phone } from './phone.js';
 import { Profile } from './profile.js';
+import { showUnconfirmed } from './sso.js';
+import { AppPassword, LinkAccount } from './sso-settings.js';
 import { setTheme, theme } from './theme.js';
 import { full, moment } from './time.js';
 import { hasMouse } from './viewport.js';
@@ -21,7 +23,9 @@ const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
 export function Settings() {
   const me = useChat(state => state.me);
   const isGuest = useChat(state => state.isGuest);
-  const [passwords, setPasswords] = useState(0); // How often the password was changed: each time the devices are others.
+  const isSso = useChat(state => state.isSso);
+  const [passwords, setPasswords] = useState(0); // How often a password was set: each time the devices are others.
+  const onPassword = () => setPasswords(count => count + 1);
   const signOut = () => {
     closeDialog();
     attempt(client.signOut());
@@ -33,10 +37,14 @@ export function Settings() {
       ${isGuest ? html`<${KeepAccount} me=${me} />` : html`<${Profile} me=${me} />`}
       <${Appearance} />
       <${Notifications} />
-      ${!isGuest && html`<${Phone}><${Username} name=${me} /><//><${Password} me=${me}
-        onChanged=${() => setPasswords(count => count + 1)} /><${Sessions} key=${passwords} />`}
+      ${!isGuest && html`
+        <${Phone}><${Username} name=${me} /><//>
+        ${isSso ? html`<${AppPassword} onCreated=${onPassword} />` : html`
+          <${Password} me=${me} onChanged=${onPassword} />
+          <${LinkAccount}><${Username} name=${me} /><//>`}
+        <${Sessions} key=${passwords} />`}
       ${hasMouse() && html`<${Keys} />`}
-      ${!isGuest && html`<${DeleteAccount} me=${me} />`}
+      ${!isGuest && html`<${DeleteAccount} me=${me} isSso=${isSso} />`}
     </div>`;
 }
 
@@ -199,7 +207,7 @@ function Sessions() {
     </section>`;
 }
 
-function DeleteAccount({ me }) {
+function DeleteAccount({ me, isSso }) {
   const [isOpen, setOpen] = useState(false);
   if (!isOpen)
     return html`<section><h3>Account</h3><button type="button" class="button danger"
@@ -211,16 +219,17 @@ function DeleteAccount({ me }) {
       closeDialog();
       await client.signOut();
     } catch (failure) {
-      toast(failure.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(failure));
+      showUnconfirmed(failure);
     }
   };
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Delete the account</h3>
       <p class="hint">For good: you leave all rooms, and nobody gets your name again. What you wrote stays.</p>
-      <${Username} name=${me} />
-      <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"
-        type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>
+      ${!isSso && html`
+        <${Username} name=${me} />
+        <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"
+          type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>`}
       <div class="buttons"><button class="button danger">Delete for good</button><button type="button" class="button quiet"
         onClick=${() => setOpen(false)}>Cancel</button></div>
     </form>`;

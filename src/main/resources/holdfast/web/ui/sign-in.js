@@ -4,6 +4,7 @@ import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, sentence, useChat } from './client.js';
 import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
+import { beginSso } from './sso.js';
 import { ConnectionStatus } from './status.js';
 import { suggestedName } from './text.js';
 import { hasMouse } from './viewport.js';
@@ -87,6 +88,7 @@ export function SignIn({ invitation, address }) {
   const [busy, setBusy] = useState(false);
   const [visible, setVisible] = useState(false);
   const takesGuests = useChat(state => state.connection.takesGuests);
+  const provider = useChat(state => state.connection.sso);
   const form = useRef();
   const notice = useRef();
   const signOutReason = useChat(state => state.notice?.text);
@@ -139,8 +141,8 @@ export function SignIn({ invitation, address }) {
   };
 
   const buttons = [
-    html`<button key="in" class="button ${isSignUp ? '' : 'primary'}" value="in" disabled=${busy}>Sign in</button>`,
-    html`<button key="create" class="button ${isSignUp ? 'primary' : ''}" value="create"
+    html`<button key="in" class="button ${isSignUp || provider ? '' : 'primary'}" value="in" disabled=${busy}>Sign in</button>`,
+    html`<button key="create" class="button ${isSignUp && !provider ? 'primary' : ''}" value="create"
       disabled=${busy}>Create account</button>`,
   ];
   return html`
@@ -152,6 +154,10 @@ export function SignIn({ invitation, address }) {
           <p class="lead">${invitation ? 'Choose a name and a password, and you are in. If you have an account, sign in.' :
             'Chat that goes on while servers die.'}</p>
         </div>
+        ${provider && html`
+          <div class="sign-in-buttons"><button type="button" class="button primary" disabled=${busy}
+            onClick=${() => beginSso()}>Sign in with ${provider}</button></div>
+          <p class="hint">Or use a password:</p>`}
         ${isSignUp && html`<${RealName} form=${form} />`}
         <div class="field">
           <label for="name">Name</label>

@@ -4,6 +4,7 @@ import { html, useEffect, useState } from '/lib/preact.js';
 import { client, sentence } from '../client.js';
 import { closeDialog, openDialog, toast } from '../layers.js';
 import { attempt } from '../message.js';
+import { askToReauthenticate } from '../sso.js';
 
 /** Makes a change, and asks for the password first if the servers require it. Shows a failure. Resolves to whether it was made. */
 export async function change(type, payload) {
@@ -12,8 +13,9 @@ export async function change(type, payload) {
     await write();
     return true;
   } catch (error) {
-    if (error.code === 'SIGN_IN_AGAIN') return (await confirmPassword()) && attempt(write());
-    toast(sentence(error));
+    if (error.code !== 'SIGN_IN_AGAIN') toast(sentence(error));
+    else if (client.state.isSso) askToReauthenticate();
+    else return (await confirmPassword()) && attempt(write());
     return false;
   }
 }

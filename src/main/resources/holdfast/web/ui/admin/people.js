@@ -95,7 +95,8 @@ function Person({ username }) {
   return html`
     <div class="choice who"><${Summary} account=${account} /></div>
     ${account.administrator ? html`<p class="hint">Only an operator can manage an administrator’s account.</p>` : html`
-      ${!account.guest && html`<${Password} username=${account.username} onChanged=${reload} />`}
+      ${account.sso && html`<p class="hint">This account uses single sign-on. Its password is reset at the provider.</p>`}
+      ${!account.guest && !account.sso && html`<${Password} username=${account.username} onChanged=${reload} />`}
       <${Devices} account=${account} />
       <${Access} key=${account.disabled} account=${account} onChanged=${reload} />`}`;
 }

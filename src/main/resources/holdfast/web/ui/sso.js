@@ -1,0 +1,110 @@
+// Single sign-on: the trip to the provider and back. Only this tab knows of a sign-in in progress, so any server can finish it.
+
+import { html } from '/lib/preact.js';
+import { randomId } from '../core/environment.js';
+import { Storage } from '../core/storage.js';
+import { client, sentence } from './client.js';
+import { go } from './address.js';
+import { closeDialog, openDialog, toast } from './layers.js';
+
+const REDIRECT_URI = `${location.origin}/`;
+
+const tabStorage = new Storage(() => sessionStorage);
+
+/**
+ * Leaves the page for the provider.
+ *
+ * @param {object} [purpose]
+ * @param {string} [purpose.username] for a new account
+ * @param {boolean} [purpose.link] the account that is signed in switches to single sign-on
+ * @param {boolean} [purpose.reauthenticate] the provider asks for credentials even if it has a session
+ * @param {boolean} [purpose.isRetry]
+ */
+export async function beginSso(purpose = {}) {
+  const state = randomId();
+  const verifier = randomId() + randomId();
+  try {
+    const { url } = await client.request('SSO_URL', {
+      state,
+      verifier,
+      redirect_uri: REDIRECT_URI,
+      reauthenticate: purpose.reauthenticate,
+    });
+    tabStorage.set('sso', { state, verifier, purpose, address: location.hash });
+    location.assign(url);
+  } catch (error) {
+    toast(sentence(error));
+  }
+}
+
+/** Finishes a sign-in if the provider has sent the browser here. The code is removed from the address and the history. */
+export async function finishSso() {
+  // Some providers ignore the request to answer in the fragment.
+  const response = [location.hash, location.search]
+    .map(part => new URLSearchParams(part.slice(1)))
+    .find(fields => fields.has('state') && (fields.has('code') || fields.has('error')));
+  if (!response || location.hash.startsWith('#/')) return;
+  const begun = tabStorage.get('sso');
+  tabStorage.remove('sso');
+  go(`/${begun?.address ?? ''}`, { replace: true });
+  // Any web page can open such an address with a code for the account of its choice.
+  if (begun?.state !== response.get('state'))
+    return showFailure('This sign-in was not started in this tab. Start again.');
+  if (response.has('error')) return showFailure(`The provider did not sign you in (${response.get('error')}).`);
+  const { verifier, purpose } = begun;
+  const { username, link } = purpose;
+  toast('Signing in…');
+  try {
+    await client.signInBySso({ code: response.get('code'), verifier, redirect_uri: REDIRECT_URI, username, link });
+    toast(outcome(purpose));
+  } catch (error) {
+    // A server that died may have spent the code. The provider still has its session, and usually asks nothing.
+    if (error.code === 'BAD_CREDENTIALS' && !purpose.isRetry) await beginSso({ ...purpose, isRetry: true });
+    else if (error.code === 'USERNAME_TAKEN') askName(sentence(error));
+    else showFailure(sentence(error));
+  }
+}
+
+function outcome({ link, reauthenticate }) {
+  if (link) return `${client.state.me} now uses single sign-on. All other devices are signed out.`;
+  return `You are signed in as ${client.state.me}.${reauthenticate ? ' You can now repeat the last step.' : ''}`;
+}
+
+const showFailure = text => openDialog('Single sign-on failed', html`<p role="alert">${text}</p>`);
+
+function askName(reason) {
+  const submit = event => {
+    event.preventDefault();
+    beginSso({ username: event.target.elements.username.value });
+  };
+  openDialog(
+    'Choose a name',
+    html`
+    <form class="form" onSubmit=${submit}>
+      <p role="alert">${reason}</p>
+      <p class="hint">If you already have an account, sign in with its password instead, and link it in the settings.</p>
+      <div class="field"><label for="sso-name">Name of your new account</label><input id="sso-name" name="username" class="input"
+        required pattern="[a-zA-Z0-9][a-zA-Z0-9_.\\-]*" title="Letters (a to z), digits, dots, hyphens or underscores" maxlength="32"
+        autocapitalize="none" spellcheck=${false} autofocus /></div>
+      <div class="buttons"><button class="button primary">Continue</button></div>
+    </form>`,
+  );
+}
+
+/** Offers to sign in at the provider again, after a request was refused with SIGN_IN_AGAIN. */
+export function askToReauthenticate() {
+  openDialog(
+    'Confirm that it is you',
+    html`
+    <p>This needs a recent sign-in. Sign in with ${client.state.connection.sso} again, then repeat the step.</p>
+    <div class="buttons"><button type="button" class="button primary" autofocus
+      onClick=${() => beginSso({ reauthenticate: true })}>Sign in again</button><button type="button" class="button quiet"
+      onClick=${closeDialog}>Cancel</button></div>`,
+  );
+}
+
+/** Shows why a request failed that needs the password or, with single sign-on, a recent sign-in. */
+export function showUnconfirmed(error) {
+  if (error.code === 'SIGN_IN_AGAIN') askToReauthenticate();
+  else toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : sentence(error));
+}
