@@ -16,6 +16,8 @@ import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -136,9 +138,28 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return Optional.of(new PeerLinks.Refusal(code, sentence));
   }
 
+  /// Passes the frames on as one task, so that they share a step of the core and a sync.
   @Override
-  public void onFrame(int peer, String memberKey, byte[] line) throws FrameException {
+  public void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException {
     ServerId from = new ServerId(peer);
+    List<PeerFrame> frames = new ArrayList<>(lines.size());
+    int bytes = 0;
+    for (byte[] line : lines) {
+      frames.add(frameOf(from, line));
+      bytes += line.length;
+    }
+    tasks.accept(() -> frames.forEach(frame -> deliver(from, memberKey, frame)), bytes);
+  }
+
+  private void deliver(ServerId from, String memberKey, PeerFrame frame) {
+    if (frame instanceof PeerFrame.FileFrame file) {
+      files.accept(from, file);
+    } else {
+      driver.onFrame(from, memberKey, frame);
+    }
+  }
+
+  private static PeerFrame frameOf(ServerId from, byte[] line) throws FrameException {
     PeerCodec.PeerReceived received = decode(line);
     if (!received.from().equals(from)) {
       throw new FrameException(
@@ -146,11 +167,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
           "the link belongs to server %s, but the frame names server %s"
               .formatted(from, received.from()));
     }
-    if (received.frame() instanceof PeerFrame.FileFrame frame) {
-      tasks.accept(() -> files.accept(from, frame), line.length);
-    } else {
-      tasks.accept(() -> driver.onFrame(from, memberKey, received.frame()), line.length);
-    }
+    return received.frame();
   }
 
   private void post(Runnable task) {

@@ -100,7 +100,7 @@ final class StartingPeerPort implements AutoCloseable {
     }
 
     @Override
-    public void onFrame(int peer, String memberKey, byte[] line) {
+    public void onFrames(int peer, String memberKey, List<byte[]> lines) {
       throw new IllegalStateException("no server is admitted");
     }
 

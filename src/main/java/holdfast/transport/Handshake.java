@@ -289,7 +289,7 @@ final class Handshake {
 
   /// Returns the reader of the frames that follow the handshake. It may have read some already.
   LineReader frames() {
-    lines.setMaxBytes(settings.frameBytesMax());
+    lines.enlarge(settings.frameBytesMax());
     return lines;
   }
 

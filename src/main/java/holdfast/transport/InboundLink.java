@@ -4,6 +4,8 @@ import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.FrameException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,10 +26,10 @@ final class InboundLink {
 
   /// Receives the frames of a link.
   interface Receiver {
-    /// Takes one frame. May block.
+    /// Takes the frames that have arrived together. May block.
     ///
     /// @throws FrameException ends the link
-    void onFrame(byte[] line) throws FrameException;
+    void onFrames(List<byte[]> lines) throws FrameException;
   }
 
   InboundLink(int peer, SecuredSocket socket) {
@@ -39,9 +41,14 @@ final class InboundLink {
   void read(LineReader lines, Receiver receiver) throws IOException {
     Thread.ofPlatform().name("peer-" + peer + "-alive").daemon().start(this::sendSignsOfLife);
     try {
+      List<byte[]> batch = new ArrayList<>();
       LineReader.Result next = lines.read();
       while (next instanceof LineReader.Line(byte[] line) && !socket.isClosed()) {
-        receiver.onFrame(line);
+        batch.add(line);
+        if (!lines.hasLine()) {
+          receiver.onFrames(batch);
+          batch = new ArrayList<>();
+        }
         next = lines.read();
       }
       if (next instanceof LineReader.TooLarge) {

@@ -24,8 +24,12 @@ public final class LineReader {
   /// The buffer grows to this under load, whatever the length of the lines.
   private static final int READ_AHEAD_BYTES = 16 << 10;
 
+  /// The buffer of a reader that is never idle for long.
+  private static final int BUSY_BYTES = 64 << 10;
+
   private final InputStream in;
   private int maxBytes;
+  private int idleBytes = IDLE_BYTES;
   private byte[] buffer = new byte[IDLE_BYTES];
 
   /// The unread bytes stand in [start, end); those before `scanned` hold no newline.
@@ -46,12 +50,9 @@ public final class LineReader {
   /// @throws IOException as the stream does
   public Result read() throws IOException {
     while (true) {
-      for (int i = scanned; i < end; i++) {
-        if (buffer[i] == '\n') {
-          return line(i);
-        }
+      if (hasLine()) {
+        return line(scanned);
       }
-      scanned = end;
       // One byte more may be the `\r`.
       if (end - start > maxBytes + 1) {
         return new TooLarge();
@@ -66,9 +67,23 @@ public final class LineReader {
     }
   }
 
-  /// Changes the length that lines may have from now on.
-  void setMaxBytes(int bytes) {
-    maxBytes = bytes;
+  /// From now on allows lines of `newMaxBytes`, and keeps a large buffer, so that a burst of lines
+  /// arrives in one read.
+  void enlarge(int newMaxBytes) {
+    maxBytes = newMaxBytes;
+    idleBytes = Math.min(BUSY_BYTES, newMaxBytes + 2);
+  }
+
+  /// Whether `read` would return a line without waiting.
+  boolean hasLine() {
+    for (int i = scanned; i < end; i++) {
+      if (buffer[i] == '\n') {
+        scanned = i;
+        return true;
+      }
+    }
+    scanned = end;
+    return false;
   }
 
   /// The memory that this reader holds, in bytes.
@@ -105,8 +120,8 @@ public final class LineReader {
   private void makeRoom() {
     int unread = end - start;
     int size = buffer.length;
-    if (unread == 0 && size > IDLE_BYTES && lastRead < IDLE_BYTES) {
-      size = IDLE_BYTES;
+    if (size < idleBytes || (unread == 0 && lastRead < IDLE_BYTES)) {
+      size = idleBytes;
     } else if (lastRead == size && size < Math.min(READ_AHEAD_BYTES, maxBytes + 2)) {
       size = Math.min(READ_AHEAD_BYTES, maxBytes + 2);
     } else if (unread == size) {

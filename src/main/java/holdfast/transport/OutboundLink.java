@@ -7,15 +7,17 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// A link that this server dialled, and on which it only sends. Nothing comes back but an empty
-/// line now and then, so that a link that leads nowhere is noticed long before TCP gives up. A
-/// thread of its own reads those. Thread-safe.
+/// line now and then, so that a link that leads nowhere is noticed long before TCP gives up. One
+/// thread reads those, and one writes. Thread-safe.
 final class OutboundLink {
   private final SecuredSocket socket;
+  private final ThreadPoolExecutor writerThread;
   private final FrameWriter writer;
   private final AtomicReference<Optional<String>> endReason =
       new AtomicReference<>(Optional.empty());
@@ -23,10 +25,19 @@ final class OutboundLink {
   private volatile long heardNanos = System.nanoTime();
 
   /// @param socket its other end has proven to be `peer`
-  /// @param writers runs the task that writes
-  OutboundLink(int peer, SecuredSocket socket, PeerLinks.Settings settings, Executor writers) {
+  OutboundLink(int peer, SecuredSocket socket, PeerLinks.Settings settings) {
     this.socket = socket;
-    this.writer = new FrameWriter(socket, settings.queueBytesMax(), writers);
+    this.writerThread =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            ProcessEnd.vitalThread("peer-" + peer + "-writer").daemon(true).factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+    writerThread.prestartCoreThread();
+    this.writer = new FrameWriter(socket, settings.queueBytesMax(), writerThread);
     ProcessEnd.vitalThread("peer-" + peer + "-watcher")
         .daemon(true)
         .start(() -> close(readSignsOfLife(settings.silenceMax())));
@@ -66,6 +77,7 @@ final class OutboundLink {
   void close(String reason) {
     endReason.updateAndGet(first -> first.or(() -> Optional.of(reason)));
     writer.close();
+    writerThread.shutdown();
     ended.countDown();
   }
 

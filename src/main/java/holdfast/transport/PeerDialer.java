@@ -9,7 +9,6 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -42,7 +41,6 @@ final class PeerDialer {
   private final PeerLinks.Handler handler;
   private final PeerLinks.Places places;
   private final LastWords lastWords;
-  private final Executor writers;
   private final Optional<PeerDialer> before;
   private final Thread thread;
   private final Semaphore hurry = new Semaphore(0);
@@ -86,11 +84,9 @@ final class PeerDialer {
       PeerLinks.Handler handler,
       PeerLinks.Places places,
       LastWords lastWords,
-      Executor writers,
       Optional<PeerDialer> before) {
     this.before = before;
     this.lastWords = lastWords;
-    this.writers = writers;
     this.settings = settings;
     this.address = address;
     this.connector = new PeerConnector(settings, address, identity, handler);
@@ -277,7 +273,7 @@ final class PeerDialer {
     }
     missing = Optional.empty();
     long begun = System.nanoTime();
-    OutboundLink opened = new OutboundLink(address.id(), proven.socket(), settings, writers);
+    OutboundLink opened = new OutboundLink(address.id(), proven.socket(), settings);
     Optional<PeerConnector.Proven> next = Optional.empty();
     try {
       link = Optional.of(opened);

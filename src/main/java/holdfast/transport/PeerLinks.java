@@ -6,7 +6,6 @@ import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.SecuredSocket;
-import holdfast.util.ProcessEnd;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -23,8 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -151,11 +148,11 @@ public final class PeerLinks implements AutoCloseable {
     /// link.
     Optional<Refusal> admit(int peer, PeerIdentity identity);
 
-    /// A frame came on a link proven as `peer`'s, whatever its `server_id` says. The frames of one
-    /// peer come one at a time and in order. While this blocks, its link is not read.
+    /// Frames came together on a link proven as `peer`'s, whatever their `server_id` says. Those of
+    /// one peer come in order. While this blocks, its link is not read.
     ///
     /// @throws FrameException closes the link
-    void onFrame(int peer, String memberKey, byte[] line) throws FrameException;
+    void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException;
 
     /// `send` works from now on. The peer may know nothing of what was sent before. Comes again
     /// without `onLinkDown` when a new connection has taken the place of a silent one.
@@ -214,8 +211,6 @@ public final class PeerLinks implements AutoCloseable {
   private final Places places;
   private final ConcurrentHashMap<Integer, PeerDialer> dialers = new ConcurrentHashMap<>();
   private final Map<Integer, InboundLink> inbound = new ConcurrentHashMap<>();
-  private final Executor writers =
-      Executors.newCachedThreadPool(ProcessEnd.vitalThread("peer-writer").daemon(true).factory());
   private final ConnectionBudget strangers = budget(Runtime.getRuntime().maxMemory());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final RepeatedLines warnings = new RepeatedLines();
@@ -282,7 +277,6 @@ public final class PeerLinks implements AutoCloseable {
               handler,
               places,
               this::awaitInboundEnd,
-              writers,
               Optional.ofNullable(before));
       dialers.put(address.id(), dialer);
       dialer.start();
@@ -426,7 +420,7 @@ public final class PeerLinks implements AutoCloseable {
       handler.onInbound(peer, Optional.of(from));
       // A peer that dials this server is listening again, so dial it at once.
       hurry(peer);
-      link.read(frames, line -> handler.onFrame(peer, arrived.identity().memberKey(), line));
+      link.read(frames, lines -> handler.onFrames(peer, arrived.identity().memberKey(), lines));
     } finally {
       handler.onInbound(peer, Optional.empty());
       inbound.remove(peer, link);

@@ -49,7 +49,7 @@ final class RollingUpgradeTest {
     }
 
     @Override
-    public void onFrame(int peer, String memberKey, byte[] line) {}
+    public void onFrames(int peer, String memberKey, List<byte[]> lines) {}
 
     @Override
     public void onLinkUp(int peer, PeerIdentity identity) {

@@ -45,7 +45,7 @@ final class StartingPeerPortTest {
     }
 
     @Override
-    public void onFrame(int peer, String memberKey, byte[] line) {}
+    public void onFrames(int peer, String memberKey, List<byte[]> lines) {}
 
     @Override
     public void onLinkUp(int peer, PeerIdentity identity) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -45,8 +46,10 @@ final class RecordingHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public void onFrame(int peer, String memberKey, byte[] line) throws FrameException {
-    reports.add("frame from " + peer + "/" + memberKey + ": " + new String(line, UTF_8));
+  public void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException {
+    for (byte[] line : lines) {
+      reports.add("frame from " + peer + "/" + memberKey + ": " + new String(line, UTF_8));
+    }
     if (badFrames) {
       throw new FrameException(holdfast.api.ErrorCode.BAD_FRAME, "a test says so");
     }
