@@ -86,7 +86,7 @@ public final class SearchCheck {
                     SearchTerms.documentOf(
                         new ConversationId(row.getLong(2), row.getLong(3)),
                         row.getString(4),
-                        FilesColumn.decode(row.getString(5))))));
+                        FilesColumn.decodeLeniently(row.getString(5))))));
   }
 
   private static int sumOf(String document) {

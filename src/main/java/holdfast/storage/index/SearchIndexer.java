@@ -228,6 +228,6 @@ public final class SearchIndexer implements AutoCloseable {
         row.getLong(1),
         new ConversationId(row.getLong(2), row.getLong(3)),
         Objects.requireNonNull(row.getString(4)),
-        FilesColumn.decode(row.getString(5)));
+        FilesColumn.decodeLeniently(row.getString(5)));
   }
 }

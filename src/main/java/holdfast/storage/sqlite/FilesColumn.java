@@ -32,6 +32,16 @@ public final class FilesColumn {
         .collect(Collectors.joining("\n"));
   }
 
+  /// Like `decode`, but a damaged value has no files. One such row must not stop the search index;
+  /// the comparison of rows finds it.
+  public static List<Attachment> decodeLeniently(String column) {
+    try {
+      return decode(column);
+    } catch (RuntimeException e) {
+      return List.of();
+    }
+  }
+
   /// Reads the column `message.files`.
   public static List<Attachment> decode(String column) {
     if (column.isEmpty()) {

@@ -41,6 +41,9 @@ final class SearchCheckTest {
       Pacer pacer = new Pacer(main, 1);
       SearchCheck.run(main, search, pacer);
 
+      main.query("UPDATE message SET files = 'damaged' WHERE id = ?").with(MESSAGES).update();
+      SearchCheck.run(main, search, pacer);
+
       main.query("UPDATE message SET text = 'other' WHERE id = ?").with(MESSAGES).update();
       assertThrows(DiskFailedException.class, () -> SearchCheck.run(main, search, pacer));
     }
