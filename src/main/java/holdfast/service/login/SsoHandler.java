@@ -100,7 +100,8 @@ public final class SsoHandler {
   /// still had a session of its own, does not count as recent.
   private long begin(Person person) {
     long now = views.time();
-    return Math.clamp(person.authenticatedAt().orElse(now), now - Login.RECENT_MS - 1, now);
+    // With a margin: the time of another server may be a little behind.
+    return Math.clamp(person.authenticatedAt().orElse(now), now - 2 * Login.RECENT_MS, now);
   }
 
   /// Counts every failure against the client's address, since each is a request to the provider.
