@@ -35,6 +35,10 @@ final class HttpServerTest {
   private static final String CHUNKED = "Transfer-Encoding: chunked";
   private static final int BODY_BYTES_MAX = 200_000;
   private static final int FRAMES = 20_000;
+
+  /// More than the buffers of two sockets hold.
+  private static final int LARGE_BYTES = 32 << 20;
+
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final List<Socket> sockets = new ArrayList<>();
@@ -191,6 +195,23 @@ final class HttpServerTest {
     return socket;
   }
 
+  /// Begins a request whose response the client does not read, and waits until its write is
+  /// stalled. If input arrives at the moment of the stall, Jetty reads no more until the write
+  /// ends.
+  private Socket beginStalledResponse() throws Exception {
+    byte[] large = new byte[LARGE_BYTES];
+    CompletableFuture<ClientEndPoint> connection = new CompletableFuture<>();
+    HttpServer.Handler handler =
+        exchange -> {
+          connection.complete(exchange.connection());
+          exchange.respond(200, large);
+        };
+    server = new TestHttpServer(handler, Limits.AMPLE, true);
+    Socket socket = beginHttp2Request();
+    await().during(Duration.ofMillis(500)).until(connection.get().getWriteFlusher()::isPending);
+    return socket;
+  }
+
   private static void sendHex(Socket socket, String hex) throws IOException {
     socket.getOutputStream().write(HexFormat.of().parseHex(hex.replace(" ", "")));
   }
@@ -207,24 +228,20 @@ final class HttpServerTest {
 
   @Test
   void http2WindowUpdatesCountWhileTheClientReadsNothing() throws Exception {
-    byte[] large = new byte[32 << 20];
-    server = new TestHttpServer(exchange -> exchange.respond(200, large), Limits.AMPLE, true);
-    Socket socket = beginHttp2Request();
+    Socket socket = beginStalledResponse();
     await()
         .until(() -> {
           sendHex(socket, "000004 08 00 00000000 00000001".repeat(FRAMES));
           return server.budget().used() > FRAMES * Http2Backlog.FRAME_BYTES;
         });
-    socket.getInputStream().skipNBytes(large.length);
+    socket.getInputStream().skipNBytes(LARGE_BYTES);
     await().until(() -> server.budget().used() < FRAMES * 10);
   }
 
   /// Their responses stay queued behind the write in progress, with the requests.
   @Test
   void http2StreamsThatWereResetCountWhileTheClientReadsNothing() throws Exception {
-    byte[] large = new byte[32 << 20];
-    server = new TestHttpServer(exchange -> exchange.respond(200, large), Limits.AMPLE, true);
-    Socket socket = beginHttp2Request();
+    Socket socket = beginStalledResponse();
     String getAndReset =
         "00006e 01 05 %1$08x 82 87 84 010161 000178 64"
             + "78".repeat(100)
