@@ -33,15 +33,22 @@ final class OperatorsIT {
         writers.awaitMore(20);
         int refusals = writers.refusals();
         long term = servers.term(primary);
+        boolean isUndisturbed = true;
         for (int handOver = 0; handOver < HAND_OVERS; handOver++) {
           int target = primary % 3 + 1;
-          Commands.ok(servers, "transfer", Integer.toString(target));
+          long before = servers.term(primary);
+          Commands.Said said = Commands.run(servers, "transfer", Integer.toString(target));
+          // A transfer may be refused only during an election that it has not caused.
+          boolean hadElection =
+              said.text().contains("no primary") && servers.term(servers.awaitPrimary()) > before;
+          assertTrue(said.status() == 0 || hadElection, said.text());
+          isUndisturbed &= said.status() == 0;
           primary = servers.awaitPrimary();
           writers.awaitMore(10);
         }
         writers.stop();
         // A busy machine may have elections of its own, during which writes are refused.
-        if (servers.term(servers.awaitPrimary()) == term + HAND_OVERS) {
+        if (isUndisturbed && servers.term(servers.awaitPrimary()) == term + HAND_OVERS) {
           assertEquals(refusals, writers.refusals());
         }
         System.out.println(
