@@ -36,7 +36,7 @@ function AboutRoom({ open }) {
   return html`
     <${Topic} name=${name} room=${room} />
     <${Mute} name=${name} />
-    ${room?.role === 'owner' && html`<${Title} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
+    ${room?.role === 'owner' && html`<${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
     ${canModerate(room) && html`
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
@@ -100,16 +100,18 @@ const setRoom = (room, options) => attempt(client.request('SET_ROOM', { room, ..
 
 function Title({ name }) {
   const saved = useChat(state => conversationOf(state, name)?.title ?? '');
-  const save = event => {
+  // What is typed stays when the saved title arrives or changes meanwhile.
+  const [draft, setDraft] = useState(undefined);
+  const save = async event => {
     event.preventDefault();
-    setRoom(name, { title: new FormData(event.target).get('title') });
+    if (draft !== undefined && (await setRoom(name, { title: draft })) !== false) setDraft(undefined);
   };
   return html`
     <section>
       <h3>Title</h3>
       <form class="with-button" onSubmit=${save}>
-        <input key=${saved} class="input" name="title" aria-label="Title" placeholder=${name} dir="auto" maxlength=${TITLE_MAX}
-          autocomplete="off" defaultValue=${saved} />
+        <input class="input" aria-label="Title" placeholder=${name} dir="auto" maxlength=${TITLE_MAX}
+          autocomplete="off" value=${draft ?? saved} onInput=${event => setDraft(event.target.value)} />
         <button class="button">Rename</button>
       </form>
     </section>`;
