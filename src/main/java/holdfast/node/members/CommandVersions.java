@@ -69,20 +69,26 @@ public final class CommandVersions {
       return Optional.empty();
     }
     List<String> reasons = new ArrayList<>();
+    boolean isFinal = false;
     for (Member member : membership.get().members()) {
       if (member.key().isPresent() && versionOf(member.id()) < version) {
+        boolean isKnown = shown.containsKey(member.id()) || member.id().equals(self);
+        isFinal |= isKnown;
         reasons.add(
-            shown.containsKey(member.id()) || member.id().equals(self)
+            isKnown
                 ? "server %s runs an older version; upgrade it first".formatted(member.id())
                 : "server %s has not been seen with this version; start it, or remove it"
                     .formatted(member.id()));
       }
     }
+    // This server may only lag behind the entry that allows the command. So unless a member is
+    // known
+    // to be older, the write must keep its place before the connection's later ones.
     return Optional.of(
-        reasons.isEmpty()
-            ? new RequestRefused(
-                ErrorCode.BUSY, "not done: the cluster is finishing an upgrade; repeat it soon")
-            : new RequestRefused(
-                ErrorCode.UNKNOWN_TYPE, "not possible yet: " + String.join("; ", reasons)));
+        new RequestRefused(
+            isFinal ? ErrorCode.UNKNOWN_TYPE : ErrorCode.BUSY,
+            reasons.isEmpty()
+                ? "not done: the cluster is finishing an upgrade; repeat it soon"
+                : "not possible yet: " + String.join("; ", reasons)));
   }
 }

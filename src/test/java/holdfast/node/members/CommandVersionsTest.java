@@ -63,6 +63,15 @@ final class CommandVersionsTest {
     assertEquals(Optional.empty(), refusal(TELEPORT));
   }
 
+  /// After a final refusal, the connection's later writes would overtake a write that another
+  /// server accepts.
+  @Test
+  void onlyAMemberKnownToBeOlderMakesTheRefusalFinal() {
+    assertEquals(ErrorCode.BUSY, versions.refusal(TELEPORT).orElseThrow().code());
+    versions.onShown(new ServerId(2), 1);
+    assertEquals(ErrorCode.UNKNOWN_TYPE, versions.refusal(TELEPORT).orElseThrow().code());
+  }
+
   @Test
   void aMemberThatNeverRanIsNotWaitedFor() {
     membership = members(2);
