@@ -349,9 +349,10 @@ final class SingleSignOnTest {
       provider.secrets.add(kept);
       advance(Duration.ofDays(13));
       app.ok("LOGIN", password("irc.user", kept));
+      // A backup learns the cluster's time from the next heartbeat.
+      await().until(() -> app.ask("TICKET", "{}").path("type").asString().equals("ERROR"));
       app.error("SIGN_IN_AGAIN", "APP_PASSWORD", "{}");
       advance(Duration.ofDays(2));
-      // A backup learns the cluster's time from the next heartbeat.
       await().until(() -> app.ask("LOGIN", token(person)).path("type").asString().equals("ERROR"));
       app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", kept));
       app.error("BAD_CREDENTIALS", "LOGIN", token(person));
