@@ -85,7 +85,8 @@ final class BenchCommand implements Callable<Integer> {
           "--outstanding must be 1 to %d, and --seconds at least 1".formatted(OUTSTANDING_MAX));
     }
     if (config.isPresent()) {
-      measure(ServerConfig.load(config.get(), System.getenv(), sets).servers());
+      ServerConfig loaded = ServerConfig.load(config.get(), System.getenv(), sets);
+      measure(loaded.servers().stream().map(loaded::dialed).toList());
       return 0;
     }
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));

@@ -112,7 +112,9 @@ final class ChatCommand extends ConfiguredCommand {
   /// Returns the servers given as arguments, or those of the configuration file.
   List<HostPort> addresses() throws ConfigException {
     if (servers.isEmpty()) {
-      return options.loadForClient().servers().stream()
+      ServerConfig config = options.loadForClient();
+      return config.servers().stream()
+          .map(config::dialed)
           .map(member -> new HostPort(member.host(), member.clientPort()))
           .toList();
     }

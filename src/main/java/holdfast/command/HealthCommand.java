@@ -5,7 +5,6 @@ import holdfast.config.ServerConfig;
 import holdfast.node.status.ServerHealth;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
-import holdfast.operate.OperatorClient;
 import holdfast.operate.Poll;
 import holdfast.operate.RestartOrder;
 import holdfast.operate.SilentServers;
@@ -78,8 +77,7 @@ final class HealthCommand extends ConfiguredCommand {
   }
 
   private ServerHealth health(ServerConfig config, Member member) throws InterruptedException {
-    ClusterStatus own =
-        ClusterStatus.ask(List.of(member), OperatorClient.trust(config), ANSWER_MAX);
+    ClusterStatus own = ClusterStatus.ask(config, List.of(member), ANSWER_MAX);
     ServerHealth health =
         ServerHealth.of(member, own.of(member).map(ClusterStatus.Answer::status), live);
     if (own.answers().isEmpty()) {
@@ -104,7 +102,7 @@ final class HealthCommand extends ConfiguredCommand {
   }
 
   private Member only(ServerConfig config) {
-    List<Member> here = LocalAddresses.here(config.servers());
+    List<Member> here = LocalAddresses.here(config);
     if (here.size() != 1) {
       throw new ParameterException(
           spec.commandLine(),

@@ -7,7 +7,6 @@ import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
-import holdfast.operate.LocalAddresses;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.snapshot.DirectorySeeder;
@@ -78,7 +77,7 @@ final class JoinCommand extends ConfiguredCommand {
       }
     }
     if (!isMember) {
-      BackgroundProcess.stop(before, LocalAddresses.here(before.servers()), this::say);
+      BackgroundProcess.stop(before, before.servers(), this::say);
     }
     for (Path directory : unused) {
       DirectorySeeder.checkAtRest(directory);
@@ -93,8 +92,9 @@ final class JoinCommand extends ConfiguredCommand {
 
   private int start(ServerId id) throws ConfigException, IOException, InterruptedException {
     ServerConfig config = options.load();
-    if (LocalAddresses.here(List.of(config.server(id))).isEmpty()) {
+    if (!config.isLocal(config.server(id))) {
       say("start it: " + Systemd.toStart(config, List.of(id)));
+      say(config.natAdvice(id.toString()) + " first");
       return 0;
     }
     if (Systemd.runs(config.file())) {

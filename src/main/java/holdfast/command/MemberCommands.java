@@ -11,7 +11,6 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
@@ -20,6 +19,7 @@ import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.JoinClient;
 import holdfast.util.FileOwner;
+import holdfast.util.OwnHost;
 import holdfast.util.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,7 +53,7 @@ final class MemberCommands {
           "server %s is a member of the cluster, and gets a vote when it has all data.%n",
           added.id());
       String file = write(config, added, replaced);
-      if (LocalAddresses.here(List.of(added)).isEmpty()) {
+      if (!config.isLocal(added)) {
         out.println(
             "On its machine, run this line. It has the cluster's secret: show it to nobody.");
         out.println("  " + line(config, added, file, false));
@@ -284,7 +284,7 @@ final class MemberCommands {
       ask(new ServerAdmin.MoveServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
       say("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
       String file = write(config, there, Optional.empty());
-      if (LocalAddresses.here(List.of(there)).isEmpty()) {
+      if (!OwnHost.has(there.host())) {
         say(
             "Take its data directory to that machine, as data/server-%s there, and delete the old copy. Then run this line there. It has the cluster's secret: show it to nobody."
                 .formatted(subject));

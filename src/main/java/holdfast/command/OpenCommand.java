@@ -186,7 +186,7 @@ final class OpenCommand extends ConfiguredCommand {
     if (!isNamed(config)) {
       say("Each browser warns once, because the certificate is the cluster's own: go on anyway.");
     }
-    whoMaySignUp(config, own)
+    whoMaySignUp(config, config.dialed(own))
         .ifPresent(who -> say("From now on " + who + ". To change that: `registration`"));
     say("Sign up there, then run `user admin NAME` to manage people and rooms on the page.");
   }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description = "Run one server of the file, in the foreground.",
     footer = {
       "",
-      "Without N it runs the one whose address belongs to this machine.",
+      "Without N it runs the one whose address belongs to this machine, or local.server.",
       "SIGTERM and Ctrl-C hand over to another server, complete open requests, and exit.",
       "With --address it runs at an address that the cluster has to learn first.",
       "Exit status 4: the cluster or the data directory refuses the server.",
@@ -67,15 +67,16 @@ final class ServerCommand extends ConfiguredCommand {
     return run(config, () -> Server.join(config, client));
   }
 
-  /// Returns the only server of the file whose address belongs to this machine.
+  /// Returns the only server of the file that runs on this machine.
   ///
   /// @throws StartException if there is none, which may change: at boot the network may be down
   private static ServerId onThisMachine(ServerConfig config)
       throws ConfigException, StartException {
-    List<Member> here = LocalAddresses.here(config.servers());
+    List<Member> here = LocalAddresses.here(config);
     if (here.isEmpty()) {
       throw new StartException(
-          ExitStatus.IN_USE, config.file() + ": " + LocalAddresses.whyNotHere(config.servers()));
+          ExitStatus.IN_USE,
+          config.file() + ": " + LocalAddresses.whyNotHere(config, config.servers()));
     }
     if (here.size() > 1) {
       throw new ConfigException(

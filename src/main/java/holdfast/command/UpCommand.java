@@ -108,7 +108,7 @@ final class UpCommand extends ConfiguredCommand {
   private Optional<BackgroundProcess.Started> start(ServerConfig config, Member member)
       throws IOException {
     try {
-      BackgroundProcess.checkPorts(member);
+      BackgroundProcess.checkPorts(config.listening(member));
     } catch (BindException e) {
       say("server %s was not started: %s".formatted(member.id(), e.getMessage()));
       worst = Math.max(worst, ExitStatus.IN_USE);

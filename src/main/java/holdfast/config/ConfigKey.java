@@ -4,7 +4,6 @@ import holdfast.replication.log.ServerId;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The keys of servers.properties with their defaults and bounds. `server.N` is not listed, because
 /// N is open.
@@ -34,7 +33,12 @@ enum ConfigKey {
   OIDC_SECRET_FILE("oidc.secret.file", Kind.FILE, "", 1, 4096),
   OIDC_ALLOW("oidc.allow", Kind.ALLOW_LIST, "", 1, 1),
 
-  // Not for operators: the defaults suit every cluster, but tests need other values.
+  // These differ between machines: see `LocalServer`.
+
+  LOCAL_SERVER("local.server", Kind.COUNT, "", 1, ServerId.MAX),
+  LOCAL_ADDRESS("local.address", Kind.LISTEN_ADDRESS, "", 1, 1),
+
+  // Rarely needed: the defaults suit nearly every cluster.
 
   /// Certificates are made with it, so a cluster keeps the name that it has.
   CLUSTER_NAME("cluster.name", Kind.NAME, "holdfast", 1, 64),
@@ -53,6 +57,8 @@ enum ConfigKey {
     SWITCH,
     /// A host, with or without a port; or `off`.
     ADDRESS_OR_OFF,
+    /// A host, with or without a client port and a peer port.
+    LISTEN_ADDRESS,
     /// The address of a page, without a path.
     URL,
     /// The address of a page without a path, with `{N}` for the server's number.
@@ -91,9 +97,9 @@ enum ConfigKey {
     this.max = max;
   }
 
-  /// The settings for operators.
-  static Stream<ConfigKey> documented() {
-    return Arrays.stream(values()).takeWhile(setting -> setting != CLUSTER_NAME);
+  /// Whether `key` is a setting of one machine, which the shared file must not contain.
+  static boolean isLocal(String key) {
+    return key.startsWith("local.");
   }
 
   String key() {
@@ -125,6 +131,7 @@ enum ConfigKey {
       case FILE -> "a path, relative to the folder of this file";
       case SWITCH -> "yes or no";
       case ADDRESS_OR_OFF -> "off, HOST or HOST:PORT";
+      case LISTEN_ADDRESS -> "HOST or HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3, 0.0.0.0 or [::]";
       case URL -> "like https://chat.example.org or https://chat.example.org:8443, without a path";
       case URL_OF_EACH -> "like https://s{N}.chat.example.org, with {N} for the server's number";
       case ISSUER -> "the provider's HTTPS URL, like https://login.example.org/realms/staff";
@@ -172,7 +179,7 @@ enum ConfigKey {
   static Optional<String> nearest(String key) {
     String best = "";
     int bestDistance = Integer.MAX_VALUE;
-    for (ConfigKey setting : documented().toList()) {
+    for (ConfigKey setting : values()) {
       int distance = distance(key, setting.key);
       if (distance < bestDistance) {
         best = setting.key;

@@ -2,6 +2,7 @@ package holdfast.config;
 
 import holdfast.util.TextFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -15,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Collects the values from the file, the environment and `--set`; later ones override earlier
-/// ones. Rejects unknown keys. `ServerConfig` checks the values.
+/// Collects the values from the file, `local.properties`, the environment and `--set`; later ones
+/// override earlier ones. Rejects unknown keys. `ServerConfig` checks the values.
 final class ConfigReader {
   /// `server.` and a server number.
   static final Pattern SERVER_KEY = Pattern.compile("server\\.([1-9]\\d{0,3})");
@@ -41,7 +42,11 @@ final class ConfigReader {
   /// Reads all given keys, in the order of first mention.
   static Map<String, ConfigValue> read(
       Path file, Map<String, String> environment, List<String> sets) throws ConfigException {
-    Map<String, ConfigValue> given = fromFile(file);
+    Map<String, ConfigValue> given = fromFile(file, false);
+    Path local = localFile(file);
+    if (Files.exists(local)) {
+      given.putAll(fromFile(local, true));
+    }
     // Sorted, so that the same one of several mistakes is always reported first.
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       Optional<ConfigValue> value = fromVariable(variable.getKey(), variable.getValue());
@@ -54,7 +59,19 @@ final class ConfigReader {
     return given;
   }
 
-  private static Map<String, ConfigValue> fromFile(Path file) throws ConfigException {
+  /// The file with the settings of this machine. If `file` is a link, it is beside the target.
+  static Path localFile(Path file) {
+    try {
+      return (Files.isSymbolicLink(file) ? file.toRealPath() : file)
+          .resolveSibling(LocalServer.FILE);
+    } catch (IOException e) {
+      return file.resolveSibling(LocalServer.FILE);
+    }
+  }
+
+  /// @param isLocal whether `file` has the settings of this machine, or those of all machines
+  private static Map<String, ConfigValue> fromFile(Path file, boolean isLocal)
+      throws ConfigException {
     Map<String, ConfigValue> given = new LinkedHashMap<>();
     int number = 0;
     for (String raw : text(file).split("\n", -1)) {
@@ -72,6 +89,12 @@ final class ConfigReader {
           known(
               new ConfigValue(
                   line.substring(0, equals).strip(), line.substring(equals + 1).strip(), where));
+      if (ConfigKey.isLocal(value.key()) != isLocal) {
+        throw value.refusedWithoutValue(
+            isLocal
+                ? "only local.server and local.address belong here; move it to the file that all machines share"
+                : "this file is the same on all machines; move the line to " + localFile(file));
+      }
       if (value.value().endsWith("\\")) {
         throw value.refusedWithoutValue(
             "a value must be on one line; it cannot be continued with '\\'");
@@ -157,7 +180,7 @@ final class ConfigReader {
             .map(nearest -> "no such key; did you mean " + nearest + "?")
             .orElse(
                 "no such key; known are server.N"
-                    + ConfigKey.documented()
+                    + Arrays.stream(ConfigKey.values())
                         .map(setting -> ", " + setting.key())
                         .collect(Collectors.joining())));
   }

@@ -38,7 +38,7 @@ public final class MemberReader {
         continue;
       }
       Member member = member(entry, Integer.parseInt(key.group(1)));
-      requireSecret(entry, member, hasSecret);
+      requireSecret(entry, member.host(), hasSecret);
       claim(entry, member, member.clientPort(), portsTaken);
       claim(entry, member, member.peerPort(), portsTaken);
       members.add(member);
@@ -51,7 +51,7 @@ public final class MemberReader {
   public static Member newMember(ConfigValue entry, ServerId id, boolean hasSecret)
       throws ConfigException {
     Member member = member(entry, id.value()).withVote(false);
-    requireSecret(entry, member, hasSecret);
+    requireSecret(entry, member.host(), hasSecret);
     if (member.clientPort() == member.peerPort()) {
       throw entry.refused("client port and peer port are both " + member.peerPort());
     }
@@ -66,9 +66,9 @@ public final class MemberReader {
             host.contains(":") ? "[" + host + "]" : host, member.clientPort(), member.peerPort());
   }
 
-  private static void requireSecret(ConfigValue entry, Member member, boolean hasSecret)
+  static void requireSecret(ConfigValue entry, String host, boolean hasSecret)
       throws ConfigException {
-    if (!hasSecret && !isLoopback(member.host())) {
+    if (!hasSecret && !isLoopback(host)) {
       throw entry.refused(
           "not a loopback address, and there is no file cluster.secret beside this one: servers on a"
               + " network must prove a secret to each other, the same on every machine. Make one"
@@ -80,30 +80,33 @@ public final class MemberReader {
     if (id > ServerId.MAX) {
       throw entry.refused("server numbers go from 1 to " + ServerId.MAX);
     }
+    Member member = parse(entry, new ServerId(id), FORM);
+    if (isAny(member.host())) {
+      String host = member.host().contains(":") ? "[" + member.host() + "]" : member.host();
+      throw entry.refused(
+          "the others cannot dial " + host + "; use the address at which this machine is reached");
+    }
+    return member;
+  }
+
+  /// Parses `HOST:CLIENT_PORT:PEER_PORT`.
+  ///
+  /// @param form describes the allowed values in a refusal
+  static Member parse(ConfigValue entry, ServerId id, String form) throws ConfigException {
     Matcher parts = ADDRESS.matcher(entry.value());
     if (!parts.matches()) {
-      throw entry.refused(FORM);
+      throw entry.refused(form);
     }
-    String host = host(entry, parts.group(1));
+    String text = parts.group(1);
     return new Member(
-        new ServerId(id),
-        host,
+        id,
+        hostName(text)
+            .orElseThrow(
+                () -> entry.refused("'" + text + "' is not a host name or address; " + form)),
         port(entry, "client port", parts.group(2)),
         port(entry, "peer port", parts.group(3)),
         true,
         Optional.empty());
-  }
-
-  private static String host(ConfigValue entry, String text) throws ConfigException {
-    String host =
-        hostName(text)
-            .orElseThrow(
-                () -> entry.refused("'" + text + "' is not a host name or address; " + FORM));
-    if (literal(host).map(InetAddress::isAnyLocalAddress).orElse(false)) {
-      throw entry.refused(
-          "the others cannot dial " + text + "; use the address at which this machine is reached");
-    }
-    return host;
   }
 
   /// The host name or address in `text`, where IPv6 addresses stand in brackets; empty if it is

@@ -4,6 +4,7 @@ import holdfast.replication.PrimaryPreference;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.FileOwner;
+import holdfast.util.OwnHost;
 import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 /// @param secret the configured secret; empty: every server is on loopback, see `LocalSecret`
 /// @param encryption TLS; on for every server that other machines reach
 /// @param servers the initial members, ordered by id, all voters
+/// @param local the server of this machine; empty: those whose host it has
 /// @param dataDir the directory with one subdirectory per server
 /// @param backups backups by the clock; empty: this server makes none
 /// @param http where this server shows metrics and its health; empty: nowhere
@@ -57,6 +59,7 @@ public record ServerConfig(
     Optional<ClusterSecret> secret,
     EncryptionConfig encryption,
     List<Member> servers,
+    Optional<LocalServer> local,
     Path dataDir,
     Optional<BackupConfig> backups,
     Optional<HttpAddress> http,
@@ -118,6 +121,39 @@ public record ServerConfig(
             + id
             + "; the servers here are "
             + servers.stream().map(m -> m.id().toString()).collect(Collectors.joining(", ")));
+  }
+
+  /// Whether `server` runs on this machine. May resolve its host name.
+  public boolean isLocal(Member server) {
+    return local
+        .map(own -> own.id().equals(server.id()))
+        .orElseGet(() -> OwnHost.has(server.host()));
+  }
+
+  /// Returns `server` with the address at which it listens. Behind NAT that differs from the
+  /// address that the others use.
+  public Member listening(Member server) {
+    return local
+        .filter(own -> own.id().equals(server.id()))
+        .map(own -> own.listening(server))
+        .orElse(server);
+  }
+
+  /// Returns `server` with the address at which commands on this machine reach it. Many routers do
+  /// not forward their public address from inside.
+  public Member dialed(Member server) {
+    Member bound = listening(server);
+    return MemberReader.isAny(bound.host())
+        ? bound.movedTo("127.0.0.1", bound.clientPort(), bound.peerPort())
+        : bound;
+  }
+
+  /// Tells the operator how to run a server whose address this machine does not have.
+  ///
+  /// @param number the server's number, or a placeholder
+  public String natAdvice(String number) {
+    return "If this machine is server %s behind NAT, write local.server=%1$s and local.address=ITS_OWN_ADDRESS into %s"
+        .formatted(number, ConfigReader.localFile(file));
   }
 
   /// The data directory of server `id`.
@@ -213,6 +249,7 @@ public record ServerConfig(
           secret,
           encryption(hasSecret || web.isOpen()),
           servers,
+          LocalServer.read(all, hasSecret || !needsSecret),
           path(given(ConfigKey.DATA_DIR)),
           backups(),
           metrics(hasSecret),

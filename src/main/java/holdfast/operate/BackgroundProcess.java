@@ -93,7 +93,9 @@ public final class BackgroundProcess {
             MemberReader.text(member),
             "--seed",
             new HostPort(seed.host(), seed.peerPort()).toString());
-    return start(config, member.id(), words, sets);
+    List<String> all = new ArrayList<>(sets);
+    config.local().ifPresent(_ -> all.add("local.server=" + member.id()));
+    return start(config, member.id(), words, all);
   }
 
   private static Started start(

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -82,16 +83,26 @@ public record ClusterStatus(
   }
 
   private static ClusterStatus of(
-      List<Answer> answers, List<Member> asked, ServerTrust trust, Silence silence) {
+      List<Answer> answers, List<Member> asked, Access access, Silence silence) {
     return new ClusterStatus(
         answers,
         silence.strangers,
         asked.stream()
-            .filter(member ->
-                trust.isOutdated(new HostPort(member.host(), member.clientPort()).toString()))
+            .filter(member -> access.trust().isOutdated(access.address(member).toString()))
             .map(Member::id)
             .collect(Collectors.toSet()),
-        trust.clusterKey());
+        access.trust().clusterKey());
+  }
+
+  /// How servers are reached.
+  ///
+  /// @param mayBePlain asks servers that do not know TLS without it
+  /// @param dialed see `ServerConfig.dialed`
+  private record Access(ServerTrust trust, boolean mayBePlain, UnaryOperator<Member> dialed) {
+    HostPort address(Member member) {
+      Member there = dialed.apply(member);
+      return new HostPort(there.host(), there.clientPort());
+    }
   }
 
   /// What else was learned of the servers that were asked. For any number of threads.
@@ -110,26 +121,23 @@ public record ClusterStatus(
         members.stream()
             .map(member -> new HostPort(member.host(), member.clientPort()).toString())
             .toList();
-    return ask(members, ServerTrust.ofUser(addresses), timeout);
+    Access access = new Access(ServerTrust.ofUser(addresses), false, UnaryOperator.identity());
+    return ask(members, access, timeout, new Silence());
   }
 
-  /// Asks all members in parallel. `trust` authenticates them.
-  public static ClusterStatus ask(List<Member> members, ServerTrust trust, Duration timeout)
+  /// Asks all members in parallel, and authenticates them by the secret of `config`.
+  public static ClusterStatus ask(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
-    return ask(members, trust, false, timeout, new Silence());
+    Access access = new Access(OperatorClient.trust(config), false, config::dialed);
+    return ask(members, access, timeout, new Silence());
   }
 
-  /// @param mayBePlain asks servers that do not know TLS without it
   private static ClusterStatus ask(
-      List<Member> members,
-      ServerTrust trust,
-      boolean mayBePlain,
-      Duration timeout,
-      Silence silence)
+      List<Member> members, Access access, Duration timeout, Silence silence)
       throws InterruptedException {
     List<Callable<Optional<Answer>>> questions = new ArrayList<>();
     for (Member member : members) {
-      questions.add(() -> ask(member, trust, mayBePlain, timeout, silence));
+      questions.add(() -> ask(member, access, timeout, silence));
     }
     List<Answer> answers = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -139,7 +147,7 @@ public record ClusterStatus(
     } catch (ExecutionException e) {
       throw new IllegalStateException("asking for STATUS", e.getCause());
     }
-    return of(answers, members, trust, silence);
+    return of(answers, members, access, silence);
   }
 
   /// Asks the cluster with the usual timeout.
@@ -158,14 +166,15 @@ public record ClusterStatus(
   /// Asks `members`, and then members that the cluster has at other addresses.
   static ClusterStatus askCluster(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
-    ServerTrust trust = OperatorClient.trust(config);
-    boolean mayBePlain = config.encryption().plainClients();
+    Access access =
+        new Access(
+            OperatorClient.trust(config), config.encryption().plainClients(), config::dialed);
     Silence silence = new Silence();
-    ClusterStatus first = ask(members, trust, mayBePlain, timeout, silence);
+    ClusterStatus first = ask(members, access, timeout, silence);
     // If nobody is near, either all are down or they are far away.
     ClusterStatus status =
         first.answers().isEmpty() && !silence.isRefused && silence.strangers.isEmpty()
-            ? ask(members, trust, mayBePlain, timeout.multipliedBy(FAR_TIMES), silence)
+            ? ask(members, access, timeout.multipliedBy(FAR_TIMES), silence)
             : first;
     List<Member> others =
         status.view().map(Answer::members).orElse(List.of()).stream()
@@ -176,14 +185,15 @@ public record ClusterStatus(
       return status;
     }
     List<Answer> answers = new ArrayList<>(status.answers());
-    answers.addAll(ask(others, trust, mayBePlain, timeout, silence).answers());
-    return of(answers, Stream.concat(members.stream(), others.stream()).toList(), trust, silence);
+    answers.addAll(ask(others, access, timeout, silence).answers());
+    return of(answers, Stream.concat(members.stream(), others.stream()).toList(), access, silence);
   }
 
   private static Optional<Answer> ask(
-      Member member, ServerTrust trust, boolean mayBePlain, Duration timeout, Silence silence) {
-    try (DirectClient socket =
-        DirectClient.open(member.host(), member.clientPort(), trust, timeout)) {
+      Member member, Access access, Duration timeout, Silence silence) {
+    HostPort address = access.address(member);
+    ServerTrust trust = access.trust();
+    try (DirectClient socket = DirectClient.open(address.host(), address.port(), trust, timeout)) {
       byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
       return Optional.of(
           new Answer(
@@ -199,8 +209,8 @@ public record ClusterStatus(
       silence.isRefused = true;
       return Optional.empty();
     } catch (IOException | FrameException e) {
-      boolean isAllowed = mayBePlain && e instanceof ServerTrust.NotEncryptedException;
-      if (!trust.encrypts() || !(isAllowed || MemberReader.isLoopback(member.host()))) {
+      boolean isAllowed = access.mayBePlain() && e instanceof ServerTrust.NotEncryptedException;
+      if (!trust.encrypts() || !(isAllowed || MemberReader.isLoopback(address.host()))) {
         // Nothing listens there, or it is not a Holdfast server.
         return Optional.empty();
       }
@@ -208,7 +218,8 @@ public record ClusterStatus(
       // machine, so it answers soon unless it is paused.
       Duration patience =
           e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_FRACTION) : timeout;
-      Optional<Answer> plain = ask(member, ServerTrust.unencrypted(), false, patience, silence);
+      Access unencrypted = new Access(ServerTrust.unencrypted(), false, access.dialed());
+      Optional<Answer> plain = ask(member, unencrypted, patience, silence);
       if (!isAllowed && plain.isPresent()) {
         silence.strangers.add(member.id());
       }

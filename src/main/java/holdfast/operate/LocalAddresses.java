@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 public final class LocalAddresses {
   private LocalAddresses() {}
 
-  /// Returns the members whose host name or address belongs to this machine.
-  public static List<Member> here(List<Member> members) {
-    return members.stream().filter(member -> OwnHost.has(member.host())).toList();
+  /// Returns the servers of `config` that run on this machine.
+  public static List<Member> here(ServerConfig config) {
+    return config.servers().stream().filter(config::isLocal).toList();
   }
 
   /// Returns the servers `ids` of `config`, or all if `ids` is empty, that run on this machine.
@@ -23,9 +23,9 @@ public final class LocalAddresses {
   /// @throws ConfigException if there are none, or if an id is not in the file
   public static List<Member> here(ServerConfig config, List<ServerId> ids) throws ConfigException {
     List<Member> wanted = wanted(config, ids);
-    List<Member> here = here(wanted);
+    List<Member> here = wanted.stream().filter(config::isLocal).toList();
     if (here.isEmpty()) {
-      throw new ConfigException(config.file() + ": " + whyNotHere(wanted));
+      throw new ConfigException(config.file() + ": " + whyNotHere(config, wanted));
     }
     return here;
   }
@@ -49,14 +49,19 @@ public final class LocalAddresses {
   }
 
   /// Explains why none of `members` belongs to this machine.
-  public static String whyNotHere(List<Member> members) {
+  public static String whyNotHere(ServerConfig config, List<Member> members) {
+    String ids = joined(members, member -> member.id().toString());
+    String none = "none of these servers runs on this machine (%s): ".formatted(ids);
+    if (config.local().isPresent()) {
+      return none + "it has local.server=" + config.local().get().id();
+    }
     List<Member> unknown = unknown(members);
-    return "none of these servers runs on this machine (%s): %s"
-        .formatted(
-            joined(members, member -> member.id().toString()),
-            unknown.isEmpty()
-                ? "this machine does not have the address " + joined(members, Member::host)
-                : "cannot resolve the host name " + joined(unknown, Member::host));
+    return none
+        + (unknown.isEmpty()
+            ? "this machine does not have the address " + joined(members, Member::host)
+            : "cannot resolve the host name " + joined(unknown, Member::host))
+        + ". "
+        + config.natAdvice(members.size() == 1 ? ids : "N");
   }
 
   private static String joined(List<Member> members, Function<Member, String> what) {

@@ -87,8 +87,9 @@ public final class OperatorClient implements Closeable {
   public static DirectClient connect(ServerConfig config, Member member)
       throws ConfigException, IOException {
     ClusterSecret secret = LocalSecret.forCommand(config);
+    Member dialed = config.dialed(member);
     DirectClient link =
-        DirectClient.open(member.host(), member.clientPort(), trust(config), CONNECT_MAX);
+        DirectClient.open(dialed.host(), dialed.clientPort(), trust(config), CONNECT_MAX);
     try {
       prove(link, secret.valid(), member.id());
       return link;

@@ -7,7 +7,6 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
 import holdfast.storage.sqlite.DirectoryUser;
-import holdfast.util.OwnHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,7 +72,7 @@ public final class SilentServers {
                 true,
                 "server " + member.id() + " " + known(member, status).orElse(guess)));
       } else {
-        lastError(member, log)
+        lastError(config, member, log)
             .ifPresent(text ->
                 causes.add(
                     new Cause(
@@ -119,7 +118,7 @@ public final class SilentServers {
           config.servers().stream()
               .filter(member -> member.id().equals(id))
               .findFirst()
-              .flatMap(member -> JoinClient.difference(config, member))
+              .flatMap(member -> JoinClient.difference(config, config.dialed(member)))
               .map(different -> "runs, but " + different)
               .orElseGet(() -> otherSecret(config, status, id));
       causes.computeIfAbsent(why, _ -> new TreeSet<>()).add(id);
@@ -157,10 +156,10 @@ public final class SilentServers {
   }
 
   /// The message of the error that ended a server, from its log or systemd's journal.
-  private static Optional<String> lastError(Member member, Path log) {
+  private static Optional<String> lastError(ServerConfig config, Member member, Path log) {
     try {
       List<String> lines =
-          Files.exists(log) || !OwnHost.has(member.host())
+          Files.exists(log) || !config.isLocal(member)
               ? BackgroundProcess.tail(log, 0)
               : journal(member.id());
       return lines.reversed().stream()

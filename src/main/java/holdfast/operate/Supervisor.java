@@ -144,13 +144,13 @@ public final class Supervisor {
   /// Takes those of `sought` whose address belongs to this machine. At boot, host names may not be
   /// resolvable yet, and the network may be down.
   private void find(List<Member> sought) {
-    List<Member> here = LocalAddresses.here(sought);
+    List<Member> here = sought.stream().filter(config::isLocal).toList();
     here.forEach(member -> servers.add(new Supervised(member, Optional.empty())));
     sought.removeAll(here);
     if (!servers.isEmpty()) {
-      sought.retainAll(LocalAddresses.unknown(sought));
-    } else if (!LocalAddresses.whyNotHere(sought).equals(reason)) {
-      reason = LocalAddresses.whyNotHere(sought);
+      sought.retainAll(config.local().isPresent() ? List.of() : LocalAddresses.unknown(sought));
+    } else if (!LocalAddresses.whyNotHere(config, sought).equals(reason)) {
+      reason = LocalAddresses.whyNotHere(config, sought);
       log.warn("waiting: {}", reason);
     }
   }
@@ -265,12 +265,13 @@ public final class Supervisor {
         client.ask(
             new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
         log.warn(
-            "server {} is dead and was replaced by server {}. Its data directory is kept. Write server.{}={} in place of its line into {}, on all machines",
+            "server {} is dead and was replaced by server {}. Its data directory is kept. Write server.{}={} in place of its line into {}, on all machines{}",
             old.id(),
             id,
             id,
             MemberReader.text(fresh),
-            config.file());
+            config.file(),
+            config.local().isPresent() ? ", and set local.server=" + id + " on this one" : "");
         servers.remove(dead);
         servers.add(new Supervised(fresh, Optional.of(primary.member())));
         return;

@@ -46,7 +46,7 @@ public final class Systemd {
 
   /// The unit for a server of this machine: `holdfast` for the only one.
   private static String unit(ServerConfig config, ServerId id) {
-    return LocalAddresses.here(config.servers()).size() == 1 ? "holdfast" : "holdfast@" + id;
+    return LocalAddresses.here(config).size() <= 1 ? "holdfast" : "holdfast@" + id;
   }
 
   /// Starts a server of this machine, and returns when it serves or waits for others.

@@ -55,7 +55,7 @@ final class Gateways {
   void openJson(ChatService chat, Optional<ServerCertificates> certificates) throws IOException {
     clientPorts = Optional.of(new ClientPorts(config, connections, certificates));
     open(
-        own.clientPort(),
+        config.listening(own).clientPort(),
         new ClientPorts.Protocol(
             ClientCodec.LINE_BYTES_MAX,
             channel ->
@@ -108,7 +108,7 @@ final class Gateways {
   ///
   /// @param port 0: any free one
   int open(int port, ClientPorts.Protocol protocol) throws IOException {
-    return clientPorts.orElseThrow().open(own.host(), port, protocol);
+    return clientPorts.orElseThrow().open(config.listening(own).host(), port, protocol);
   }
 
   private void onClosedPort(String why) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /// The links to the other servers: creates them, and encodes the frames that are sent on them.
 final class LinkedPeers implements Peers, FileService.Links {
-  private final Member own;
+  private final Member listening;
   private final ServerId self;
   private final ServerAddresses addresses;
   private volatile PeerLinks links;
@@ -28,7 +28,7 @@ final class LinkedPeers implements Peers, FileService.Links {
   private byte[] lastReplicateFrame = new byte[0];
 
   LinkedPeers(ServerConfig config, Member own) {
-    this.own = own;
+    this.listening = config.listening(own);
     this.self = own.id();
     this.addresses = new ServerAddresses(config);
   }
@@ -42,7 +42,7 @@ final class LinkedPeers implements Peers, FileService.Links {
 
   /// Opens the peer port.
   void start() throws IOException {
-    links.start(own.host(), own.peerPort());
+    links.start(listening.host(), listening.peerPort());
   }
 
   void close() {

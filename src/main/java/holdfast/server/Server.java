@@ -6,6 +6,8 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
 import holdfast.config.LocalSecret;
+import holdfast.config.LocalServer;
+import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.node.Node;
 import holdfast.node.host.NodeSettings;
@@ -34,6 +36,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.util.FileOwner;
+import holdfast.util.OwnHost;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -171,6 +174,7 @@ public final class Server implements AutoCloseable {
   public static Server start(ServerConfig config, ServerId self, Surroundings surroundings)
       throws StartException {
     CodecWarmUp.begin();
+    requireLocal(config, self);
     ClusterSecret secret = secret(config);
     SqliteStore store = StoreOpening.open(config, self, secret, surroundings.wallClock());
     Membership configured = new Membership(0, config.servers());
@@ -192,6 +196,7 @@ public final class Server implements AutoCloseable {
   ///
   /// @throws StartException as above, or with the cluster's reason for refusing
   public static Server join(ServerConfig config, JoinClient joinClient) throws StartException {
+    requireLocal(config, joinClient.own().id());
     ClusterSecret secret = secret(config);
     SqliteStore store =
         StoreOpening.open(config, joinClient.own().id(), secret, InstantSource.system());
@@ -202,6 +207,17 @@ public final class Server implements AutoCloseable {
     } catch (StartException e) {
       store.close();
       throw e;
+    }
+  }
+
+  /// Refuses another machine's server before its directory is created.
+  private static void requireLocal(ServerConfig config, ServerId self) throws StartException {
+    Optional<ServerId> declared = config.local().map(LocalServer::id);
+    if (declared.isPresent() && !declared.get().equals(self)) {
+      throw new StartException(
+          2,
+          "server %s does not run on this machine, which has local.server=%s"
+              .formatted(self, declared.get()));
     }
   }
 
@@ -244,7 +260,11 @@ public final class Server implements AutoCloseable {
       return server;
     } catch (IOException e) {
       server.close();
-      throw new StartException(3, e.getMessage());
+      String advice =
+          OwnHost.has(own.host()) || config.local().flatMap(LocalServer::host).isPresent()
+              ? ""
+              : ". " + config.natAdvice(own.id().toString());
+      throw new StartException(3, e.getMessage() + advice);
     }
   }
 
@@ -268,6 +288,9 @@ public final class Server implements AutoCloseable {
         own.clientPort(),
         own.host(),
         own.peerPort());
+    if (!config.listening(own).sameAddress(own)) {
+      log.info("behind NAT: listening at {}", MemberReader.text(config.listening(own)));
+    }
     if (store.hasState()) {
       gateways.openWeb(services, views());
       gateways.openIrc(services.chat(), VERSION);

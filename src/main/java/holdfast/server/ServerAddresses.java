@@ -10,7 +10,6 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.replication.member.MemberChange;
 import holdfast.transport.PeerLinks;
-import holdfast.util.OwnHost;
 import holdfast.wire.peer.PeerIdentity;
 import java.util.Map;
 import java.util.Optional;
@@ -83,8 +82,8 @@ final class ServerAddresses implements PeerLinks.Places {
                 .map(line -> new PeerLinks.PeerAddress(peer, line.host(), line.peerPort())));
   }
 
-  /// The address at which `self` listens: that in the file if this machine has it, or else the one
-  /// in the member list.
+  /// The address at which the others reach `self`: that in the file if it is this machine's, or
+  /// else the one in the member list.
   ///
   /// @throws ConfigException if neither the log nor the file has `self`
   static Member own(ServerConfig config, ServerId self, StoredLog stored) throws ConfigException {
@@ -98,9 +97,7 @@ final class ServerAddresses implements PeerLinks.Places {
       return config.server(self);
     }
     Optional<Member> here =
-        Stream.concat(inFile.stream(), known.stream())
-            .filter(member -> OwnHost.has(member.host()))
-            .findFirst();
+        Stream.concat(inFile.stream(), known.stream()).filter(config::isLocal).findFirst();
     Member own = here.orElse(inFile.orElse(known.get()));
     if (!own.sameAddress(known.get())) {
       log.info(

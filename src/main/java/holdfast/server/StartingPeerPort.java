@@ -63,7 +63,8 @@ final class StartingPeerPort implements AutoCloseable {
               new Refusing(self));
       StartingPeerPort port = new StartingPeerPort(encryption, links);
       try {
-        links.start(own.host(), own.peerPort());
+        Member listening = config.listening(own);
+        links.start(listening.host(), listening.peerPort());
         return Optional.of(port);
       } catch (IOException e) {
         port.close();

@@ -317,6 +317,48 @@ final class ServerConfigTest {
   }
 
   @Test
+  void aMachineBehindNatListensWhereItsOwnFileSays() throws Exception {
+    String shared = SECRET + "server.1=203.0.113.1:8091:8081\nserver.2=203.0.113.2:8091:8081\n";
+    Files.writeString(folder.resolve("local.properties"), "local.server=2\nlocal.address=[::]\n");
+    ServerConfig config = load(shared);
+    Member other = config.servers().getFirst();
+    Member own = config.servers().getLast();
+    assertEquals(List.of(own), config.servers().stream().filter(config::isLocal).toList());
+    assertEquals("[::]:8091:8081", MemberReader.text(config.listening(own)));
+    assertEquals("127.0.0.1:8091:8081", MemberReader.text(config.dialed(own)));
+    assertEquals(other, config.dialed(other));
+
+    config = load(shared, Map.of("HOLDFAST_LOCAL_ADDRESS", "10.0.0.2:1:2"));
+    assertEquals("10.0.0.2:1:2", MemberReader.text(config.dialed(own)));
+  }
+
+  @Test
+  void sharedSettingsAndThoseOfOneMachineStayInTheirOwnFiles() throws Exception {
+    assertMentions(refusal(ONE + "local.server=1\n"), "servers.properties:2", "local.properties");
+    Files.writeString(folder.resolve("local.properties"), ONE);
+    assertMentions(refusal(ONE), "local.properties:1", "server.1");
+  }
+
+  @Test
+  void listeningBeyondLoopbackNeedsTheSecret() {
+    assertMentions(
+        refusal(ONE, Map.of(), "local.server=1", "local.address=0.0.0.0"), "cluster.secret");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,10.0.0.2:8091", "1,::", "1,10.0.0.2:1:1", "1,''", "0,10.0.0.2", "x,10.0.0.2"})
+  void anInvalidLocalServerIsRefused(String number, String address) {
+    String refusal =
+        refusal(ONE + SECRET, Map.of(), "local.server=" + number, "local.address=" + address);
+    assertTrue(refusal.startsWith("--set: local."), refusal);
+  }
+
+  @Test
+  void aLocalAddressNeedsTheNumberOfItsServer() {
+    assertMentions(refusal(ONE, Map.of(), "local.address=127.0.0.1"), "local.server");
+  }
+
+  @Test
   void anUnknownKeyWithoutASimilarOneIsRefusedWithTheListOfKeys() {
     String refusal = refusal(ONE + "colour=red\n");
     assertTrue(

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,23 +27,42 @@ final class SettingsPageTest {
   /// Only operators who set up single sign-on meet these.
   private static final int OIDC_SETTINGS_MAX = 4;
 
+  /// Only machines behind NAT need these.
+  private static final int LOCAL_SETTINGS_MAX = 2;
+
+  /// The defaults of these suit nearly every cluster.
+  private static final Set<ConfigKey> RARE =
+      EnumSet.of(
+          ConfigKey.CLUSTER_NAME,
+          ConfigKey.CLUSTER_SECRET,
+          ConfigKey.REQUEST_TIMEOUT,
+          ConfigKey.IDLE_TIMEOUT,
+          ConfigKey.CONNECTIONS_MAX);
+
   @Test
   void settingsAreThoseOfThePage() throws IOException {
     List<List<String>> rows = new ArrayList<>();
+    List<List<String>> rareRows = new ArrayList<>();
     List<List<String>> oidcRows = new ArrayList<>();
-    for (ConfigKey setting : ConfigKey.documented().toList()) {
+    List<List<String>> localRows = new ArrayList<>();
+    for (ConfigKey setting : ConfigKey.values()) {
       String key = "`" + setting.key() + "`";
       if (setting.key().startsWith("oidc.")) {
         oidcRows.add(List.of(key));
+      } else if (ConfigKey.isLocal(setting.key())) {
+        localRows.add(List.of(key));
       } else {
-        rows.add(
-            List.of(key, setting.byDefault().isEmpty() ? "–" : "`" + setting.byDefault() + "`"));
+        String byDefault = setting.byDefault().isEmpty() ? "–" : "`" + setting.byDefault() + "`";
+        (RARE.contains(setting) ? rareRows : rows).add(List.of(key, byDefault));
       }
     }
     assertTrue(rows.size() <= SETTINGS_MAX, "settings beside server.N");
     assertTrue(oidcRows.size() <= OIDC_SETTINGS_MAX, "settings of single sign-on");
+    assertTrue(localRows.size() <= LOCAL_SETTINGS_MAX, "settings of one machine");
     GeneratedTable.update("docs/OPERATING.md", "settings", rows);
+    GeneratedTable.update("docs/OPERATING.md", "rare settings", rareRows);
     GeneratedTable.update("docs/OPERATING.md", "single sign-on", oidcRows);
+    GeneratedTable.update("docs/OPERATING.md", "local settings", localRows);
   }
 
   @Test

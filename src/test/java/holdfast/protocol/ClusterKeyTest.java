@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.NewCluster;
-import holdfast.operate.OperatorClient;
 import holdfast.operate.Recovery;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -30,9 +29,7 @@ final class ClusterKeyTest {
   /// The key that a server shows once it has a cluster. Its operators know it by the secret alone.
   private static String key(ServerConfig config, Member server) {
     return await()
-        .until(
-            () -> ClusterStatus.ask(List.of(server), OperatorClient.trust(config), LONG).key(),
-            Optional::isPresent)
+        .until(() -> ClusterStatus.ask(config, List.of(server), LONG).key(), Optional::isPresent)
         .orElseThrow();
   }
 

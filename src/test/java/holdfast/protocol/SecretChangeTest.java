@@ -43,9 +43,7 @@ final class SecretChangeTest {
     ServerConfig config = servers.config();
     List<Member> asked = List.of(config.server(new ServerId(server)));
     return await()
-        .until(
-            () -> ClusterStatus.ask(asked, OperatorClient.trust(config), LONG).key(),
-            Optional::isPresent)
+        .until(() -> ClusterStatus.ask(config, asked, LONG).key(), Optional::isPresent)
         .orElseThrow();
   }
 

@@ -1,0 +1,66 @@
+package holdfast.config;
+
+import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
+import java.util.Map;
+import java.util.Optional;
+
+/// The server that this machine runs, as its operator has declared it. A machine behind NAT needs
+/// this, because it does not have the address in `server.N`.
+///
+/// @param host where the server listens; empty: at the host of `server.N`
+/// @param ports the ports at which it listens; empty: those of `server.N`
+public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> ports) {
+  /// The file with the settings of one machine, beside the configuration file.
+  public static final String FILE = "local.properties";
+
+  /// A client port and a peer port.
+  public record Ports(int client, int peer) {}
+
+  /// Parses `local.server` and `local.address`. Returns empty if neither is given.
+  ///
+  /// @param mayBeOpen whether the server may listen beyond loopback
+  static Optional<LocalServer> read(Map<String, ConfigValue> all, boolean mayBeOpen)
+      throws ConfigException {
+    ConfigValue number = all.get(ConfigKey.LOCAL_SERVER.key());
+    ConfigValue address = all.get(ConfigKey.LOCAL_ADDRESS.key());
+    if (number == null) {
+      if (address != null) {
+        throw address.refused("also needs local.server, the number of this machine's server");
+      }
+      return Optional.empty();
+    }
+    int value = ConfigParsers.count(number.value()).orElse(0);
+    if (value < 1 || value > ServerId.MAX) {
+      throw number.refused("must be " + ConfigKey.LOCAL_SERVER.allowed());
+    }
+    ServerId id = new ServerId(value);
+    if (address == null) {
+      return Optional.of(new LocalServer(id, Optional.empty(), Optional.empty()));
+    }
+    LocalServer local = at(id, address);
+    MemberReader.requireSecret(address, local.host().orElseThrow(), mayBeOpen);
+    return Optional.of(local);
+  }
+
+  private static LocalServer at(ServerId id, ConfigValue address) throws ConfigException {
+    Optional<String> host = MemberReader.hostName(address.value());
+    if (host.isPresent()) {
+      return new LocalServer(id, host, Optional.empty());
+    }
+    Member full = MemberReader.parse(address, id, "must be " + ConfigKey.LOCAL_ADDRESS.allowed());
+    if (full.clientPort() == full.peerPort()) {
+      throw address.refused("client port and peer port are both " + full.peerPort());
+    }
+    return new LocalServer(
+        id, Optional.of(full.host()), Optional.of(new Ports(full.clientPort(), full.peerPort())));
+  }
+
+  /// Returns `server` with the address at which it listens.
+  Member listening(Member server) {
+    return server.movedTo(
+        host.orElse(server.host()),
+        ports.map(Ports::client).orElse(server.clientPort()),
+        ports.map(Ports::peer).orElse(server.peerPort()));
+  }
+}

@@ -1,0 +1,95 @@
+package holdfast.command;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.config.ServerConfig;
+import holdfast.protocol.FreePorts;
+import holdfast.protocol.RawClient;
+import holdfast.replication.log.ServerId;
+import holdfast.server.Server;
+import holdfast.server.StartException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// A machine that does not have the address of its server, and cannot reach that address either.
+final class BehindNatTest {
+  @TempDir private Path folder;
+
+  private final StringWriter printed = new StringWriter();
+
+  @BeforeEach
+  void writeSharedFile() throws IOException {
+    Files.writeString(
+        file(),
+        """
+        server.2=203.0.113.7:8091:8081
+        cluster.secret=0123456789abcdef
+        http.address=off
+        web.address=off
+        """);
+  }
+
+  private Path file() {
+    return folder.resolve("servers.properties");
+  }
+
+  private int run(String... words) {
+    CommandLine command = HoldfastCommand.commandLine();
+    command.setOut(new PrintWriter(printed, true));
+    command.setErr(new PrintWriter(printed, true));
+    return command.execute(
+        Stream.concat(Stream.of(words), Stream.of("--config=" + file())).toArray(String[]::new));
+  }
+
+  @Test
+  void clientsAreToldThePublicAddressAndCommandsUseTheLocalOne() throws Exception {
+    List<Integer> ports = FreePorts.take(2);
+    Files.writeString(
+        folder.resolve("local.properties"),
+        "local.server=2\nlocal.address=127.0.0.1:%d:%d\n".formatted(ports.get(0), ports.get(1)));
+    ServerConfig config = ServerConfig.load(file(), Map.of(), List.of());
+    try (Server server = Server.start(config, new ServerId(2))) {
+      await().until(server::isServing);
+      try (RawClient client = RawClient.connect(ports.getFirst())) {
+        var told = client.ok("HELLO", "{}").path("servers").path(0);
+        assertEquals("203.0.113.7", told.path("host").asString());
+        assertEquals(8091, told.path("client_port").asInt());
+      }
+      assertEquals(0, run("health", "--wait", "2m"), printed::toString);
+      await().until(() -> run("user", "list") == 0);
+    }
+  }
+
+  @Test
+  void aMachineWithoutTheAddressIsToldWhatToWrite() {
+    assertEquals(2, run("up"));
+    assertTrue(printed.toString().contains("local.server=2 and local.address="), printed::toString);
+  }
+
+  @Test
+  void theServerOfAnotherMachineDoesNotStart() throws Exception {
+    Files.writeString(
+        folder.resolve("local.properties"), "local.server=1\nlocal.address=127.0.0.1\n");
+    assertEquals(2, run("up", "2"), printed::toString);
+    assertTrue(printed.toString().contains("local.server=1"), printed::toString);
+    ServerConfig config = ServerConfig.load(file(), Map.of(), List.of());
+    assertEquals(
+        2,
+        assertThrows(StartException.class, () -> Server.start(config, new ServerId(2))).exitCode());
+    assertFalse(Files.exists(folder.resolve("data/server-2")));
+  }
+}
