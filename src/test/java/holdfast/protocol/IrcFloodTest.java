@@ -13,8 +13,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// What many or hostile IRC clients may cost.
+@Isolated("counts the timers of the whole process")
 class IrcFloodTest {
   private static final int CONNECTIONS = 20;
 
@@ -70,6 +72,8 @@ class IrcFloodTest {
     try (IrcSocket reader = IrcSocket.signIn(irc, bob, "");
         RawClient writer = servers.as(alice, 1)) {
       AtomicBoolean isOver = new AtomicBoolean();
+      // The first PING follows the first message at once, but this thread may read it late.
+      long first = System.nanoTime();
       Thread writing =
           Thread.ofVirtual()
               .start(() -> {
@@ -81,7 +85,6 @@ class IrcFloodTest {
                     });
               });
       reader.confirm();
-      long first = System.nanoTime();
       reader.confirm();
       long between = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - first);
       isOver.set(true);

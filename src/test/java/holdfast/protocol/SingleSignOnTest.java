@@ -15,11 +15,13 @@ import holdfast.protocol.FakeProvider.Signature;
 import holdfast.protocol.TestServers.Person;
 import holdfast.util.Facts;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -158,15 +160,24 @@ final class SingleSignOnTest {
     return "{'username':'%s','password':'%s'}".formatted(name, password);
   }
 
-  /// Advances all clocks, and waits until the cluster's time has followed at server 3.
+  /// Advances all clocks, and waits until every server has the new time. The primary comes first:
+  /// until it has the time, its heartbeats set the backups back.
   private static void advance(Duration time) throws IOException {
+    Person witness = servers.person("witness");
     long wanted = clock.millis() + time.toMillis();
     ahead.addAndGet(time.toMillis());
-    Person witness = servers.person("witness");
-    try (RawClient client = servers.as(witness, 3)) {
-      String note = "{'to':'@%s','text':'tick'}".formatted(servers.person("other").name());
-      await().until(() -> client.ok("SEND", note).path("time").asLong() >= wanted);
+    for (int number : List.of(servers.primary(), 1, 2, 3)) {
+      try (RawClient client = servers.as(witness, number)) {
+        await().until(() -> expiryOfNewTicket(client) >= wanted);
+      }
     }
+  }
+
+  /// Returns a time shortly after the one that the client's server has; see `LoginTickets`.
+  private static long expiryOfNewTicket(RawClient client) throws IOException {
+    String ticket = client.ok("TICKET", TestServers.PASSWORD_ONLY).path("ticket").asString();
+    byte[] fields = Base64.getUrlDecoder().decode(ticket.substring("t1.".length()));
+    return ByteBuffer.wrap(fields).getLong(3 * Long.BYTES);
   }
 
   @Test
@@ -309,6 +320,8 @@ final class SingleSignOnTest {
       page.ok("TICKET", "{}");
       page.ok("DELETE_ACCOUNT", "{}");
     }
+    // Until server 2 has applied the deletion, it finds the old account.
+    servers.as(servers.person("witness"), 2).close();
     assertEquals("reborn", finish(visit(claims) + ",'username':'reborn'").name());
   }
 
@@ -349,11 +362,9 @@ final class SingleSignOnTest {
       provider.secrets.add(kept);
       advance(Duration.ofDays(13));
       app.ok("LOGIN", password("irc.user", kept));
-      // A backup learns the cluster's time from the next heartbeat.
-      await().until(() -> app.ask("TICKET", "{}").path("type").asString().equals("ERROR"));
+      app.error("SIGN_IN_AGAIN", "TICKET", "{}");
       app.error("SIGN_IN_AGAIN", "APP_PASSWORD", "{}");
       advance(Duration.ofDays(2));
-      await().until(() -> app.ask("LOGIN", token(person)).path("type").asString().equals("ERROR"));
       app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", kept));
       app.error("BAD_CREDENTIALS", "LOGIN", token(person));
       app.ok("LOGIN", token(withPassword));

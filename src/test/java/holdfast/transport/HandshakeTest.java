@@ -129,13 +129,15 @@ class HandshakeTest {
   void theDiallerDoesNotTellWhoItIsToWhoeverCannotProveTheSecret() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       CompletableFuture<String> dialled =
-          CompletableFuture.supplyAsync(() -> {
-            try {
-              return dialFailure(sockets, settings(1, "s", "home"), 2);
-            } catch (IOException e) {
-              return e.toString();
-            }
-          });
+          CompletableFuture.supplyAsync(
+              () -> {
+                try {
+                  return dialFailure(sockets, settings(1, "s", "home"), 2);
+                } catch (IOException e) {
+                  return e.toString();
+                }
+              },
+              Thread::startVirtualThread);
       OutputStream out = sockets.far().getOutputStream();
       LineReader in = new LineReader(sockets.far().getInputStream(), 4_096);
       in.read();
@@ -268,17 +270,19 @@ class HandshakeTest {
         Sockets right = Sockets.pair()) {
       var accepted = accepting(right.far(), settings(2, "s", "home"));
       var dialled =
-          CompletableFuture.supplyAsync(() -> {
-            try {
-              return new Handshake(
-                      PeerSocket.plain(left.near(), Duration.ofSeconds(20)),
-                      settings(1, "s", "home"),
-                      () -> ONE)
-                  .dial(2);
-            } catch (IOException | HandshakeException e) {
-              throw new IllegalStateException(e);
-            }
-          });
+          CompletableFuture.supplyAsync(
+              () -> {
+                try {
+                  return new Handshake(
+                          PeerSocket.plain(left.near(), Duration.ofSeconds(20)),
+                          settings(1, "s", "home"),
+                          () -> ONE)
+                      .dial(2);
+                } catch (IOException | HandshakeException e) {
+                  throw new IllegalStateException(e);
+                }
+              },
+              Thread::startVirtualThread);
       LineReader fromDialler = new LineReader(left.far().getInputStream(), 4_096);
       LineReader fromOther = new LineReader(right.near().getInputStream(), 4_096);
       hello = pass(fromDialler, right.near());
@@ -313,13 +317,15 @@ class HandshakeTest {
         Sockets right = Sockets.pair()) {
       var accepted = accepting(right.far(), settings(2, "s", "home"));
       var dialled =
-          CompletableFuture.supplyAsync(() -> {
-            try {
-              return dialFailure(left, settings(1, "s", "home"), 3);
-            } catch (IOException e) {
-              return e.toString();
-            }
-          });
+          CompletableFuture.supplyAsync(
+              () -> {
+                try {
+                  return dialFailure(left, settings(1, "s", "home"), 3);
+                } catch (IOException e) {
+                  return e.toString();
+                }
+              },
+              Thread::startVirtualThread);
       LineReader fromDialler = new LineReader(left.far().getInputStream(), 4_096);
       LineReader fromOther = new LineReader(right.near().getInputStream(), 4_096);
       pass(fromDialler, right.near());

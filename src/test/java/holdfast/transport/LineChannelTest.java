@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class LineChannelTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofMinutes(2);
   private static final byte[] NOTHING = {};
   private static final int LINE_MAX = 1_000_000;
   private static final long QUEUE_MAX = 2_000_000;
@@ -151,7 +151,7 @@ final class LineChannelTest {
   }
 
   private CompletableFuture<byte[]> received() {
-    return CompletableFuture.supplyAsync(() -> readAll(far));
+    return CompletableFuture.supplyAsync(() -> readAll(far), Thread::startVirtualThread);
   }
 
   private static byte[] readAll(Socket socket) {
@@ -285,14 +285,16 @@ final class LineChannelTest {
     Socket firstFar = far;
     dial();
     ClientChannel second = open();
-    int tookBeside = fill(second, frame);
+    fill(second, frame);
     assertTrue(budget.used() > 2_600_000, "it is nearly used up");
     assertTrue(budget.used() < 3_000_000, "and nobody is evicted");
     assertFalse(second.send(frame));
     firstFar.setSoLinger(true, 0);
     firstFar.close();
-    assertEquals("CLOSED", heard.next());
-    assertTrue(fill(second, frame) > 0, "there is room again after " + tookBeside);
+    // The kernel reports a reset once. If the writer gets it, the reader may see a clean end first.
+    String event = heard.next();
+    assertEquals("CLOSED", event.equals("END") ? heard.next() : event);
+    await("room for the second connection").until(() -> second.send(frame));
     second.close();
     assertEquals("CLOSED", heard.next());
     await().until(() -> budget.used() == 0);
@@ -337,7 +339,8 @@ final class LineChannelTest {
     others.add(2_000_000);
     open();
     CompletableFuture<Void> said =
-        CompletableFuture.runAsync(() -> sayOn(far, "x".repeat(900_000) + "\n"));
+        CompletableFuture.runAsync(
+            () -> sayOn(far, "x".repeat(900_000) + "\n"), Thread::startVirtualThread);
     await().until(() -> budget.used() >= 2_016_000);
     assertTrue(budget.used() < 2_100_000, "used " + budget.used());
     assertTrue(heard.events.isEmpty());

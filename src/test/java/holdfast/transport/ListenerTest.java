@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("a process that another test starts holds all ports of this one for a moment")
 class ListenerTest {
   private static void admit(Socket socket) {
     greet(socket, 'A');

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.demo.FaultProxy;
+import holdfast.protocol.FreePorts;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
@@ -135,8 +136,8 @@ class PeerLinksTest {
   @Test
   void aPeerWhoseProcessEndsIsReportedDeadAndItsSuccessorUp() throws Exception {
     Server one = server(1);
-    Server two = server(2);
-    int port = two.links().port();
+    int port = FreePorts.take(1).getFirst();
+    Server two = server(settings(2, "secret", "home"), "boot-2", port);
     join(one, two);
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
     two.links().close();
@@ -220,10 +221,7 @@ class PeerLinksTest {
   @Test
   void aPeerThatNeverAnsweredIsNotReportedDead() throws Exception {
     Server one = server(1);
-    int freePort;
-    try (ServerSocket unused = Sockets.server()) {
-      freePort = unused.getLocalPort();
-    }
+    int freePort = FreePorts.take(1).getFirst();
     one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, freePort)));
     Server two = server(settings(2, "secret", "home"), "boot-2", freePort);
     assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());

@@ -22,6 +22,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +42,7 @@ final class HttpServerTest {
   private static final int LARGE_BYTES = 32 << 20;
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration HOUR = Duration.ofHours(1);
 
   private final List<Socket> sockets = new ArrayList<>();
   private volatile Duration bodyTimeMax = MINUTE;
@@ -94,19 +97,26 @@ final class HttpServerTest {
     Socket earlier = connect(false);
     await().until(() -> server.openConnections() == 1);
     server.closePort();
-    assertThrows(ConnectException.class, server::connect);
+    await().untilAsserted(() -> assertThrows(ConnectException.class, () -> connect(false)));
     assertStatus(200, ask(earlier, GET));
   }
 
   @Test
   void aConnectionBeyondTheLimitIsToldSo() throws Exception {
-    start(new Limits(1, Limits.AMPLE.bytes(), MINUTE));
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server =
+        new TestHttpServer(waiting::complete, new Limits(1, Limits.AMPLE.bytes(), MINUTE), true);
     Socket first = connect(false);
-    await().until(() -> server.budget().used() > 0);
-    String answer = ask(connect(true), GET);
+    send(first, GET);
+    // A stranger would give way to a new connection after some seconds.
+    waiting.get().connection().memory().trust(1);
+    // A rejected connection has two seconds, which a handshake on a busy machine may exceed.
+    String answer =
+        await().ignoreExceptions().until(() -> ask(connect(true), GET), text -> !text.isEmpty());
     assertStatus(503, answer);
     assertTrue(answer.contains("Retry-After: 1\r\n"), answer);
-    assertStatus(200, ask(first, GET));
+    waiting.get().respondText(200, "still served");
+    assertStatus(200, ask(first, ""));
   }
 
   /// Each short line becomes three objects.
@@ -196,20 +206,23 @@ final class HttpServerTest {
   }
 
   /// Begins a request whose response the client does not read, and waits until its write is
-  /// stalled. If input arrives at the moment of the stall, Jetty reads no more until the write
-  /// ends.
-  private Socket beginStalledResponse() throws Exception {
-    byte[] large = new byte[LARGE_BYTES];
-    CompletableFuture<ClientEndPoint> connection = new CompletableFuture<>();
-    HttpServer.Handler handler =
-        exchange -> {
-          connection.complete(exchange.connection());
-          exchange.respond(200, large);
-        };
-    server = new TestHttpServer(handler, Limits.AMPLE, true);
-    Socket socket = beginHttp2Request();
-    await().during(Duration.ofMillis(500)).until(connection.get().getWriteFlusher()::isPending);
-    return socket;
+  /// stalled. If Jetty handles input at the moment of a stall, it reads no more until the write
+  /// ends. So the write begins only when Jetty waits for input.
+  private ClientEndPoint beginStalledResponse() throws Exception {
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server = new TestHttpServer(waiting::complete, new Limits(1, Limits.AMPLE.bytes(), HOUR), true);
+    beginHttp2Request();
+    ClientEndPoint connection = waiting.get().connection();
+    await().until(connection::isFillInterested);
+    waiting.get().respond(200, new byte[LARGE_BYTES]);
+    AtomicLong written = new AtomicLong();
+    await()
+        .during(Duration.ofMillis(500))
+        .until(() -> {
+          long now = connection.getConnection().getBytesOut();
+          return written.getAndSet(now) == now && connection.getWriteFlusher().isPending();
+        });
+    return connection;
   }
 
   private static void sendHex(Socket socket, String hex) throws IOException {
@@ -228,7 +241,8 @@ final class HttpServerTest {
 
   @Test
   void http2WindowUpdatesCountWhileTheClientReadsNothing() throws Exception {
-    Socket socket = beginStalledResponse();
+    beginStalledResponse();
+    Socket socket = sockets.getLast();
     await()
         .until(() -> {
           sendHex(socket, "000004 08 00 00000000 00000001".repeat(FRAMES));
@@ -241,7 +255,7 @@ final class HttpServerTest {
   /// Their responses stay queued behind the write in progress, with the requests.
   @Test
   void http2StreamsThatWereResetCountWhileTheClientReadsNothing() throws Exception {
-    Socket socket = beginStalledResponse();
+    Connection tls = beginStalledResponse().getConnection();
     String getAndReset =
         "00006e 01 05 %1$08x 82 87 84 010161 000178 64"
             + "78".repeat(100)
@@ -250,7 +264,10 @@ final class HttpServerTest {
     await()
         .pollInterval(Duration.ofMillis(20))
         .until(() -> {
-          sendHex(socket, getAndReset.formatted(stream.addAndGet(2)));
+          long read = tls.getBytesIn();
+          sendHex(sockets.getLast(), getAndReset.formatted(stream.addAndGet(2)));
+          // Jetty ends a connection if it reads more than 128 resets within a second.
+          await().until(() -> tls.getBytesIn() > read);
           return server.budget().used() > 200 * Http2Backlog.STREAM_BYTES;
         });
   }

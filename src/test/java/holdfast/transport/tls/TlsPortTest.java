@@ -218,7 +218,11 @@ final class TlsPortTest {
         socket.connect(listener.getLocalSocketAddress());
         Socket accepted = listener.accept();
         LineServer server = server(true);
-        Thread.startVirtualThread(() -> server.reject(accepted, "busy\n".getBytes(UTF_8)));
+        Thread.startVirtualThread(() -> {
+          // A rejection waits only briefly for the first byte of a handshake.
+          await().until(() -> !encrypts || accepted.getInputStream().available() > 0);
+          server.reject(accepted, "busy\n".getBytes(UTF_8));
+        });
         SecuredSocket client =
             encrypts
                 ? ServerTrust.of(AUTHORITY.fingerprint()).encrypt(socket, "chat.example:1", LONG)
