@@ -281,8 +281,11 @@ public final class SnapshotManager {
         replica.strayed(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
             : replaces ? 0 : replica.compacted().index();
+    // A member that has installed the snapshot declines a repeated offer only if it finds this
+    // entry.
+    long logTerm = replica.termAt(logIndex).orElse(replica.compacted().term());
     PeerFrame.SnapshotOffer offer =
-        new PeerFrame.SnapshotOffer(replica.term(), replica.compacted().term(), logIndex, replaces);
+        new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);
     SnapshotTransfer transfer =
         new SnapshotTransfer(peer, offer, survives, store.snapshots(), peers, nanoTime);
     sending =

@@ -1,0 +1,49 @@
+package holdfast.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/// Two servers return to the last survivor. It repeats its offer of a snapshot until a receiver has
+/// caught up, so an offer may arrive after the installation.
+final class TimelineMoveTest {
+  private static final int SEEDS = 10;
+  private static final long PATIENCE_US = 100 * Agenda.SECOND;
+  private static final long BYTES_PER_SECOND = 10_000_000;
+
+  /// Makes catching up slow enough to overlap with an offer.
+  private static final long DELAY_US = 100 * Agenda.MS;
+
+  private static void await(World world, String what, BooleanSupplier done) {
+    assertTrue(world.agenda().runUntil(done, world.agenda().now() + PATIENCE_US), what);
+  }
+
+  private static void run(World world, long seconds) {
+    world.agenda().runUntil(world.agenda().now() + seconds * Agenda.SECOND);
+  }
+
+  @Test
+  void eachServerInstallsOneSnapshot() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      World world = new World(new SplittableRandom(seed), Plan.calm(3, 100), new Trace(false));
+      world.network().layLines(BYTES_PER_SECOND, DELAY_US);
+      world.servers().forEach(world::start);
+      Client client = world.newClient();
+      await(world, "a client signs up", client::registered);
+      client.stop();
+      run(world, 3);
+      world.crash(world.servers().get(0));
+      run(world, 20);
+      world.crash(world.servers().get(1));
+      Server last = world.servers().get(2);
+      await(world, "server 3 continues alone", () -> last.process().orElseThrow().replica().solo());
+      world.start(world.servers().get(0));
+      world.start(world.servers().get(1));
+      run(world, 30);
+      assertEquals(2, world.laws().installs(), "seed " + seed);
+    }
+  }
+}
