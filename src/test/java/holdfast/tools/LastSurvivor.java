@@ -83,15 +83,18 @@ public final class LastSurvivor {
 
   private boolean round(int round)
       throws InterruptedException, DrillException, IOException, SQLException {
+    rounds.awaitMessages(CALM_MESSAGES);
+    // Directly before each kill, because a backup may fall behind on a busy machine.
     rounds.awaitTolerated(1);
-    rounds.awaitMessages(CALM_MESSAGES);
     Failover one = drill.awaitFailover(drill.killPrimary());
-    ClusterStatus.Answer pair = rounds.awaitTolerated(1);
     rounds.awaitMessages(CALM_MESSAGES);
+    ClusterStatus.Answer pair = rounds.awaitTolerated(1);
     // Alternates between the primary and the backup of the remaining two.
     ServerId victim =
         round % 2 == 1 ? pair.member().id() : backup(pair.member().id(), one.killed());
-    Failover two = drill.awaitFailover(kill(victim));
+    Failover two =
+        drill.awaitFailover(
+            new ClusterDrill.Death(victim, pair.status().term(), drill.cluster().kill(victim)));
     Member survivor = member(two.successor());
     rounds.awaitSolo(survivor);
     rounds.awaitMessages(CALM_MESSAGES);
@@ -140,11 +143,6 @@ public final class LastSurvivor {
         drill.restart(List.of(diedLast));
       }
     }
-  }
-
-  private ClusterDrill.Death kill(ServerId id) throws InterruptedException {
-    long term = drill.status().primary().orElseThrow().status().term();
-    return new ClusterDrill.Death(id, term, drill.cluster().kill(id));
   }
 
   private ServerId backup(ServerId primary, ServerId dead) {
