@@ -15,6 +15,7 @@ const TYPED_MS = 300; // A pause in typing begins the search.
 const FILTER = /(?<!\S)(?:(?:from|in):\S*|has:file(?!\S))/gi;
 const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([\p{L}\p{M}\p{N}_.-]{0,32})$/iu;
 const SUGGESTIONS_MAX = 6;
+const RESULTS_MIN = 10; // A search that a server ends early continues until it has this many new messages.
 
 /** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} Found */
 
@@ -46,10 +47,11 @@ export function Search({ query }) {
   /** Asks until there is a page to show: a server may answer early with less. */
   const load = async (found, before = null) => {
     const mine = ++round.current;
-    setFound({ messages: found, busy: true });
+    const wanted = (found?.length ?? 0) + RESULTS_MIN;
     try {
       let page;
       do {
+        setFound({ messages: found, busy: true });
         page = await client.request('SEARCH', {
           query: [asked, ...filters].join(' ').trim(),
           ...(before && { before }),
@@ -57,7 +59,7 @@ export function Search({ query }) {
         if (mine !== round.current) return;
         found = [...(found ?? []), ...page.messages];
         before = page.next;
-      } while (page.unfinished && page.messages.length === 0);
+      } while (page.unfinished && found.length < wanted);
       setFound({ messages: found, next: page.more ? before : null });
     } catch (failure) {
       if (mine === round.current) setFound({ messages: found, error: failure });
