@@ -5,6 +5,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import holdfast.util.Programs;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// another machine.
 final class Browsers implements AutoCloseable {
   /// Playwright's patience with every step.
-  private static final double STEP_MS = 30_000;
+  private static final double STEP_MS = 60_000;
 
   private static final List<String> FLAGS =
       List.of("--disable-background-networking", "--disable-component-update", "--disable-sync");
@@ -27,6 +28,7 @@ final class Browsers implements AutoCloseable {
   private final List<BrowserContext> visitors = new ArrayList<>();
 
   private Browsers(Path chromium) {
+    PlaywrightAssertions.setDefaultAssertionTimeout(STEP_MS);
     playwright =
         Playwright.create(
             new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));

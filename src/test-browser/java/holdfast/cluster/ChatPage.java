@@ -67,6 +67,14 @@ final class ChatPage {
     textbox("Message").press("Enter");
   }
 
+  /// Waits until the cluster has confirmed the message, which then replaces the pending one.
+  void seesConfirmed(String text) {
+    log()
+        .locator("[data-seq]")
+        .getByText(text, new Locator.GetByTextOptions().setExact(true))
+        .waitFor();
+  }
+
   /// Waits until the text is in the list of messages, exactly once.
   void sees(String text) {
     assertThat(log().getByText(text, new Locator.GetByTextOptions().setExact(true)))

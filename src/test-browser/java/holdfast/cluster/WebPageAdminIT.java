@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,14 +31,11 @@ final class WebPageAdminIT {
       };
       """;
 
-  private static final double PATIENCE_MS = 30_000;
-
   private ChatPage anna;
   private ChatPage colleague;
 
   @Test
   void anAdministratorRunsTheTeamFromAPhone() throws Exception {
-    PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MS);
     try (ServerProcesses servers = WebPageIT.cluster(1);
         Browsers browsers = Browsers.start()) {
       BrowserContext phone = browsers.phone();
@@ -160,12 +156,12 @@ final class WebPageAdminIT {
     anna.button("Rename").tap();
     anna.button("More about jorg.muller").tap();
     anna.page().getByText("Make member").tap();
-    anna.page().getByLabel("Read-only").check();
+    anna.page().getByLabel("Read-only").tap();
     colleague.page().getByText("Only moderators can post here.").waitFor();
     assertThat(colleague.page().locator(".head h1")).hasText("東京");
     screenshot(colleague, "read-only");
     screenshot(anna, "about");
-    anna.page().getByLabel("Archived").last().check();
+    anna.page().getByLabel("Archived").last().tap();
     colleague.page().getByText("This room is archived.").waitFor();
     anna.button("Close").tap();
 

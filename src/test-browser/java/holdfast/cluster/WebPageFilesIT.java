@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.FilePayload;
@@ -44,14 +43,11 @@ final class WebPageFilesIT {
       }
       """;
 
-  private static final double PATIENCE_MS = 30_000;
-
   private ChatPage anna;
   private Page page;
 
   @Test
   void filesAreViewedPlayedFoundAndDeleted() throws Exception {
-    PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MS);
     try (ServerProcesses servers = WebPageIT.cluster(1);
         Browsers browsers = Browsers.start()) {
       page = browsers.open(browsers.phone(), WebPageIT.address(servers, 1));
@@ -95,6 +91,7 @@ final class WebPageFilesIT {
   private void send(String text) {
     anna.textbox("Message").fill(text);
     anna.button("Send").tap();
+    anna.seesConfirmed(text);
     anna.sees(text);
     assertThat(page.locator(".upload")).hasCount(0);
   }

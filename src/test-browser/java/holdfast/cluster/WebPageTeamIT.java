@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,17 +27,17 @@ final class WebPageTeamIT {
   private static final String AN_HOUR_PASSES =
       "() => { const now = Date.now; Date.now = () => now() + 3600e3; }";
 
+  private static final String READ_SEQ =
+      "async () => (await import('/ui/client.js')).client.state.conversations.find(one => one.name === '#town').readSeq";
+
   /// Longer than the page waits before it marks a message as read.
   private static final double READ_DELAY_MS = 1_000;
-
-  private static final double PATIENCE_MS = 30_000;
 
   private ChatPage alice;
   private ChatPage bob;
 
   @Test
   void nobodyMissesAMessageThatIsMeantForThem() throws Exception {
-    PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MS);
     try (ServerProcesses servers = WebPageIT.cluster(3);
         Browsers browsers = Browsers.start()) {
       int primary = servers.awaitPrimary();
@@ -69,7 +68,7 @@ final class WebPageTeamIT {
 
   private void settingsPromiseNothingThatThePhoneCannotDo() {
     alice.button("Settings of alice").tap();
-    alice.page().getByLabel("On this device").check();
+    alice.page().getByLabel("On this device").tap(); // It switches itself off again.
     alice.page().getByText("This device cannot show notifications.").waitFor();
     alice.button("Close").tap();
   }
@@ -107,12 +106,15 @@ final class WebPageTeamIT {
     bob.button("React").click();
     Locator search = bob.page().getByRole(AriaRole.SEARCHBOX);
     search.fill(query);
+    // The list is loaded on demand.
+    bob.page().locator(".emoji-grid[aria-label=Results] button").first().waitFor();
     return search;
   }
 
   private void escapeBelongsToTheInputMethod() {
     bob.say("first");
     alice.sees("first");
+    bob.seesConfirmed("first");
     bob.textbox("Message").press("ArrowUp");
     Locator box = bob.textbox("Edited text");
     box.fill("second");
@@ -136,7 +138,7 @@ final class WebPageTeamIT {
     assertThat(alice.textbox("Message")).isHidden();
   }
 
-  private void theThreadGoesOnAndCanBeMuted() {
+  private void theThreadGoesOnAndCanBeMuted() throws InterruptedException {
     send(alice, "Reply", "thanks");
     link(bob, "2 replies from alice, bob").waitFor();
     assertThat(inThread(bob)).hasText(new String[] {"who has the key?", "I have it", "thanks"});
@@ -149,11 +151,12 @@ final class WebPageTeamIT {
     assertThat(bob.textbox("Message")).isFocused();
     alice.button("Close").tap();
     link(alice, "3 replies from bob, alice").waitFor();
+    awaitRead(alice, 6);
     link(alice, "Back to the list").tap();
     link(alice, "Mentions and replies$").waitFor();
   }
 
-  private void anUnseenMentionStaysUnread() {
+  private void anUnseenMentionStaysUnread() throws InterruptedException {
     bob.say("@channel the shop is down");
     for (int i = 0; i < 4; i++) {
       bob.say("chatter\n".repeat(12));
@@ -163,7 +166,7 @@ final class WebPageTeamIT {
     // A link to the last message skips the mention.
     alice.page().evaluate("() => { location.hash = '#/town/12'; }");
     alice.sees("the end");
-    alice.page().waitForTimeout(READ_DELAY_MS);
+    awaitRead(alice, 12);
     link(alice, "Back to the list").tap();
     link(alice, "#town$").waitFor();
     link(alice, "Mentions and replies, 1 unread").tap();
@@ -207,6 +210,11 @@ final class WebPageTeamIT {
     bob.button("alice").click();
     assertThat(bob.page().locator(".result .text"))
         .hasText(new Pattern[] {Pattern.compile("the key"), Pattern.compile("the plan")});
+  }
+
+  /// Waits until the page has marked #town as read up to `seq`. Leaving earlier would cancel that.
+  private static void awaitRead(ChatPage chat, int seq) throws InterruptedException {
+    ServerProcesses.await("the read mark", () -> chat.page().evaluate(READ_SEQ).equals(seq));
   }
 
   private static void send(ChatPage chat, String box, String text) {
