@@ -186,6 +186,7 @@ say "Reboot: the service came back."
 
 inside sh -c 'echo "log.keep=512MiB" >>/etc/holdfast/servers.properties'
 dpkg-deb --raw-extract "$guest"/srv/holdfast_*.deb "$folder/next"
+echo "# Changed by the next version." >>"$folder/next/usr/share/holdfast/servers.properties"
 sed -i 's/^Version: .*/&+next/' "$folder/next/DEBIAN/control"
 dpkg-deb -Zgzip -z1 --root-owner-group --build "$folder/next" "$guest/srv/next.deb" >/dev/null
 before=$(main_pid)

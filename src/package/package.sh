@@ -75,7 +75,8 @@ if [ "$system" = linux ] && command -v dpkg-deb >/dev/null; then
   rm -r "$tree/usr/lib/holdfast/docs"
   mv "$tree/usr/lib/holdfast/LICENSE" "$tree/usr/share/doc/holdfast/copyright"
   copy_documents "$tree/usr/share/doc/holdfast" holdfast
-  cp "$here/servers.properties" "$tree/etc/holdfast"
+  # postinst copies it to /etc at the first installation.
+  install -D -m 644 "$here/servers.properties" "$tree/usr/share/holdfast/servers.properties"
   ln -sf /etc/holdfast/servers.properties "$tree/usr/lib/holdfast/servers.properties"
   ln -s ../lib/holdfast/holdfast "$tree/usr/bin/holdfast"
   cp "$root/docs/deploy/holdfast.service" "$root/docs/deploy/holdfast@.service" "$tree/usr/lib/systemd/system"

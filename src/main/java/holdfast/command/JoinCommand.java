@@ -9,9 +9,9 @@ import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;
+import holdfast.server.Leftovers;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.StandardOutput;
 import java.io.BufferedReader;
@@ -23,12 +23,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// The `join` command: runs a server that the cluster has added on this machine. An unused cluster,
-/// as a package founds it, is replaced; one with accounts is not touched.
+/// as a package founds it, is renamed; one with accounts is not touched.
 @Command(
     name = "join",
     description = "Bring this machine into a cluster, with the line that `add` printed there.",
@@ -66,7 +65,7 @@ final class JoinCommand extends ConfiguredCommand {
     List<Path> unused =
         isMember
             ? List.of()
-            : directories(before.dataDir()).stream()
+            : Leftovers.directories(before.dataDir()).stream()
                 .filter(directory -> !(given.isMoved() && directory.equals(moved)))
                 .toList();
     for (Path directory : unused) {
@@ -84,8 +83,9 @@ final class JoinCommand extends ConfiguredCommand {
     }
     write(given);
     for (Path directory : unused) {
-      DataDirectory.deleteFolder(directory);
-      say("deleted: " + directory + ", a cluster without accounts");
+      say(
+          "renamed %s to %s: a cluster without accounts"
+              .formatted(directory, Leftovers.rename(directory)));
     }
     return start(given.id());
   }
@@ -116,17 +116,6 @@ final class JoinCommand extends ConfiguredCommand {
       throw new ConfigException("standard input has no line: see `join --help`");
     }
     return line;
-  }
-
-  private static List<Path> directories(Path dataDir) throws IOException {
-    if (!Files.isDirectory(dataDir)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(dataDir)) {
-      return all.filter(path -> path.getFileName().toString().matches("server-\\d+"))
-          .filter(Files::isDirectory)
-          .toList();
-    }
   }
 
   /// Why `directory` must stay: it has accounts, or may have some.

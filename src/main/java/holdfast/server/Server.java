@@ -175,6 +175,7 @@ public final class Server implements AutoCloseable {
       throws StartException {
     CodecWarmUp.begin();
     requireLocal(config, self);
+    Leftovers.checkNoDataIsIgnored(config, self);
     ClusterSecret secret = secret(config);
     SqliteStore store = StoreOpening.open(config, self, secret, surroundings.wallClock());
     Membership configured = new Membership(0, config.servers());
@@ -257,6 +258,7 @@ public final class Server implements AutoCloseable {
     }
     try {
       server.open();
+      Leftovers.renameOthers(config, own.id());
       return server;
     } catch (IOException e) {
       server.close();

@@ -7,7 +7,6 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
-import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
@@ -67,13 +66,12 @@ final class StoreOpening {
         return store;
       }
       store.close();
-      log.info(
-          "server {} was alone in a cluster that nobody has written to: it begins anew, with the servers of {}",
-          self,
-          config.file());
       try (DataDirectory data = DataDirectory.lock(config.directory(self))) {
-        DataDirectory.delete(data.main());
-        LogFiles.delete(data.directory());
+        log.info(
+            "server {} was alone in an unused cluster, which is now in {}: it starts empty, with the servers of {}",
+            self,
+            Leftovers.moveOut(data),
+            config.file());
       }
       return open(config, self, clock);
     } catch (StoreException e) {

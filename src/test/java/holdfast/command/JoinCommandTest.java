@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -125,5 +126,8 @@ final class JoinCommandTest {
     }
     assertEquals(0, join(GIVEN.line()), printed::toString);
     assertFalse(Files.exists(data));
+    try (Stream<Path> all = Files.list(data.getParent())) {
+      assertEquals(1, all.filter(kept -> Files.exists(kept.resolve("holdfast.db"))).count());
+    }
   }
 }

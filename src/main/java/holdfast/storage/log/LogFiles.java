@@ -213,14 +213,6 @@ public final class LogFiles implements LogReader, AutoCloseable {
     DataDirectory.sync(directory);
   }
 
-  /// Deletes the log of a server that does not run.
-  public static void delete(Path directory) throws IOException {
-    Path draft = directory.resolve(UNFINISHED);
-    DataDirectory.deleteFolder(draft);
-    Files.move(directory.resolve(DataDirectory.LOG), draft, StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.deleteFolder(draft);
-  }
-
   /// Reads the log of `directory` without changing it.
   ///
   /// @throws DiskFailedException if a file is missing, or the newest one is damaged before its last

@@ -11,7 +11,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.log.LogFiles;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.StoreException;
@@ -105,7 +105,7 @@ final class SpareRoomTest {
   @Test
   void aStartDeletesLeftoverCopiesFirst() throws Exception {
     source().close();
-    LogFiles.delete(temp);
+    DataDirectory.deleteFolder(temp.resolve(DataDirectory.LOG));
     Files.writeString(temp.resolve("snapshot-tail-7"), "left over");
     CommandCodec codec = new CommandCodec();
     assertThrows(

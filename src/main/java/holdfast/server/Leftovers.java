@@ -1,0 +1,169 @@
+package holdfast.server;
+
+import holdfast.config.ServerConfig;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.StoreException;
+import holdfast.util.FileOwner;
+import holdfast.util.OwnerOnly;
+import holdfast.wire.CommandCodec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps leftovers of a first installation from serving. The package founds a cluster of one server
+/// on every machine; its directory is a *leftover* if it has no accounts and never had another
+/// member. Leftovers are renamed, never deleted.
+public final class Leftovers {
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
+
+  private static final Logger log = LoggerFactory.getLogger(Leftovers.class);
+
+  private Leftovers() {}
+
+  /// Returns the servers' directories in `dataDir`.
+  public static List<Path> directories(Path dataDir) throws IOException {
+    if (!Files.isDirectory(dataDir)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(dataDir)) {
+      return all.filter(path -> path.getFileName().toString().matches("server-\\d+"))
+          .filter(Files::isDirectory)
+          .sorted()
+          .toList();
+    }
+  }
+
+  /// Refuses to run an empty cluster beside the data of a server that the file does not name. That
+  /// happens when the packaged file has replaced the operator's.
+  ///
+  /// @throws StartException with exit status 4
+  static void checkNoDataIsIgnored(ServerConfig config, ServerId self) throws StartException {
+    List<Path> named =
+        Stream.concat(Stream.of(self), config.servers().stream().map(Member::id))
+            .map(config::directory)
+            .toList();
+    List<Path> ignored;
+    try {
+      ignored =
+          directories(config.dataDir()).stream()
+              .filter(directory -> !named.contains(directory) && isUsed(directory))
+              .toList();
+    } catch (IOException e) {
+      throw new StartException(1, FileOwner.sentence(e));
+    }
+    // With servers on other machines, an empty one may be a replacement, and founds nothing alone.
+    if (!ignored.isEmpty()
+        && named.stream().noneMatch(Leftovers::isUsed)
+        && config.servers().stream().allMatch(config::isLocal)) {
+      throw new StartException(
+          4,
+          "server %s would run an empty cluster beside the data in %s, which %s does not name. If that file was replaced, copy the cluster's file from another machine. To start empty, move that data away"
+              .formatted(
+                  self,
+                  ignored.stream().map(Path::toString).collect(Collectors.joining(", ")),
+                  config.file()));
+    }
+  }
+
+  /// Renames the leftovers of servers that do not run on this machine. A failure is only logged:
+  /// `checkNoDataIsIgnored` still keeps them from serving.
+  static void renameOthers(ServerConfig config, ServerId self) {
+    try {
+      for (Path directory : directories(config.dataDir())) {
+        if (!directory.equals(config.directory(self))
+            && !isLocal(config, directory)
+            && DirectorySummary.hasData(directory)
+            && !isUsed(directory)
+            // Last, because it takes the lock for a moment.
+            && !DataDirectory.isTaken(directory)) {
+          log.info("renamed {} to {}: a cluster without accounts", directory, rename(directory));
+        }
+      }
+    } catch (IOException e) {
+      log.warn("leftover directories were not renamed: {}", FileOwner.sentence(e));
+    }
+  }
+
+  private static boolean isLocal(ServerConfig config, Path directory) {
+    return config.servers().stream()
+        .filter(server -> config.directory(server.id()).equals(directory))
+        .anyMatch(config::isLocal);
+  }
+
+  /// Renames a directory in which no server runs, and returns its new name.
+  public static Path rename(Path directory) throws IOException {
+    Path aside = Files.move(directory, newName(directory));
+    DataDirectory.sync(aside.getParent());
+    return aside;
+  }
+
+  /// Moves the database and the log out of a starting server's own directory, and returns where to.
+  /// The directory itself stays, because it has the server's pid file and output.
+  static Path moveOut(DataDirectory data) throws IOException {
+    Path aside = OwnerOnly.createDirectories(newName(data.directory()));
+    DataDirectory.sync(aside.getParent());
+    // The log moves last: after a crash the database is rebuilt from it, and this is repeated.
+    for (String name :
+        List.of(
+            DataDirectory.MAIN,
+            DataDirectory.MAIN + "-wal",
+            DataDirectory.MAIN + "-shm",
+            DataDirectory.LOG)) {
+      if (Files.exists(data.file(name))) {
+        Files.move(data.file(name), aside.resolve(name));
+        DataDirectory.sync(aside);
+        data.sync();
+      }
+    }
+    return aside;
+  }
+
+  private static Path newName(Path directory) {
+    String name = directory.getFileName() + ".unused-" + STAMP.format(Instant.now());
+    Path free = directory.resolveSibling(name);
+    for (int number = 2; Files.exists(free); number++) {
+      free = directory.resolveSibling(name + "-" + number);
+    }
+    return free;
+  }
+
+  /// Whether `directory` has accounts, has had other members, or cannot be read.
+  private static boolean isUsed(Path directory) {
+    try {
+      return DirectorySummary.look(directory)
+          .map(summary -> summary.accounts() > 0 || !wasAlone(directory))
+          .orElse(false);
+    } catch (StoreException e) {
+      return true;
+    }
+  }
+
+  private static boolean wasAlone(Path directory) {
+    try {
+      List<Membership> memberships =
+          LogFiles.look(directory, new CommandCodec())
+              .storedLog(new Membership(0, List.of()), 0)
+              .memberships();
+      return !memberships.isEmpty()
+          && memberships.stream()
+              .allMatch(list -> list.members().size() == 1 && list.retired().isEmpty());
+    } catch (IOException | DiskFailedException e) {
+      return false;
+    }
+  }
+}
