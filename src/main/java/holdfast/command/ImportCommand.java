@@ -9,8 +9,11 @@ import holdfast.operate.OperatorClient;
 import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,8 +52,15 @@ final class ImportCommand extends ConfiguredCommand {
 
   @Option(
       names = "--fetch-files",
-      description = "Download the files that a Slack export only links.")
+      description = "Download the files that a Slack export only links, from Slack's servers.")
   private boolean fetchFiles;
+
+  @Option(
+      names = "--fetch-from",
+      paramLabel = "ORIGIN",
+      description =
+          "Let --fetch-files also contact this server, such as https://files.example.org.")
+  private List<URI> origins = new ArrayList<>();
 
   @Option(
       names = "--folder",
@@ -69,6 +79,10 @@ final class ImportCommand extends ConfiguredCommand {
   public Integer call() throws Exception {
     if (!abandon && (export.isEmpty() || owner.isEmpty())) {
       throw new ParameterException(spec.commandLine(), "give FILE and --owner, or --abandon");
+    }
+    if (origins.stream().anyMatch(origin -> origin.getHost() == null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--fetch-from takes an origin, such as https://files.example.org");
     }
     try (OperatorClient client = client()) {
       Cluster cluster = new Cluster(client);
@@ -92,7 +106,9 @@ final class ImportCommand extends ConfiguredCommand {
   private int run(Importer importer) throws IOException, InterruptedException {
     if (fetchFiles) {
       say("downloading files");
-      importer.fetchFiles();
+      for (String refused : importer.fetchFiles(origins)) {
+        say("not downloaded from %s: if you trust it, add --fetch-from %<s".formatted(refused));
+      }
     }
     importer.plan(owner.orElseThrow());
     printTable(importer.counts(), Map.of());

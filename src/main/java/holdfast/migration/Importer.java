@@ -14,6 +14,7 @@ import holdfast.migration.Workspace.FileRef;
 import holdfast.util.OwnerOnly;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -101,9 +103,15 @@ public final class Importer implements Closeable {
     return "Slack";
   }
 
-  /// Downloads the files of which the export has only links.
-  public void fetchFiles() throws IOException, InterruptedException {
-    files.fetchAll(workspace);
+  /// Downloads the files of which the export has only links. Returns origins that it did not
+  /// contact because they are not allowed.
+  ///
+  /// @param origins allowed besides Slack's
+  public Set<String> fetchFiles(List<URI> origins) throws IOException, InterruptedException {
+    try (Downloader downloader = new Downloader(origins)) {
+      files.fetchAll(workspace, downloader);
+      return downloader.refusedOrigins();
+    }
   }
 
   /// Names everything, converts every message once, and writes the table of names if there is none.

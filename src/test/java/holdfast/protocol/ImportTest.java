@@ -1,11 +1,13 @@
 package holdfast.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import holdfast.chat.model.ChatLimits;
 import holdfast.command.HoldfastCommand;
 import holdfast.migration.Cluster;
@@ -16,6 +18,9 @@ import holdfast.tools.GeneratedExport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,8 +28,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +140,85 @@ final class ImportTest {
           other.resolve("second").toString());
     }
     assertEquals(lines(first), lines(other.resolve("second")));
+  }
+
+  @Test
+  void linkedFilesAreDownloadedOnlyFromAllowedOriginsAlsoAfterARedirect() throws Exception {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    HttpServer inner = fileServer(requests);
+    HttpServer files = fileServer(requests);
+    try (TestServers _ = TestServers.start(folder, 1)) {
+      String[] links = {
+        origin(inner) + "/direct?t=TOKEN",
+        origin(files) + "/leaving?to=" + origin(inner) + "/redirected",
+        origin(files) + "/moved?to=/notes",
+        "https://files.slack.com@" + origin(inner).substring("http://".length()) + "/disguised"
+      };
+      String command =
+          "import %s --owner anna --folder %s --fetch-files"
+              .formatted(exportLinking(links), folder.resolve("work"));
+      String printed = run(0, folder, command.split(" ", -1));
+      assertEquals(List.of(), requests);
+      assertTrue(printed.contains("--fetch-from " + origin(inner)), printed);
+      assertFalse(printed.contains("TOKEN"), printed);
+
+      run(0, folder, (command + " --yes --fetch-from " + origin(files)).split(" ", -1));
+      assertEquals(List.of("/leaving", "/moved", "/notes"), requests);
+      run(0, folder, "export", folder.resolve("out").toString());
+      try (Stream<Path> exported = Files.walk(folder.resolve("out/data"))) {
+        List<Path> found = exported.filter(Files::isRegularFile).toList();
+        assertEquals(1, found.size(), found::toString);
+        assertEquals("the content of /notes", Files.readString(found.getFirst()));
+      }
+    } finally {
+      inner.stop(0);
+      files.stop(0);
+    }
+  }
+
+  /// Starts a server that notes each path, and redirects if the query is `to=URL`.
+  private static HttpServer fileServer(List<String> requests) throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          URI url = exchange.getRequestURI();
+          requests.add(url.getPath());
+          boolean redirects = String.valueOf(url.getQuery()).startsWith("to=");
+          if (redirects) {
+            exchange.getResponseHeaders().set("Location", url.getQuery().substring("to=".length()));
+          }
+          exchange.sendResponseHeaders(redirects ? 302 : 200, 0);
+          exchange.getResponseBody().write(("the content of " + url.getPath()).getBytes(UTF_8));
+          exchange.close();
+        });
+    server.start();
+    return server;
+  }
+
+  private static String origin(HttpServer server) {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /// Writes a Slack export with one message, whose files are only links.
+  private Path exportLinking(String... links) throws IOException {
+    Path export = folder.resolve("slack");
+    Files.createDirectories(export.resolve("general"));
+    String files =
+        Stream.of(links)
+            .map("{'name':'notes.txt','url_private':'%s'}"::formatted)
+            .collect(Collectors.joining(","));
+    Map<String, String> contents =
+        Map.of(
+            "users.json", "[{'id':'U1','name':'anna'}]",
+            "channels.json", "[{'id':'C1','name':'general','members':['U1']}]",
+            "general/2020-01-01.json",
+                "[{'type':'message','user':'U1','ts':'1577880000.000100','text':'notes','files':[%s]}]"
+                    .formatted(files));
+    for (Map.Entry<String, String> file : contents.entrySet()) {
+      Files.writeString(export.resolve(file.getKey()), file.getValue().replace('\'', '"'));
+    }
+    return export;
   }
 
   private static List<String> lines(Path export) throws IOException {

@@ -6,6 +6,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.transport.tls.ClusterAuthority;
+import holdfast.util.TrustedHosts;
 import holdfast.wire.Json;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -57,12 +58,11 @@ public final class WebPush implements AutoCloseable {
 
   /// The push services of Google, Mozilla, Apple and Microsoft. Users choose the endpoint, so any
   /// other host would let them send requests into the servers' network.
-  private static final Pattern SERVICE_HOSTS =
-      Pattern.compile(
-          "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
-              + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com");
-
-  private static final int HTTPS_PORT = 443;
+  private static final TrustedHosts SERVICES =
+      new TrustedHosts(
+          Pattern.compile(
+              "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
+                  + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com"));
 
   /// Apple refuses a token whose contact is missing, or is a local name.
   private static final Pattern PUBLIC_URL =
@@ -120,11 +120,7 @@ public final class WebPush implements AutoCloseable {
 
   /// Whether `endpoint` belongs to the push service of a browser vendor.
   public static boolean isKnownService(URI endpoint) {
-    return "https".equals(endpoint.getScheme())
-        && endpoint.getRawUserInfo() == null
-        && (endpoint.getPort() == -1 || endpoint.getPort() == HTTPS_PORT)
-        && endpoint.getHost() != null
-        && SERVICE_HOSTS.matcher(endpoint.getHost()).matches();
+    return SERVICES.allows(endpoint);
   }
 
   /// The public VAPID key, which a browser needs to subscribe. Somebody must be logged in.
@@ -238,7 +234,7 @@ public final class WebPush implements AutoCloseable {
   static String authorization(KeyPair key, URI endpoint, String contact, long expiry)
       throws GeneralSecurityException {
     String port =
-        endpoint.getPort() == -1 || endpoint.getPort() == HTTPS_PORT
+        endpoint.getPort() == -1 || endpoint.getPort() == TrustedHosts.HTTPS_PORT
             ? ""
             : ":" + endpoint.getPort();
     record Claims(String aud, long exp, String sub) {}

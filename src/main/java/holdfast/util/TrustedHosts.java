@@ -1,0 +1,22 @@
+package holdfast.util;
+
+import java.net.URI;
+import java.util.regex.Pattern;
+
+/// An allowlist for URLs that come from untrusted input, against server-side request forgery. It
+/// lists names instead of excluding private addresses, because the owner of a name can make it
+/// resolve to any address. Callers must also check the target of each redirect.
+///
+/// @param names matches the whole name of a trusted host
+public record TrustedHosts(Pattern names) {
+  public static final int HTTPS_PORT = 443;
+
+  /// Whether `url` is an HTTPS address of a trusted host, on the default port.
+  public boolean allows(URI url) {
+    return "https".equals(url.getScheme())
+        && url.getRawUserInfo() == null
+        && (url.getPort() == -1 || url.getPort() == HTTPS_PORT)
+        && url.getHost() != null
+        && names.matcher(url.getHost()).matches();
+  }
+}
