@@ -118,9 +118,9 @@ final class FilesTest {
 
   /// A download that broke off continues at another server.
   private static void assertRanges(byte[] file, String link) throws Exception {
-    String tag = get(servers, 1, link).headers().firstValue("ETag").orElseThrow();
+    String modified = get(servers, 1, link).headers().firstValue("Last-Modified").orElseThrow();
     HttpResponse<byte[]> part =
-        get(servers, 2, link, "Range", "bytes=70000-199999", "If-Range", tag);
+        get(servers, 2, link, "Range", "bytes=70000-199999", "If-Range", modified);
     assertEquals(206, part.statusCode());
     assertEquals(
         Optional.of("bytes 70000-199999/" + file.length),
@@ -174,11 +174,11 @@ final class FilesTest {
       String ofLaptop = link(laptop, id);
       HttpHeaders headers = get(servers, 1, ofLaptop).headers();
       assertEquals(List.of("private, no-cache"), headers.allValues("cache-control"));
-      String tag = headers.firstValue("etag").orElseThrow();
-      assertEquals(304, get(servers, 1, ofLaptop, "If-None-Match", tag).statusCode());
+      String modified = headers.firstValue("last-modified").orElseThrow();
+      assertEquals(304, get(servers, 1, ofLaptop, "If-Modified-Since", modified).statusCode());
 
       laptop.ok("LOGOUT", "{'end':true}");
-      assertEquals(404, get(servers, 1, ofLaptop, "If-None-Match", tag).statusCode());
+      assertEquals(404, get(servers, 1, ofLaptop, "If-Modified-Since", modified).statusCode());
       assertEquals(200, get(servers, 1, link(phone, id)).statusCode());
     }
   }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.jetty.http.ByteRange;
+import org.eclipse.jetty.http.DateGenerator;
 
 /// Answers `GET /f/…`: streams a message's file at the pace of the receiver. A request may name one
 /// range of bytes. Only pictures are shown inline, and no answer can run a script. Thread-safe.
@@ -94,8 +95,7 @@ public final class FileDownloads {
         return;
       }
       exchange.connection().memory().trust(claims.account());
-      // The content behind an id never changes.
-      send(exchange, granted, "\"" + claims.file() + "\"", copy.get());
+      send(exchange, granted, copy.get());
     } catch (RequestRefused e) {
       if (e.code() == ErrorCode.NO_SUCH_MESSAGE) {
         notFound(exchange);
@@ -113,7 +113,7 @@ public final class FileDownloads {
 
   /// Sends one range, or the whole file if the request names none or several (RFC 9110, section
   /// 14).
-  private void send(Exchange exchange, FileLinks.Granted granted, String tag, Path copy)
+  private void send(Exchange exchange, FileLinks.Granted granted, Path copy)
       throws IOException, InterruptedException {
     MediaType type = files.typeOf(granted.file());
     // Release 1.0 called a file a picture whatever its size, and browsers ignore an image's type.
@@ -122,8 +122,10 @@ public final class FileDownloads {
       return;
     }
     long size = granted.file().size();
-    if (exchange.header("If-None-Match").filter(tags -> tags.contains(tag)).isPresent()) {
-      describe(exchange.with("ETag", tag), granted, type);
+    // A file never changes, and every server knows the time of its message.
+    String modified = DateGenerator.formatDate(granted.time());
+    if (exchange.header("If-Modified-Since").equals(Optional.of(modified))) {
+      describe(exchange.with("Last-Modified", modified), granted, type);
       exchange.begin(304, size);
       exchange.end();
       return;
@@ -132,7 +134,7 @@ public final class FileDownloads {
         exchange
             .header("Range")
             .filter(range -> range.startsWith("bytes=") && !range.contains(","))
-            .filter(_ -> exchange.header("If-Range").orElse(tag).equals(tag))
+            .filter(_ -> exchange.header("If-Range").orElse(modified).equals(modified))
             .map(range -> ByteRange.parse(List.of(range), size));
     if (asked.isPresent() && asked.get().isEmpty()) {
       exchange
@@ -142,7 +144,7 @@ public final class FileDownloads {
     }
     ByteRange range = asked.map(List::getFirst).orElse(new ByteRange(0, size - 1));
     asked.ifPresent(_ -> exchange.with("Content-Range", range.toHeaderValue(size)));
-    describe(exchange.with("ETag", tag), granted, type);
+    describe(exchange.with("Last-Modified", modified), granted, type);
     exchange.begin(asked.isPresent() ? 206 : 200, range.getLength());
     if (!exchange.method().equals("HEAD")) {
       stream(copy, range, exchange);

@@ -47,7 +47,8 @@ public final class FileLinks {
   /// A file that the account of a link may read.
   ///
   /// @param name as its message has it
-  public record Granted(StoredFile file, String name) {}
+  /// @param time of its message, ms since the epoch
+  public record Granted(StoredFile file, String name, long time) {}
 
   public FileLinks(
       LoginTokens tokens, Reads reads, ReadConsistency consistency, ClusterViews views) {
@@ -126,15 +127,15 @@ public final class FileLinks {
         .filter(message -> isSignedIn && reads.isParty(claims.account(), message.conversation()))
         .flatMap(message ->
             message.files().stream()
-                .flatMap(attachment -> named(attachment, claims.file()).stream())
+                .flatMap(attachment -> named(attachment, claims.file(), message.time()).stream())
                 .findFirst());
   }
 
-  private static Optional<Granted> named(Attachment attachment, String id) {
+  private static Optional<Granted> named(Attachment attachment, String id, long time) {
     return attachment
         .stored()
         .filter(file -> file.id().equals(id))
         .findFirst()
-        .map(file -> new Granted(file, attachment.name()));
+        .map(file -> new Granted(file, attachment.name(), time));
   }
 }
