@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
-/// The writing side of one socket. Frames wait in a queue that is bounded in bytes. `flush` starts
-/// a task that writes them with blocking calls and ends when the queue is empty, so no sender ever
-/// waits for the receiver. A write has no timeout: `close` ends one that is stalled. A failed write
-/// closes the socket, which its reader notices. Thread-safe.
+/// The writing side of one connection. Frames wait in a queue that is bounded in bytes. `flush`
+/// starts a task that writes them with blocking calls and ends when the queue is empty, so no
+/// sender ever waits for the receiver. A write has no timeout: `close` ends one that is stalled. A
+/// failed write closes the connection, which its reader notices. Thread-safe.
 public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  private final SecuredSocket socket;
+  private final Sink sink;
   private final long queueBytesMax;
   private final Executor executor;
   private final LongConsumer memory;
@@ -38,18 +38,36 @@ public final class FrameWriter implements AutoCloseable {
   /// No further frame is accepted.
   private volatile boolean isFinishing;
 
-  /// Creates a writer whose memory is not counted.
+  /// The connection that takes the frames.
+  public interface Sink {
+    /// Writes frames, and blocks until the socket has taken them.
+    void write(List<byte[]> frames) throws IOException;
+
+    /// Tells the other side that no frame follows. May block.
+    void shutdownOutput() throws IOException;
+
+    boolean isClosed();
+
+    /// Closes the connection, which ends a stalled write. Never blocks.
+    void close();
+
+    /// Returns a sink that writes the frames to a socket as they are.
+    static Sink of(SecuredSocket socket) {
+      return new SocketSink(socket);
+    }
+  }
+
+  /// Creates a writer for a socket whose memory is not counted.
   public FrameWriter(SecuredSocket socket, long queueBytesMax, Executor executor) {
-    this(socket, queueBytesMax, executor, _ -> {});
+    this(Sink.of(socket), queueBytesMax, executor, _ -> {});
   }
 
   /// @param queueBytesMax bytes that may wait, including those being written; at least the largest
   ///   frame
   /// @param executor runs the writing task
   /// @param memory told each change of the queued bytes
-  public FrameWriter(
-      SecuredSocket socket, long queueBytesMax, Executor executor, LongConsumer memory) {
-    this.socket = socket;
+  public FrameWriter(Sink sink, long queueBytesMax, Executor executor, LongConsumer memory) {
+    this.sink = sink;
     this.queueBytesMax = queueBytesMax;
     this.executor = executor;
     this.memory = memory;
@@ -89,14 +107,14 @@ public final class FrameWriter implements AutoCloseable {
   /// was closed first.
   public synchronized boolean awaitBelow(long limit, Duration timeout) throws InterruptedException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    while (bytes > limit && !socket.isClosed()) {
+    while (bytes > limit && !sink.isClosed()) {
       long leftNanos = deadlineNanos - System.nanoTime();
       if (leftNanos <= 0) {
         return false;
       }
       wait(Duration.ofNanos(leftNanos).toMillis() + 1);
     }
-    return !socket.isClosed();
+    return !sink.isClosed();
   }
 
   /// Whether no further frame is accepted.
@@ -129,7 +147,7 @@ public final class FrameWriter implements AutoCloseable {
   /// Closes the socket at once. Queued frames are lost.
   @Override
   public void close() {
-    socket.close();
+    sink.close();
     long discarded;
     synchronized (this) {
       isFinishing = true;
@@ -150,11 +168,11 @@ public final class FrameWriter implements AutoCloseable {
   private void writeAll() {
     try {
       for (List<byte[]> batch = take(); !batch.isEmpty(); batch = take()) {
-        write(joined(batch));
+        write(batch);
       }
       Optional<Runnable> then = takeAfterLast();
       if (then.isPresent()) {
-        socket.shutdownOutput();
+        sink.shutdownOutput();
         then.get().run();
       }
     } catch (IOException e) {
@@ -186,28 +204,52 @@ public final class FrameWriter implements AutoCloseable {
     return then;
   }
 
-  private static byte[] joined(List<byte[]> frames) {
-    if (frames.size() == 1) {
-      return frames.getFirst();
+  private void write(List<byte[]> batch) throws IOException {
+    int size = sizeOf(batch);
+    try {
+      sink.write(batch);
+    } finally {
+      memory.accept(-size);
+      synchronized (this) {
+        bytes -= size;
+        notifyAll();
+      }
     }
+  }
+
+  private static int sizeOf(List<byte[]> frames) {
     int size = 0;
     for (byte[] frame : frames) {
       size += frame.length;
     }
-    ByteBuffer all = ByteBuffer.allocate(size);
-    frames.forEach(all::put);
-    return all.array();
+    return size;
   }
 
-  private void write(byte[] chunk) throws IOException {
-    try {
-      socket.out().write(chunk);
-    } finally {
-      memory.accept(-chunk.length);
-      synchronized (this) {
-        bytes -= chunk.length;
-        notifyAll();
-      }
+  private record SocketSink(SecuredSocket socket) implements Sink {
+    @Override
+    public void write(List<byte[]> frames) throws IOException {
+      socket.out().write(frames.size() == 1 ? frames.getFirst() : joined(frames));
+    }
+
+    private static byte[] joined(List<byte[]> frames) {
+      ByteBuffer all = ByteBuffer.allocate(sizeOf(frames));
+      frames.forEach(all::put);
+      return all.array();
+    }
+
+    @Override
+    public void shutdownOutput() throws IOException {
+      socket.shutdownOutput();
+    }
+
+    @Override
+    public boolean isClosed() {
+      return socket.isClosed();
+    }
+
+    @Override
+    public void close() {
+      socket.close();
     }
   }
 }

@@ -62,7 +62,7 @@ final class LineChannel implements ClientChannel {
     this.input = new MeteredInput(socket, account, lineBytesMax, settings.idleMax());
     this.writer =
         new FrameWriter(
-            socket,
+            FrameWriter.Sink.of(socket),
             settings.queueBytesMax(),
             task -> WRITERS.newThread(task).start(),
             account::add);

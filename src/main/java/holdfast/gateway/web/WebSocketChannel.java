@@ -5,16 +5,17 @@ import holdfast.api.service.ClientChannel;
 import holdfast.gateway.http.ClientEndPoint;
 import holdfast.gateway.json.JsonConnection;
 import holdfast.gateway.json.JsonFormat;
+import holdfast.transport.FrameWriter;
+import holdfast.transport.budget.LinePacer;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.BufferUtil;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// The JSON protocol on a WebSocket: each text message is one line, without its newline.
 ///
 /// A virtual thread handles each frame, and only then asks Jetty for the next. Jetty writes on the
-/// calling thread, so `send` only queues, and `flush` starts a writer if none runs. Thread-safe.
+/// calling thread, so outgoing lines go through a [FrameWriter]. Thread-safe.
 final class WebSocketChannel implements ClientChannel, FrameHandler {
   private static final Logger log = LoggerFactory.getLogger(WebSocketChannel.class);
 
@@ -46,8 +47,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   /// Pause before asking again whether there is memory for the rest of a long message.
   private static final Duration STARVED_PAUSE = Duration.ofSeconds(1);
 
-  /// Messages that a writer sends in a row before other virtual threads get their turn.
-  private static final int WRITES_MAX = 256;
+  private static final LinePacer PACER = new LinePacer();
 
   private static final ThreadFactory READERS =
       Thread.ofVirtual().name("websocket-reader").factory();
@@ -57,35 +57,22 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private final ClientEndPoint connection;
   private final ChatService chat;
   private final Duration idleMax;
+  private final FrameWriter writer;
   private volatile Duration silenceMax;
 
   // Set once, by `onOpen`.
   private volatile CoreSession socket;
   private volatile JsonConnection json;
 
-  /// Held for every call of `json`, and guards the unfinished message.
+  /// Held for every call of `json`, and guards the pace and the unfinished message.
   private final ReentrantLock reading = new ReentrantLock();
 
+  private final LinePacer.Pace pace = PACER.newPace();
   private ByteArrayOutputStream message = new ByteArrayOutputStream(0);
   private long messageBegunNanos;
 
   /// The client has broken a rule: further frames are dropped.
   private boolean isBroken;
-
-  /// Guards the queue and the writer's state.
-  private final ReentrantLock lock = new ReentrantLock();
-
-  private final Condition written = lock.newCondition();
-  private final ArrayDeque<byte[]> queue = new ArrayDeque<>(1);
-
-  /// The first lines of the queue, which `flush` has released to the writer.
-  private int flushedLines;
-
-  /// Bytes of the queue and of the line that is being written.
-  private long queuedBytes;
-
-  private boolean isWriting;
-  private volatile boolean isClosing;
 
   /// The code of the close frame.
   private volatile int closeCode = CloseStatus.SHUTDOWN;
@@ -99,6 +86,12 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     this.chat = chat;
     this.idleMax = idleMax;
     this.silenceMax = idleMax;
+    this.writer =
+        new FrameWriter(
+            new Messages(),
+            QUEUE_BYTES_MAX,
+            task -> WRITERS.newThread(task).start(),
+            connection.memory()::add);
   }
 
   @Override
@@ -139,7 +132,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     byte opcode = frame.getOpCode();
     boolean isFinal = frame.isFin();
     byte[] payload = frame.hasPayload() ? BufferUtil.toArray(frame.getPayload()) : new byte[0];
-    if (opcode == OpCode.CLOSE && !isClosing) {
+    if (opcode == OpCode.CLOSE && !writer.isFinishing()) {
       // Jetty answers when the callback completes: after the replies to open requests.
       closeAnswer = Optional.of(callback);
     } else {
@@ -153,7 +146,9 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     reading.lock();
     try {
       if (!isClosed() && !isBroken) {
+        long begunNanos = System.nanoTime();
         handle(opcode, isFinal, payload);
+        pace(payload.length, System.nanoTime() - begunNanos);
       }
       if (opcode != OpCode.CLOSE && connection.isOpen()) {
         renewDeadline();
@@ -170,12 +165,21 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
+  /// Lets other connections run after a turn of frames. Jetty's few threads for strangers limit
+  /// those who have not signed in.
+  private void pace(int bytes, long workNanos) {
+    if (memory().isTrusted()) {
+      pace.onWork(workNanos);
+      pace.onLine(bytes, true);
+    }
+  }
+
   private void handle(byte opcode, boolean isFinal, byte[] payload)
       throws IOException, InterruptedException {
     switch (opcode) {
       case OpCode.TEXT, OpCode.CONTINUATION -> onText(isFinal, payload);
       case OpCode.BINARY -> refuse(CloseStatus.BAD_DATA, json::onEnd);
-      case OpCode.PING -> write(new Frame(OpCode.PONG, ByteBuffer.wrap(payload)), false);
+      case OpCode.PING -> writeFrame(new Frame(OpCode.PONG, ByteBuffer.wrap(payload)), false);
       case OpCode.CLOSE -> json.onEnd();
       default -> {}
     }
@@ -248,94 +252,38 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   @Override
   public boolean send(byte[] line) {
-    lock.lock();
-    try {
-      long bytes = queuedBytes + line.length;
-      if (isClosed() || bytes > QUEUE_BYTES_MAX || !memory().allows(bytes)) {
-        return false;
-      }
-      add(line);
-      return true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void add(byte[] line) {
-    if (line.length > 0) {
-      queue.add(line);
-      count(line.length);
-    }
-  }
-
-  private void count(long bytes) {
-    queuedBytes += bytes;
-    memory().add(bytes);
+    return !isClosed() && memory().allows(writer.queuedBytes() + line.length) && writer.send(line);
   }
 
   @Override
   public void flush() {
-    lock.lock();
-    try {
-      flushedLines = queue.size();
-      if (!isWriting && (flushedLines > 0 || isClosing)) {
-        isWriting = true;
-        WRITERS.newThread(this::writeQueue).start();
-      }
-    } finally {
-      lock.unlock();
-    }
+    writer.flush();
   }
 
-  /// Writes the flushed lines, and after the last one of a closing connection the close frame.
-  private void writeQueue() {
-    try {
-      for (int i = 0; i < WRITES_MAX; i++) {
-        if (!writeNext()) {
-          return;
-        }
+  /// Writes each line as a text message, and ends the output with a close frame.
+  private final class Messages implements FrameWriter.Sink {
+    @Override
+    public void write(List<byte[]> lines) throws IOException {
+      // The last line of a closing connection may be empty.
+      List<byte[]> texts = lines.stream().filter(line -> line.length > 0).toList();
+      for (int i = 0; i < texts.size(); i++) {
+        writeFrame(textFrame(texts.get(i)), i < texts.size() - 1);
       }
-      WRITERS.newThread(this::writeQueue).start();
-    } catch (IOException e) {
-      close();
     }
-  }
 
-  /// Writes one line. Returns false if there was none, which ends the writer.
-  private boolean writeNext() throws IOException {
-    Optional<byte[]> line;
-    boolean hasMore;
-    boolean isOver;
-    lock.lock();
-    try {
-      line = flushedLines > 0 ? Optional.of(queue.remove()) : Optional.empty();
-      flushedLines = Math.max(0, flushedLines - 1);
-      hasMore = flushedLines > 0;
-      isOver = line.isEmpty() && isClosing;
-      // No writer follows the one that closes.
-      isWriting = line.isPresent() || isOver;
-    } finally {
-      lock.unlock();
+    @Override
+    public void shutdownOutput() {
+      closeAnswer.ifPresentOrElse(Callback::succeeded, WebSocketChannel.this::sendClose);
     }
-    if (line.isPresent()) {
-      writeLine(line.get(), hasMore);
-    } else if (isOver) {
-      closeAnswer.ifPresentOrElse(Callback::succeeded, this::sendClose);
-    }
-    return line.isPresent();
-  }
 
-  private void writeLine(byte[] line, boolean hasMore) throws IOException {
-    try {
-      write(textFrame(line), hasMore);
-    } finally {
-      lock.lock();
-      try {
-        count(-line.length);
-        written.signalAll();
-      } finally {
-        lock.unlock();
-      }
+    @Override
+    public boolean isClosed() {
+      return !connection.isOpen();
+    }
+
+    @Override
+    public void close() {
+      connection.close();
     }
   }
 
@@ -346,7 +294,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   /// Writes a frame, and waits until the socket has taken it.
   ///
   /// @param hasMore another frame follows at once, so Jetty may collect both into one write
-  private void write(Frame frame, boolean hasMore) throws IOException {
+  private void writeFrame(Frame frame, boolean hasMore) throws IOException {
     try (Blocker.Callback sent = Blocker.callback()) {
       socket.sendFrame(frame, sent, hasMore);
       connection.countMemory();
@@ -356,57 +304,30 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   @Override
   public boolean awaitBelow(long bytes, Duration timeout) throws InterruptedException {
-    long nanos = timeout.toNanos();
-    lock.lock();
-    try {
-      while (queuedBytes > bytes && connection.isOpen() && nanos > 0) {
-        nanos = written.awaitNanos(nanos);
-      }
-      return queuedBytes <= bytes && connection.isOpen();
-    } finally {
-      lock.unlock();
-    }
+    return writer.awaitBelow(bytes, timeout);
   }
 
   // ---- the end
 
   @Override
   public boolean isClosed() {
-    return isClosing || !connection.isOpen();
+    return writer.isFinishing() || !connection.isOpen();
   }
 
   @Override
   public void closeAfterFlush(byte[] last, Duration limit) {
-    lock.lock();
-    try {
-      if (!isClosed()) {
-        add(last);
-        isClosing = true;
-        connection.closeWithin(limit.multipliedBy(2));
-        flush();
-      }
-    } finally {
-      lock.unlock();
-    }
+    finish(last, false, limit);
   }
 
   @Override
   public void closeInsteadOfFlush(byte[] last, Duration limit) {
-    lock.lock();
-    try {
-      if (!isClosed()) {
-        dropQueue();
-        closeAfterFlush(last, limit);
-      }
-    } finally {
-      lock.unlock();
-    }
+    finish(last, true, limit);
   }
 
-  private void dropQueue() {
-    count(-queue.stream().mapToLong(line -> line.length).sum());
-    queue.clear();
-    flushedLines = 0;
+  private void finish(byte[] last, boolean discards, Duration limit) {
+    if (writer.finish(last, discards, () -> {})) {
+      connection.closeWithin(limit.multipliedBy(2));
+    }
   }
 
   /// Sends the close frame, and leaves the socket open for the client's. After an abnormal code
@@ -442,13 +363,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   private void onSocketClosed() {
-    lock.lock();
-    try {
-      dropQueue();
-      written.signalAll();
-    } finally {
-      lock.unlock();
-    }
+    writer.close();
     reading.lock();
     try {
       dropMessage();
