@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /// The fallback for JSON of any other sender, such as Sentry, Uptime Kuma, Healthchecks or a
 /// script.
 ///
-/// Only fields with well-known names are shown, because a body may hold cookies or tokens.
+/// A body may hold cookies or tokens, so a field is shown only if its name is well known, or if its
+/// value is too short to be a secret.
 final class OtherJson {
   /// The meaning of a field, by its name in lower case without `_` and `-`. The first match counts.
   private enum Role {
@@ -31,6 +32,7 @@ final class OtherJson {
         ".*(status|state|statevalue|level|severity|priority|result|outcome|conclusion|reason)"
             + "|ok|up|healthy|passed|succe(ss|ssful|eded)|resolved|phase|action|event"
             + "|(alert|event|notification)?type(friendlyname)?|(exit|status|return|error)code"
+            + "|rc|exit|ret(code|val)|errno"
             + "|(error|warning|failure|problem|exception)s?(count)?|failed"),
     CONTEXT(
         "host(name)?|server|node|instance|service|app(lication)?|env(ironment)?|project(name)?"
@@ -56,6 +58,9 @@ final class OtherJson {
 
   /// Levels of nested objects that are read.
   private static final int DEPTH_MAX = 4;
+
+  /// Values that may report an outcome, such as an exit code, a count or an HTTP status.
+  private static final Pattern SHORT_VALUE = Pattern.compile("true|false|-?\\d{1,3}");
 
   private record Field(Role role, String name, String value) {}
 
@@ -89,8 +94,20 @@ final class OtherJson {
             prose,
             status,
             context,
+            // Slack's and Mattermost's formats have options with such values.
+            slackText.isEmpty() ? shortValues(body) : "",
             lines(found.values(Role.FACTS)),
             found.link()));
+  }
+
+  /// Lists the top-level fields that have no role and a short value.
+  private static String shortValues(Json body) {
+    return join(
+        ", ",
+        body.fields()
+            .filter(field -> SHORT_VALUE.matcher(field.getValue().value()).matches())
+            .filter(field -> Role.of(field.getKey()).isEmpty())
+            .map(field -> labelled(field.getKey(), field.getValue().value())));
   }
 
   private void collect(Json object, int depth) {

@@ -182,7 +182,7 @@ final class WebhookBodyTest {
             "{\"a\":[1",
             "{\"text\":[]}",
             "{\"text\":\"up\"} down",
-            "{\"name\":\"backup\",\"rc\":1}",
+            "{\"name\":\"backup\",\"left\":1}",
             "[{\"text\":\"up\"},{\"rc\":1}]",
             "payload=%",
             "{\"a\":".repeat(9_999),
