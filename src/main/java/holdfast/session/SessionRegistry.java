@@ -444,7 +444,22 @@ public final class SessionRegistry implements LocalClients {
     }
     if (nowNanos - sessionsLoggedNanos >= SEEN_EVERY_NANOS) {
       logSessions(propose);
+      endExpiredSsoLogins();
       sessionsLoggedNanos = nowNanos;
+    }
+  }
+
+  /// Logs out connections whose single sign-on has expired, so that a user whom the provider has
+  /// removed cannot stay by remaining connected.
+  private void endExpiredSsoLogins() {
+    long expiredBefore = state.time() - Account.SSO_TOKEN_LIFETIME_MS_MAX;
+    for (ClientConnection connection : publisher.loggedIn()) {
+      Login login = connection.login().orElseThrow();
+      if (login.begin() < expiredBefore
+          && state.account(login.account()).filter(Account::isSso).isPresent()) {
+        logOut(connection);
+        connection.pushError(ErrorCode.NOT_LOGGED_IN, "your sign-in has expired; sign in again");
+      }
     }
   }
 

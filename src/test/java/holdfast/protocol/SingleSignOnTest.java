@@ -351,6 +351,7 @@ final class SingleSignOnTest {
     Person person = finish(visit(staff("irc.user")));
     Person withPassword = servers.person("lasting");
     try (RawClient page = servers.as(person, 3);
+        RawClient lasting = servers.as(withPassword, 3);
         RawClient app = servers.client(3)) {
       String ended = page.ok("APP_PASSWORD", "{}").path("password").asString();
       app.error("BAD_CREDENTIALS", "LOGIN", password(withPassword.name(), ended));
@@ -367,6 +368,9 @@ final class SingleSignOnTest {
       advance(Duration.ofDays(2));
       app.error("BAD_CREDENTIALS", "LOGIN", password("irc.user", kept));
       app.error("BAD_CREDENTIALS", "LOGIN", token(person));
+      await().until(() -> page.ask("SESSIONS", "{}").path("type").asString().equals("ERROR"));
+      page.error("NOT_LOGGED_IN", "SESSIONS", "{}");
+      lasting.ok("SESSIONS", "{}");
       app.ok("LOGIN", token(withPassword));
       app.error("SIGN_IN_AGAIN", "SSO_TOKEN", "{%s,'link':true}".formatted(visit(staff("late"))));
     }

@@ -29,7 +29,7 @@ public record Account(
   private static final char LEFT = '~';
 
   /// The provider does not report whom it has disabled, so single sign-on is repeated this often.
-  private static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
+  public static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
 
   /// The password hash of an imported account, and the beginning of its `claimHash`.
   public static final String UNCLAIMED = "?";
