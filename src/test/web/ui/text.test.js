@@ -6,7 +6,8 @@ register('./page-paths.js', import.meta.url);
 globalThis.matchMedia = () => ({ matches: true });
 const { conversationAddress, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
 const { sentence } = await import('../../../main/resources/holdfast/web/core/errors.js');
-const { folded, formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
+const { folded } = await import('../../../main/resources/holdfast/web/ui/folding.js');
+const { formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
 const { searchEmoji, withEmoji } = await import('../../../main/resources/holdfast/web/ui/emoji-data.js');
 await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).loadParser();
 

@@ -2,12 +2,12 @@
 
 import { html, render } from '/lib/preact.js';
 import { App } from './ui/app.js';
-import { leaveKeysToInputMethods } from './ui/keys.js';
+import { loadDeferredViews } from './ui/deferred.js';
 import { registerWorker } from './ui/service-worker.js';
 import { finishSso } from './ui/sso.js';
 import { applyTheme } from './ui/theme.js';
 import { askTicket } from './ui/ticket.js';
-import { followKeyboard } from './ui/viewport.js';
+import { followKeyboard, leaveKeysToInputMethods } from './ui/viewport.js';
 
 /** A browser leaves the page for what is dropped on it. */
 function stayOnPage(event) {
@@ -27,4 +27,5 @@ finishSso();
 const app = document.getElementById('app');
 app.replaceChildren();
 render(html`<${App} />`, app);
+loadDeferredViews();
 registerWorker();

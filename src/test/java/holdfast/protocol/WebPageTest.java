@@ -129,6 +129,16 @@ final class WebPageTest {
   }
 
   @Test
+  void theSignInScreenDoesNotWaitForTheModulesOfTheChat() throws IOException {
+    String[] parts = get("/").split("<template id=\"chat-modules\">", -1);
+    assertTrue(parts[0].contains("/ui/sign-in.js"));
+    for (String module : List.of("/ui/message.js", "/ui/composer.js", "/ui/text.js")) {
+      assertFalse(parts[0].contains(module), module);
+      assertTrue(parts[1].contains(module), module);
+    }
+  }
+
+  @Test
   void aConnectionServesManyRequestsAndPiecesOfThem() throws IOException {
     try (Socket socket = connect()) {
       String request = "HEAD / HTTP/1.1\nHost: %s\n\n".formatted(host());

@@ -12,11 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,8 +53,10 @@ final class WebFiles implements AutoCloseable {
 
   private static final String JSON_MODULE = ".json.js";
 
-  /// The script that a page starts with.
-  private static final Pattern ENTRY = Pattern.compile("<script type=\"module\" src=\"([^\"]+)\"");
+  /// A line of a page that loads a module.
+  private static final Pattern ENTRY =
+      Pattern.compile(
+          "<(?:script type=\"module\" src|link rel=\"modulepreload\" href)=\"([^\"]+)\"");
 
   /// A static import or re-export, as Prettier formats it.
   private static final Pattern IMPORT =
@@ -125,26 +131,27 @@ final class WebFiles implements AutoCloseable {
     return path.endsWith(".html") ? bytes(withPreloads(text(content))) : content;
   }
 
-  /// Lists in a page's head every module that it starts with. A browser would otherwise find them
-  /// level by level, at a round trip each. Modules that are loaded by `import()` are not listed.
+  /// Lists, after each module that a page names, the modules that it imports. A browser would
+  /// otherwise find them level by level, at a round trip each. `import()` is not followed.
   private String withPreloads(String page) throws IOException {
-    List<String> modules = new ArrayList<>(matches(ENTRY, page));
-    int entries = modules.size();
-    for (int i = 0; i < modules.size(); i++) {
-      String module = modules.get(i);
-      for (String specifier : matches(IMPORT, text(require(module).content()))) {
-        String imported = URI.create(module).resolve(specifier).getPath();
-        if (!modules.contains(imported)) {
-          modules.add(imported);
+    StringBuilder result = new StringBuilder();
+    Set<String> listed = new HashSet<>();
+    for (String line : page.lines().toList()) {
+      result.append(line).append('\n');
+      Queue<String> modules = new ArrayDeque<>(matches(ENTRY, line));
+      listed.addAll(modules);
+      while (!modules.isEmpty()) {
+        String module = modules.remove();
+        for (String specifier : matches(IMPORT, text(require(module).content()))) {
+          String imported = URI.create(module).resolve(specifier).getPath();
+          if (listed.add(imported)) {
+            modules.add(imported);
+            result.append("  <link rel=\"modulepreload\" href=\"%s\">\n".formatted(imported));
+          }
         }
       }
     }
-    String links =
-        modules.stream()
-            .skip(entries)
-            .map("  <link rel=\"modulepreload\" href=\"%s\">\n"::formatted)
-            .collect(Collectors.joining());
-    return page.replace("</head>", links + "</head>");
+    return result.toString();
   }
 
   private static List<String> matches(Pattern pattern, String text) {

@@ -3,9 +3,8 @@
 import { html, useEffect } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { useAddress } from './address.js';
-import { Chat } from './chat.js';
 import { Claim } from './claim.js';
-import { loadDeferredViews } from './deferred.js';
+import { Chat } from './deferred.js';
 import { Layers, toast } from './layers.js';
 import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
@@ -15,7 +14,6 @@ export function App() {
   const me = useChat(state => state.me);
   const notice = useChat(state => state.notice);
   const address = useAddress();
-  useEffect(loadDeferredViews, []);
   useParser();
   useEffect(() => {
     if (!notice || phase === 'signedOut') return; // The sign-in form shows it.

@@ -5,7 +5,7 @@ import { client, isRoom, realName } from './client.js';
 import { skinTone } from './emoji.js';
 import { emojiNamed, inTone } from './emoji-data.js';
 import { Name } from './parts.js';
-import { folded } from './text.js';
+import { folded } from './folding.js';
 
 const CHOICES_MAX = 6;
 const PROFILES_MAX = 200; // Members of a room who can be found by their real names.

@@ -16,11 +16,6 @@ function step(direction) {
   if (next) go(conversationAddress(next.name));
 }
 
-/** Hides the keys that an input method handles from all of the page's listeners. Safari marks them only by the code 229. */
-export function leaveKeysToInputMethods() {
-  addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);
-}
-
 export function handleKey(event) {
   const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
   if (event.defaultPrevented || document.querySelector('dialog[open]')) return;

@@ -10,7 +10,7 @@ import { useRequest } from './panel.js';
 import { Avatar, IconButton } from './parts.js';
 import { PersonForm } from './people.js';
 import { NameButton } from './person.js';
-import { folded } from './text.js';
+import { folded } from './folding.js';
 import { brief, moment } from './time.js';
 
 const FILTER_FROM = 12; // With so many members there is a field to find one.

@@ -6,7 +6,7 @@ import { conversationAddress, go } from './address.js';
 import { closeDialog, toast } from './layers.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
-import { folded } from './text.js';
+import { folded } from './folding.js';
 import { moment } from './time.js';
 
 const TYPED_MS = 150;

@@ -6,7 +6,7 @@ import { conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 import { useRequest } from './panel.js';
 import { count, Icon } from './parts.js';
-import { folded, suggestedName } from './text.js';
+import { folded, suggestedName } from './folding.js';
 
 const TYPED_MS = 150;
 

@@ -7,7 +7,8 @@ import { conversationAddress, go, searchAddress } from './address.js';
 import { Attachments } from './files.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { usePeople } from './people.js';
-import { folded, marked } from './text.js';
+import { folded } from './folding.js';
+import { marked } from './text.js';
 import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
 

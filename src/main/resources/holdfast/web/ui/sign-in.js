@@ -6,7 +6,7 @@ import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
 import { beginSso } from './sso.js';
 import { ConnectionStatus } from './status.js';
-import { suggestedName } from './text.js';
+import { suggestedName } from './folding.js';
 import { hasMouse } from './viewport.js';
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,31}$/;

@@ -6,7 +6,7 @@ import { conversationAddress, go, searchAddress } from './address.js';
 import { closeDialog } from './layers.js';
 import { Icon, Name, Sign } from './parts.js';
 import { usePeople } from './people.js';
-import { folded } from './text.js';
+import { folded } from './folding.js';
 
 const SHOWN_MAX = 8;
 const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;

@@ -3,6 +3,7 @@
 
 import { html } from '/lib/preact.js';
 import { conversationAddress } from './address.js';
+import { folded } from './folding.js';
 import { BLOCKS, canParse, parse } from './markdown.js';
 
 const FENCE = /```(?:[\w+-]*\n)?([\s\S]+?)\n?```/g;
@@ -26,18 +27,6 @@ const WORD =
 const ONLY_EMOJI =
   /^(?:\p{Extended_Pictographic}[\u{FE0F}\u{1F3FB}-\u{1F3FF}]?(?:\u200D\p{Extended_Pictographic}\uFE0F?)*\s*){1,4}$/u;
 const MAX_LINK_LABEL = 80; // Characters of a web address that are shown.
-
-const LETTERS = { æ: 'ae', œ: 'oe', þ: 'th', đ: 'd', ð: 'd', ħ: 'h', ł: 'l', ŋ: 'n', ø: 'o', ŧ: 't', ς: 'σ', '’': "'" };
-
-/** The text as searches compare it, without case and accents: Łódź is lodz. Servers do the same (SearchWords.java). */
-export const folded = text =>
-  text
-    .toLowerCase()
-    .normalize('NFKD')
-    .replace(/[\p{Mn}\p{Cf}]/gu, '')
-    .toUpperCase()
-    .toLowerCase()
-    .replace(/[^\0-\x7f]/g, letter => LETTERS[letter] ?? letter);
 
 /** The text with the searched words marked. */
 export function marked(text, words) {
@@ -211,14 +200,3 @@ export const isOnlyEmoji = text => text.length < 40 && ONLY_EMOJI.test(text);
 
 /** Returns 'waves' for '/me waves', else null. */
 export const action = text => (text?.startsWith('/me ') && text.slice(4).trim() ? text.slice(4) : null);
-
-const NAME_MAX = 32;
-
-/** Turns any text into the name of an account or room: "Anna Müller" becomes anna.muller. Empty without Latin letters or digits. */
-export const suggestedName = (text, separator) =>
-  folded(text)
-    .replace(/[^a-z0-9_.\s-]/g, '')
-    .replace(/^[^a-z0-9]+/, '')
-    .trim()
-    .replace(/\s+/g, separator)
-    .slice(0, NAME_MAX);

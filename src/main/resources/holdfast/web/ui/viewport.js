@@ -19,3 +19,8 @@ export function followKeyboard() {
     if (isCovered) scrollTo(0, 0);
   });
 }
+
+/** Hides the keys that an input method handles from all of the page's listeners. Safari marks them only by the code 229. */
+export function leaveKeysToInputMethods() {
+  addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);
+}
