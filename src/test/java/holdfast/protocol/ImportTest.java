@@ -178,7 +178,8 @@ final class ImportTest {
 
   /// Starts a server that notes each path, and redirects if the query is `to=URL`.
   private static HttpServer fileServer(List<String> requests) throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {

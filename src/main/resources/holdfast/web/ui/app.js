@@ -22,7 +22,7 @@ export function App() {
   }, [notice]);
   const isClaim = address.page === 'claim';
   return html`
-    ${phase === 'signedOut' && isClaim && html`<${Claim} name=${address.username} secret=${address.secret} />`}
+    ${phase === 'signedOut' && isClaim && html`<${Claim} key=${address.secret} name=${address.username} secret=${address.secret} />`}
     ${phase === 'signedOut' && !isClaim && html`<${SignIn} key=${address.code} invitation=${address.code} address=${address} />`}
     ${phase === 'signedIn' && html`<${Chat} key=${me} address=${address} />`}
     <${Layers} />`;

@@ -1,9 +1,10 @@
 // Claim links of imported accounts: #/claim/NAME/CODE. The code is a one-time password.
 
-import { html, useState } from '/lib/preact.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, sentence } from './client.js';
 import { go } from './address.js';
 import { Logo } from './logo.js';
+import { RevealButton } from './sign-in.js';
 import { ConnectionStatus } from './status.js';
 
 const PASSWORD_MIN = 8; // Characters, as the servers demand.
@@ -13,6 +14,10 @@ const NOT_VALID = 'This link was used already, or has expired. Sign in, or ask f
 export function Claim({ name, secret }) {
   const [error, setError] = useState(null);
   const [busy, setBusy] = useState(false);
+  const [visible, setVisible] = useState(false);
+  const notice = useRef();
+  // A phone's keyboard may cover it.
+  useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [error]);
   const submit = async event => {
     event.preventDefault();
     const password = String(new FormData(event.target).get('password'));
@@ -20,6 +25,7 @@ export function Claim({ name, secret }) {
       setError(`Choose a password of at least ${PASSWORD_MIN} characters.`);
       return;
     }
+    setError(null);
     setBusy(true);
     try {
       await client.request('SET_PASSWORD', { username: name, old: secret, new: password }, { write: true });
@@ -44,11 +50,16 @@ export function Claim({ name, secret }) {
         </div>
         <div class="field">
           <label for="password">New password</label>
-          <input id="password" class="input" name="password" type="password" autocomplete="new-password" maxlength="256" autofocus />
+          <div class="secret">
+            <input id="password" class="input" name="password" type=${visible ? 'text' : 'password'}
+              autocomplete="new-password" maxlength="256" autofocus />
+            <${RevealButton} visible=${visible} onChange=${setVisible} />
+          </div>
+          <p class="hint">At least ${PASSWORD_MIN} characters.</p>
         </div>
         <div class="sign-in-buttons"><button class="button primary" disabled=${busy}>Claim account</button><a
           class="button" href="#/">Sign in instead</a></div>
-        ${error && html`<p class="notice bad" role="alert">${error}</p>`}
+        ${error && html`<p ref=${notice} class="notice bad" role="alert">${error}</p>`}
       </form>
       <${ConnectionStatus} />
     </main>`;

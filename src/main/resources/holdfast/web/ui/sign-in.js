@@ -77,6 +77,13 @@ function RealName({ form }) {
     </div>`;
 }
 
+/** Shows or hides the characters of a password. */
+export function RevealButton({ visible, onChange }) {
+  const verb = visible ? 'Hide' : 'Show';
+  return html`
+    <button type="button" class="link-button" aria-label="${verb} the characters" onClick=${() => onChange(!visible)}>${verb}</button>`;
+}
+
 export function SignIn({ invitation, address }) {
   const invited = useInvitation(invitation);
   const servers = useChat(state => state.servers);
@@ -170,8 +177,7 @@ export function SignIn({ invitation, address }) {
           <div class="secret">
             <input id="password" class="input" name="password" type=${visible ? 'text' : 'password'}
               autocomplete="current-password" maxlength="256" />
-            <button type="button" class="link-button" aria-label="${visible ? 'Hide' : 'Show'} the characters"
-              onClick=${() => setVisible(!visible)}>${visible ? 'Hide' : 'Show'}</button>
+            <${RevealButton} visible=${visible} onChange=${setVisible} />
           </div>
         </div>
         ${needs.newPassword && html`
