@@ -153,6 +153,8 @@ public final class Leftovers {
     }
   }
 
+  /// A new member whose copy of the log is incomplete may know a list of one, too: of another
+  /// server.
   private static boolean wasAlone(Path directory) {
     try {
       List<Membership> memberships =
@@ -161,7 +163,10 @@ public final class Leftovers {
               .memberships();
       return !memberships.isEmpty()
           && memberships.stream()
-              .allMatch(list -> list.members().size() == 1 && list.retired().isEmpty());
+              .allMatch(list ->
+                  list.retired().isEmpty()
+                      && list.members().stream()
+                          .allMatch(member -> directory.endsWith("server-" + member.id())));
     } catch (IOException | DiskFailedException e) {
       return false;
     }
