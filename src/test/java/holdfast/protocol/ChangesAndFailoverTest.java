@@ -49,10 +49,10 @@ final class ChangesAndFailoverTest {
             assertEquals(indexes[i], change(client, changes.get(i), i));
           }
           client.ok("SEND", "{'to':'@%s','text':'the end'}".formatted(bob.name()));
-          JsonNode found = client.ok("SEARCH", "{'query':'word'}");
+          JsonNode found = client.search("{'query':'word'}");
           assertEquals(1, found.path("messages").size(), found::toString);
           assertEquals(2, found.at("/messages/0/seq").asInt());
-          assertEquals(1, client.ok("SEARCH", "{'query':'better'}").path("messages").size());
+          assertEquals(1, client.search("{'query':'better'}").path("messages").size());
         }
         // Each change caused one event.
         assertEquals("better", listener.event("MESSAGE_EDITED").path("text").asString());

@@ -214,11 +214,7 @@ final class FilesTest {
       client.ok("SEND", message(self, upload(client, picture(100)), "Invoice_2027.pdf"));
       client.ok("SEND", "{'to':'%s','text':'this has no file'}".formatted(self));
       for (String query : List.of("invoice", "look 2027", "has:file", "has:file in:" + self)) {
-        JsonNode found =
-            await()
-                .until(
-                    () -> client.ok("SEARCH", "{'query':'%s'}".formatted(query)),
-                    page -> !page.has("unfinished"));
+        JsonNode found = client.search("{'query':'%s'}".formatted(query));
         assertEquals(List.of("1"), found.findValuesAsString("seq"), query);
       }
     }

@@ -222,7 +222,7 @@ final class PresentMembersTest {
         assertEquals(
             reader.isMember(), conversations.toString().contains("\"" + room + "\""), room);
       }
-      int found = client.ok("SEARCH", "{'query':'final'}").path("messages").size();
+      int found = client.search("{'query':'final'}").path("messages").size();
       assertEquals(reader.isMember() ? 2 : 0, found);
       JsonNode rooms = client.ok("ROOMS", "{}").path("rooms");
       assertEquals(reader.isMember(), rooms.toString().contains(secret), "names and topics");

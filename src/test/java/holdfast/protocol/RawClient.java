@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -297,6 +298,11 @@ public final class RawClient implements AutoCloseable {
       reply = ask(type, payload, extras);
     }
     return okPayload(reply);
+  }
+
+  /// Returns a complete page of a search. A busy server ends one early, and says so.
+  JsonNode search(String payload, String... extras) {
+    return await().until(() -> ok("SEARCH", payload, extras), page -> !page.has("unfinished"));
   }
 
   static boolean isOk(JsonNode reply) {

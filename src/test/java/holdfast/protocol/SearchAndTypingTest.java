@@ -57,15 +57,15 @@ final class SearchAndTypingTest {
       say(writer, "@" + bob.name(), "one " + word + " for bob");
       say(writer, "@" + carol.name(), "a squid for carol");
       String query = "{'query':'" + word.toUpperCase(Locale.ROOT) + "'}";
-      JsonNode found = other.ok("SEARCH", query, "'read':'linearizable'");
+      JsonNode found = other.search(query, "'read':'linearizable'");
       assertEquals(
           List.of("one " + word + " for bob", "an " + word + " in the room"), texts(found));
       assertEquals("@" + alice.name(), found.at("/messages/0/conversation").asString());
       assertEquals(room, found.at("/messages/1/conversation").asString());
       assertTrue(found.path("next").isNull() && !found.path("more").asBoolean());
-      assertEquals(List.of(), texts(stranger.ok("SEARCH", query, "'read':'linearizable'")));
+      assertEquals(List.of(), texts(stranger.search(query, "'read':'linearizable'")));
       String there = "{'query':'%s*','conversation':'%s'}".formatted(word.substring(0, 5), room);
-      assertEquals(1, texts(other.ok("SEARCH", there)).size());
+      assertEquals(1, texts(other.search(there)).size());
       stranger.error("NOT_A_MEMBER", "SEARCH", there);
       other.error("NO_SUCH_ROOM", "SEARCH", "{'query':'x','conversation':'#no-such'}");
       other.error("NO_SUCH_USER", "SEARCH", "{'query':'x','conversation':'@no-such'}");
@@ -81,12 +81,11 @@ final class SearchAndTypingTest {
       for (int i = 0; i < 5; i++) {
         say(client, "@" + self.name(), word + " " + i);
       }
-      JsonNode first = client.ok("SEARCH", "{'query':'" + word + "','limit':2}");
+      JsonNode first = client.search("{'query':'" + word + "','limit':2}");
       assertEquals(List.of(word + " 4", word + " 3"), texts(first));
       assertTrue(first.path("more").asBoolean());
       JsonNode second =
-          client.ok(
-              "SEARCH",
+          client.search(
               "{'query':'%s','limit':3,'before':'%s'}"
                   .formatted(word, first.path("next").asString()));
       assertEquals(List.of(word + " 2", word + " 1", word + " 0"), texts(second));
