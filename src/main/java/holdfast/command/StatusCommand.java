@@ -1,5 +1,7 @@
 package holdfast.command;
 
+import java.util.stream.Collectors;
+import java.util.ArrayList;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.SilentServers;
@@ -51,7 +53,7 @@ final class StatusCommand extends ConfiguredCommand {
     if (!json) {
       status
           .key()
-          .ifPresent(key -> out.println("connections are encrypted; the cluster's key is " + key));
+          .ifPresent(key -> out.println(StatusTable.wrap("connections are encrypted; the cluster's key is " + key)));
     }
     out.flush();
     return exitStatus(status);
@@ -85,14 +87,17 @@ final class StatusCommand extends ConfiguredCommand {
   /// The table, and what is known of servers of this machine that do not answer.
   static String text(CommandSpec spec, ServerConfig config, ClusterStatus status) {
     List<SilentServers.Cause> causes = SilentServers.causes(config, config.servers(), status);
-    StringBuilder text =
-        new StringBuilder(StatusTable.of(config, status, causes, System.currentTimeMillis()));
-    causes.forEach(cause -> text.append(cause.sentence()).append('\n'));
-    SilentServers.withOldSecret(status).ifPresent(line -> text.append(line).append('\n'));
+    List<String> sentences = new ArrayList<>(StatusTable.sentences(config, status, causes));
+    causes.forEach(cause -> sentences.add(cause.sentence()));
+    SilentServers.withOldSecret(status).ifPresent(sentences::add);
     if (status.answers().isEmpty() && causes.isEmpty()) {
-      text.append("start the servers on their machines (`up`), or repair the network to them\n");
+      sentences.add("start the servers on their machines (`up`), or repair the network to them");
     }
-    return PrintedCommand.in(spec, text.toString());
+    return StatusTable.of(config, status, causes, System.currentTimeMillis())
+        + sentences.stream()
+            .distinct()
+            .map(sentence -> StatusTable.wrap(PrintedCommand.in(spec, sentence)) + "\n")
+            .collect(Collectors.joining());
   }
 
   private static int exitStatus(ClusterStatus status) {

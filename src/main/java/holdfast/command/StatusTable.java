@@ -1,5 +1,9 @@
 package holdfast.command;
 
+import java.util.stream.Stream;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import holdfast.node.status.WarningText;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -18,8 +22,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Formats the cluster's status: a row of at most 80 characters per server, and sentences that say
-/// what is wrong and what to do, one a line.
+/// what is wrong and what to do.
 final class StatusTable {
+  private static final int COLUMNS = 80;
+  private static final Pattern WORD = Pattern.compile("(?:`[^`]*+`|[^ ])++");
+
   /// Shorter round trips are not shown: on a busy machine each takes as long.
   private static final long DISTANT_MS = 30;
 
@@ -33,7 +40,7 @@ final class StatusTable {
 
   /// Shows the rows of the most reliable answer, or the configured servers if no server answers.
   ///
-  /// @param causes why servers do not answer, which the caller prints
+  /// @param causes why servers do not answer
   /// @param nowMs current time, ms since the epoch
   static String of(
       ServerConfig config, ClusterStatus status, List<SilentServers.Cause> causes, long nowMs) {
@@ -45,10 +52,22 @@ final class StatusTable {
         String state = status.strangers().contains(member.id()) ? "NO LINK" : "DOWN";
         text.append(absent(member.id().toString(), member.host(), member.clientPort(), state));
       }
-      return text.append(status.strangers().isEmpty() ? "no server answers\n" : "").toString();
+      return text.toString();
     }
     for (ServerStatus server : rows(view.get(), status)) {
       text.append(server.up() ? present(server, nowMs) : absent(server, status, causes));
+    }
+    return text.toString();
+  }
+
+  /// Returns the sentences below the rows.
+  ///
+  /// @param causes why servers do not answer, which the caller prints
+  static List<String> sentences(
+      ServerConfig config, ClusterStatus status, List<SilentServers.Cause> causes) {
+    Optional<ClusterStatus.Answer> view = status.view();
+    if (view.isEmpty()) {
+      return status.strangers().isEmpty() ? List.of("no server answers") : List.of();
     }
     List<String> lines = new ArrayList<>();
     lines.add(summary(view.get().status()));
@@ -59,12 +78,30 @@ final class StatusTable {
     page(config, view.get().status()).ifPresent(lines::add);
     irc(view.get().status()).ifPresent(lines::add);
     distances(view.get().status()).ifPresent(lines::add);
-    view.get().status().warning().ifPresent(warning -> lines.add("warning: " + warning));
+    warnings(view.get().status()).forEach(warning -> lines.add("warning: " + warning));
     if (status.primary().isPresent()) {
       outdated(config, view.get().members()).ifPresent(lines::add);
     }
     versions(view.get().status()).ifPresent(lines::add);
-    return text.append(String.join("\n", lines)).append('\n').toString();
+    return lines;
+  }
+
+  private static List<String> warnings(OkPayload.Status status) {
+    return status.warning().stream().flatMap(all -> Stream.of(all.split("\n", -1))).toList();
+  }
+
+  /// Wraps a sentence between words, and indents the continuation. A command in backquotes stays on
+  /// one line, so that it can be pasted.
+  static String wrap(String sentence) {
+    StringBuilder text = new StringBuilder();
+    for (String word : WORD.matcher(sentence).results().map(MatchResult::group).toList()) {
+      int column = text.length() - text.lastIndexOf("\n") - 1;
+      if (column > 0) {
+        text.append(column + 1 + word.length() > COLUMNS ? "\n  " : " ");
+      }
+      text.append(word);
+    }
+    return text.toString();
   }
 
   /// Names the lines of the configuration file that the cluster's member list contradicts. The list
@@ -174,11 +211,15 @@ final class StatusTable {
     if (answer.isEmpty()) {
       return ServerStatus.DOWN;
     }
-    Optional<String> own = answer.get().status().why().or(() -> answer.get().status().warning());
+    OkPayload.Status own = answer.get().status();
+    List<String> reasons = own.why().map(List::of).orElseGet(() -> warnings(own));
     String known = view.warning().orElse("");
-    return "runs, but does not acknowledge the primary"
-        + own.map(why -> known.contains(why) ? ": see the warning" : ": " + why)
-            .orElse(": see its log");
+    String unknown =
+        reasons.stream()
+            .filter(reason -> !known.contains(WarningText.body(reason)))
+            .collect(Collectors.joining("; "));
+    return "runs, but does not acknowledge the primary: "
+        + (reasons.isEmpty() ? "see its log" : unknown.isEmpty() ? "see the warning" : unknown);
   }
 
   /// Says why servers that answer are not in the cluster.

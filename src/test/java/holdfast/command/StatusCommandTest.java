@@ -116,6 +116,30 @@ final class StatusCommandTest {
     return line.execute(arguments.toArray(String[]::new));
   }
 
+  private String unwrapped() {
+    return out.toString().replace("\n  ", " ");
+  }
+
+  @Test
+  void eachWarningIsPrintedOnceOnLinesThatFitATerminal() throws IOException {
+    String slow = "the disk of server 2 is slow" + "; check it".repeat(20);
+    String certificate = "no public certificate; check port 443";
+    String here = certificate + " (also on server 2)\n" + slow;
+    String there = slow + "\n" + certificate + " (also on server 1)";
+    List<ServerStatus> rows = List.of(row(1, "PRIMARY", true), row(2, "BACKUP", false));
+    for (int id = 1; id <= 2; id++) {
+      Optional<String> warning = Optional.of(id == 1 ? here : there);
+      serve(
+          id,
+          new OkPayload.Status(rows, Optional.of("1"), 7, 2, 0, false, Optional.empty(), warning));
+    }
+    assertEquals(0, status());
+    assertTrue(out.toString().lines().allMatch(line -> line.length() <= 80), out::toString);
+    assertEquals(
+        here.lines().map(warning -> "warning: " + warning).toList(),
+        unwrapped().lines().filter(line -> line.contains("check")).toList());
+  }
+
   @Test
   void aServerCannotControlTheTerminal() {
     serve(
@@ -156,7 +180,7 @@ final class StatusCommandTest {
     status();
     String line =
         "round trips from the primary: 310 ms to server 2; a silent one is replaced after 1100 ms";
-    assertTrue(out.toString().contains(line), out.toString());
+    assertMentions(unwrapped(), line);
   }
 
   @Test
@@ -254,7 +278,7 @@ final class StatusCommandTest {
     assertEquals(0, status("--set", "web.address=0.0.0.0:8190"));
     String page = "https://" + OwnHost.onNetwork() + ":8190";
     assertTrue(out.toString().contains("\nchat in a browser: " + page + "\n"), out::toString);
-    assertMentions(out.toString(), "out of date", "no server.2", "not a member");
+    assertMentions(unwrapped(), "out of date", "no server.2", "not a member");
   }
 
   /// @param why what the primary knows of server 2, whose process runs here
@@ -334,7 +358,7 @@ final class StatusCommandTest {
     assertTrue(
         out.toString()
             .contains(
-                "To found it: `holdfast found --config %s --set cluster.name=the-den`"
+                "`holdfast found --config %s --set cluster.name=the-den`"
                     .formatted(folder.resolve("servers.properties"))),
         out::toString);
   }

@@ -90,13 +90,9 @@ public record ClusterView(
         failuresTolerated - failuresAwaitingFiles,
         solo,
         why,
-        joined(all),
+        WarningText.of(all),
         avoided,
         failuresAwaitingFiles);
-  }
-
-  private static Optional<String> joined(List<String> warnings) {
-    return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", warnings));
   }
 
   /// Free bytes on the fullest disk of a server; 0: not known.

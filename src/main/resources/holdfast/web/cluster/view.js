@@ -59,7 +59,7 @@ function Summary({ model, now, view, last }) {
         <h1>${text}</h1>
         ${more && html`<p>${more}</p>`}
       </div>
-      ${warning && html`<p class="notice warn">${warning}</p>`}
+      ${warning && warning.split('\n').map(line => html`<p class="notice warn">${line}</p>`)}
     </header>`;
 }
 
