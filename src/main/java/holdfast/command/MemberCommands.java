@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import java.util.stream.Stream;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
@@ -39,6 +40,32 @@ import picocli.CommandLine.Parameters;
 final class MemberCommands {
   private MemberCommands() {}
 
+  /// Returns the names in the DNS that lead browsers to `server`: the one for all servers, then its
+  /// own.
+  private static List<String> dnsNames(ServerConfig config, ServerId server) {
+    return Stream.of(config.web().url(), config.web().urlOf(server))
+        .flatMap(Optional::stream)
+        .map(url -> url.replaceAll("^\\w+://|:\\d+$", ""))
+        .filter(host -> !host.matches("[\\d.]+|\\[.*]|localhost"))
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the advice to change the DNS records of `server`, if it has any.
+  private static Optional<String> dnsAdvice(ServerConfig config, ServerId server, DnsChange change) {
+    String names = String.join(" and ", dnsNames(config, server));
+    String advice =
+        switch (change) {
+          case ADD -> "add the address of server %s to %s, before you start it".formatted(server, names);
+          case MOVE -> "change the address of server %s in %s".formatted(server, names);
+          case REMOVE -> "remove the old address of server %s from %s".formatted(server, names);
+        };
+    String place = config.web().isOpen() ? "the DNS" : "the DNS or your reverse proxy";
+    return Optional.of("In %s, %s.".formatted(place, advice)).filter(_ -> !names.isEmpty());
+  }
+
+  private enum DnsChange { ADD, MOVE, REMOVE }
+
   /// A command that gives a server an address. It writes the address into this machine's file, and
   /// prints the line for another machine.
   abstract static class AddressChange extends ConfiguredCommand {
@@ -53,6 +80,8 @@ final class MemberCommands {
           "server %s is a member of the cluster, and gets a vote when it has all data.%n",
           added.id());
       String file = write(config, added, replaced);
+      replaced.flatMap(old -> dnsAdvice(config, old, DnsChange.REMOVE)).ifPresent(out::println);
+      dnsAdvice(config, added.id(), DnsChange.ADD).ifPresent(out::println);
       if (!config.isLocal(added)) {
         out.println(
             "On its machine, run this line. It has the cluster's secret: show it to nobody.");
@@ -211,7 +240,7 @@ final class MemberCommands {
       footer = {
         "",
         "The old server is removed permanently. The new one is a member without a vote until it runs "
-            + "and has all data. The output has the command for its machine.",
+            + "and has all data. The output has the command for its machine, and the changes to the DNS.",
         "Exit status: 0 replaced, 4 refused, 1 result unknown or no server answers. An interrupted "
             + "replacement continues when the command is repeated.",
         "Example: replace 3 --by 6 10.0.0.6:8091:8081"
@@ -284,6 +313,7 @@ final class MemberCommands {
       ask(new ServerAdmin.MoveServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
       say("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
       String file = write(config, there, Optional.empty());
+      dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::say);
       if (!OwnHost.has(there.host())) {
         say(
             "Take its data directory to that machine, as data/server-%s there, and delete the old copy. Then run this line there. It has the cluster's secret: show it to nobody."
@@ -304,7 +334,7 @@ final class MemberCommands {
       footer = {
         "",
         "A running server shuts down by itself; a primary hands over first. Refused if too few of "
-            + "the remaining servers are in sync. Repeating the command changes nothing.",
+            + "the remaining servers are in sync. Repeating the command changes nothing. Afterwards remove its address from the DNS.",
         "Exit status: 0 removed, 4 refused, 1 result unknown or no server answers.",
         "Example: remove 3"
       },
@@ -327,6 +357,7 @@ final class MemberCommands {
       say(
           "server %s was removed. If it is running, it shuts down by itself. Its number cannot be used again"
               .formatted(subject));
+      dnsAdvice(options.load(), subject, DnsChange.REMOVE).ifPresent(this::say);
       return 0;
     }
   }

@@ -180,8 +180,7 @@ public record ServerConfig(
     HttpAddress address = web.address().get();
     boolean isShared = address.sharedPort(hasNeighbours(server)).isPresent();
     int port = address.portFor(server.clientPort(), isShared);
-    return web.servers()
-        .map(each -> each.replace(WebConfig.NUMBER, server.id().toString()))
+    return web.urlOf(server.id())
         .or(web::url)
         .or(() ->
             Optional.of(address.url(server.host(), port))
@@ -628,6 +627,11 @@ public record ServerConfig(
       Optional<HttpAddress> address, Optional<String> url, Optional<String> servers) {
     /// Stands for a server's number in `servers`.
     static final String NUMBER = "{N}";
+
+    /// The address of one server's page, if `servers` is set.
+    public Optional<String> urlOf(ServerId server) {
+      return servers.map(each -> each.replace(NUMBER, server.toString()));
+    }
 
     /// Whether only browsers on the machine of `server` reach its port, while other machines have
     /// servers, too: its address would mean another server there.

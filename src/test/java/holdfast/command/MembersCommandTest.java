@@ -95,8 +95,14 @@ final class MembersCommandTest {
       assertEquals("holdfast: refused: server 9 is not a member\n", printed.toString());
       assertEquals(4, run("replace", primary, "--by", primary, there), printed::toString);
 
-      assertEquals(0, run("replace", "" + gone, "--by", "4", there), printed::toString);
       Path file = folder.resolve("servers.properties");
+      Files.writeString(
+          file,
+          Files.readString(file)
+              + "\nweb.url=https://chat.example.org\nweb.servers=https://s{N}.example.org\n");
+      assertEquals(0, run("replace", "" + gone, "--by", "4", there), printed::toString);
+      assertMentions(printed.toString(), "DNS", "chat.example.org", "s" + gone + ".example.org");
+      assertMentions(printed.toString(), "DNS", "chat.example.org", "s4.example.org");
       assertTrue(
           printed.toString().endsWith(":\n  holdfast up 4 --config " + file + "\n"),
           printed::toString);
@@ -118,6 +124,7 @@ final class MembersCommandTest {
           printed.toString().endsWith("\n  holdfast up 4 --config " + file + "\n"),
           printed::toString);
       assertEquals(0, run("remove", "4"), printed::toString);
+      assertMentions(printed.toString(), "DNS", "chat.example.org", "s4.example.org");
       assertEquals(0, run("remove", "4"), printed::toString);
       assertEquals(4, run("move", "4", elsewhere), printed::toString);
 
