@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.server.acme.AcmeState;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -183,12 +184,27 @@ final class OpenCommand extends ConfiguredCommand {
   private void explain(ServerConfig config, Member own, String address) throws IOException {
     say("\nEverybody in your network can chat here:\n\n  " + address + "\n");
     say(lines(QrCode.encodeText(address, QrCode.Ecc.LOW)));
-    if (!isNamed(config)) {
-      say("Each browser warns once, because the certificate is the cluster's own: go on anyway.");
+    if (showsOwnCertificate(config)) {
+      say(
+          """
+          Each browser warns once, because the certificate is the cluster's own: continue.
+          With it, phones get no notifications, and reloading fails while their server is
+          down, so bookmark the other addresses in the page's settings. To avoid both, use
+          a public name (web.url), or a certificate that phones already trust, such as
+          your company's or Tailscale's (tls.certificate).
+          """);
     }
     whoMaySignUp(config, config.dialed(own))
         .ifPresent(who -> say("From now on " + who + ". To change that: `registration`"));
     say("Sign up there, then run `user admin NAME` to manage people and rooms on the page.");
+  }
+
+  /// Whether browsers get the cluster's certificate: none is configured or ordered, and no proxy is
+  /// in front.
+  private static boolean showsOwnCertificate(ServerConfig config) {
+    boolean hasProxy =
+        isNamed(config) && (!config.web().isOpen() || config.encryption().plainClients());
+    return config.encryption().certificate().isEmpty() && !AcmeState.isNeeded(config) && !hasProxy;
   }
 
   private static Optional<String> whoMaySignUp(ServerConfig config, Member own) throws IOException {

@@ -128,6 +128,11 @@ final class ClientPorts implements AutoCloseable {
             certificates.orElseThrow()::browserEngine, port.slots(), port::allowsPlain));
   }
 
+  /// Whether browsers get the cluster's own certificate, because there is no public one.
+  boolean showsOwnCertificate() {
+    return certificates.filter(all -> all.ends().shown().isEmpty()).isPresent();
+  }
+
   /// Logs and counts a connection beyond the limit, and returns its refusal.
   Answer.Refused reject() {
     rejectedLog

@@ -72,7 +72,8 @@ final class WebPort implements AutoCloseable {
             () -> {
               ClusterView view = views.shown();
               return ServerHealth.of(own, Optional.of(view.status(List.of())), false);
-            });
+            },
+ ports::showsOwnCertificate);
     this.server =
         new HttpServer(
             new HttpServer.Settings(

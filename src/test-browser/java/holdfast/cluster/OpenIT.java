@@ -1,5 +1,7 @@
 package holdfast.cluster;
 
+import com.microsoft.playwright.options.AriaRole;
+import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,6 +63,7 @@ final class OpenIT {
   void connect() throws Exception {
     Assumptions.assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
     Programs.require("ip");
+    Programs.require("curl");
     Programs.require("chromium");
     run("ip", "netns", "add", SERVERS);
     isConnected = true;
@@ -87,7 +90,8 @@ final class OpenIT {
   @Test
   void aPhoneJoinsAndStaysConnectedWhenItsServerDies() throws Exception {
     Files.copy(Path.of("servers.properties"), folder.resolve("servers.properties"));
-    assertTrue(holdfast("open").contains("\n  https://" + ADDRESS + ":8190\n"));
+    assertMentions(
+        holdfast("open"), "\n  https://" + ADDRESS + ":8190\n", "notifications", "web.url", "tls.certificate");
     Path chromium =
         Files.createFile(
             folder.resolve("chromium"),
@@ -109,6 +113,10 @@ final class OpenIT {
       anna.enterRoom("#town");
       anna.say("hello");
       anna.sees("hello");
+      postAsThePageSays(anna);
+      anna.button("Settings of anna").click();
+      page.locator("a[href='https://" + ADDRESS + ":8195']").waitFor();
+      page.keyboard().press("Escape");
       String status = page.locator(".status").first().textContent();
       String server = status.replaceAll("\\D", "");
       run("kill", "-9", Files.readString(folder.resolve("data/server-" + server + "/pid")).strip());
@@ -117,5 +125,16 @@ final class OpenIT {
       page.reload();
       anna.sees("still here");
     }
+  }
+
+  /// Adds a webhook, and runs its `curl` line on the phone.
+  private static void postAsThePageSays(ChatPage anna) throws Exception {
+    anna.page().getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("About #town")).click();
+    anna.textbox("Name of the webhook").fill("cron");
+    anna.button("Add a webhook").click();
+    String line = anna.page().locator("pre.example").first().textContent();
+    run("ip", "netns", "exec", PHONE, "env", "no_proxy=*", "sh", "-c", line);
+    anna.page().goBack();
+    anna.sees("backup done");
   }
 }

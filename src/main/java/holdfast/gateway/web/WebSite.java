@@ -1,5 +1,6 @@
 package holdfast.gateway.web;
 
+import java.util.function.BooleanSupplier;
 import holdfast.api.service.ChatService;
 import holdfast.gateway.http.Exchange;
 import holdfast.gateway.http.HttpServer;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /// Routes the requests at the web port: the page's files, health, WebSockets, downloads and
 /// webhooks. Each request has a virtual thread. Thread-safe.
 public final class WebSite implements HttpServer.Handler, AutoCloseable {
+  /// The header that tells the page which certificate it came with. Scripts cannot see that.
+  private static final String CERTIFICATE = "Holdfast-Certificate";
+
   private static final Logger log = LoggerFactory.getLogger(WebSite.class);
 
   /// At most one line about refused pages in this time.
@@ -38,24 +42,28 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private final Duration idleMax;
   private final WebOrigins origins;
   private final Supplier<ServerHealth> ready;
+  private final BooleanSupplier showsOwnCertificate;
   private final WebFiles files;
   private final LogThrottle refusalLog = new LogThrottle(REFUSAL_LOG_PAUSE);
 
   /// @param idleMax the time after which a silent WebSocket is closed
   /// @param ready whether the server can serve clients
+  /// @param showsOwnCertificate whether browsers get the cluster's certificate, not a public one
   /// @throws IOException if the program's own file cannot be opened
   public WebSite(
       ChatService chat,
       Optional<FileDownloads> downloads,
       Duration idleMax,
       WebOrigins origins,
-      Supplier<ServerHealth> ready)
+      Supplier<ServerHealth> ready,
+ BooleanSupplier showsOwnCertificate)
       throws IOException {
     this.chat = chat;
     this.downloads = downloads;
     this.idleMax = idleMax;
     this.origins = origins;
     this.ready = ready;
+    this.showsOwnCertificate = showsOwnCertificate;
     this.files = new WebFiles();
   }
 
@@ -86,6 +94,9 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
 
   private void health(Exchange exchange) {
     ServerHealth health = ready.get();
+    if (exchange.connection().isEncrypted() && showsOwnCertificate.getAsBoolean()) {
+      exchange.with(CERTIFICATE, "own").with("Access-Control-Expose-Headers", CERTIFICATE);
+    }
     exchange
         .header("Origin")
         .filter(origin -> origins.allows(origin, exchange.host()))

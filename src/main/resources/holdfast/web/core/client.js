@@ -483,7 +483,12 @@ class Client {
   // Where the browser gets a file now.
   async fileAddress(id) {
     const path = await this.#files.path(id);
-    return (this.#connector.connection?.address ?? this.#env.origin) + path;
+    return this.serverOrigin() + path;
+  }
+
+  // The origin of the connected server, or else that of the page.
+  serverOrigin() {
+    return this.#connector.connection?.address ?? this.#env.origin;
   }
 
   unsentFile(id) {

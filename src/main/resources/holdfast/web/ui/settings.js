@@ -37,6 +37,7 @@ export function Settings() {
       ${isGuest ? html`<${KeepAccount} me=${me} />` : html`<${Profile} me=${me} />`}
       <${Appearance} />
       <${Notifications} />
+      <${OtherAddresses} />
       ${!isGuest && html`
         <${Phone}><${Username} name=${me} /><//>
         ${isSso ? html`<${AppPassword} onCreated=${onPassword} />` : html`
@@ -116,6 +117,21 @@ function Notifications() {
       ${on && reached?.when !== 'never' && html`<${Switch} label="Show the message text" hint="Otherwise they show only who wrote, on all your devices." checked=${hasText}
         change=${wanted => attempt(client.setPreference('notify.text', wanted ? undefined : 'off'))} />`}
       ${refused && html`<p class="notice warn" role="alert">The browser does not allow it. Its settings for this page can.</p>`}
+    </section>`;
+}
+
+/** Without a service worker the page does not load while its server is down, so people need the others' addresses beforehand. */
+function OtherAddresses() {
+  const servers = useChat(state => state.servers);
+  const others = [...new Set(servers.map(({ web }) => web))].filter(web => web && web !== location.origin);
+  if (others.length === 0) return null;
+  return html`
+    <section>
+      <h3>Other addresses</h3>
+      <p class="hint">Bookmark one in case this address stops loading. All lead to the same chat; you sign in at each.</p>
+      <ul class="people">
+        ${others.map(web => html`<li key=${web}><a class="person" href=${web} target="_blank" rel="noopener">${web}</a></li>`)}
+      </ul>
     </section>`;
 }
 

@@ -10,20 +10,36 @@ import { moment } from './time.js';
 
 const SECRET_BYTES = 16;
 const NAME_MAX = 24;
+const ANSWER_MAX_MS = 5_000;
 
 const newSecret = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte => byte.toString(16).padStart(2, '0')).join('');
 
+/**
+ * Returns the page's origin, or that of the connected server if the origin is down. `isUnverified`: programs cannot verify
+ * its certificate, which is the cluster's own or does not cover an IP address.
+ */
+async function reachableOrigin() {
+  const isIpAddress = origin => /^https:\/\/([\d.]+|\[.*\])(:\d+)?$/.test(origin);
+  for (const origin of [location.origin, client.serverOrigin()]) {
+    const options = { signal: AbortSignal.timeout(ANSWER_MAX_MS) };
+    const answer = await fetch(`${origin}/readyz`, options).catch(() => null);
+    if (answer) return { origin, isUnverified: answer.headers.has('Holdfast-Certificate') || isIpAddress(origin) };
+  }
+  return { origin: location.origin, isUnverified: isIpAddress(location.origin) };
+}
+
 export function Webhooks({ room }) {
   const [found, , again] = useRequest('WEBHOOKS', { room });
-  const [address, setAddress] = useState(null);
+  const [created, setCreated] = useState(null);
   const create = event => {
     event.preventDefault();
     const secret = newSecret();
     const name = String(new FormData(event.target).get('name')).trim();
     attempt(
-      client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(() => {
-        setAddress(`${location.origin}/hooks/${secret}`);
+      client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(async () => {
+        const { origin, isUnverified } = await reachableOrigin();
+        setCreated({ address: `${origin}/hooks/${secret}`, isUnverified });
         again();
       }),
     );
@@ -31,14 +47,14 @@ export function Webhooks({ room }) {
   const end = webhook =>
     attempt(
       client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {
-        setAddress(null);
+        setCreated(null);
         again();
       }),
     );
   return html`
     <section>
       <h3>Webhooks</h3>
-      ${address ? html`<${Instructions} address=${address} />` : html`
+      ${created ? html`<${Instructions} ...${created} />` : html`
         <p class="hint">A webhook is an address at which monitoring, CI or a script posts to this room.</p>
         <form class="with-button" onSubmit=${create}>
           <input class="input" name="name" aria-label="Name of the webhook" placeholder="alerts" required maxlength=${NAME_MAX}
@@ -58,7 +74,9 @@ export function Webhooks({ room }) {
 }
 
 /** Servers keep only a digest of the secret, so the address is shown once. */
-function Instructions({ address }) {
+function Instructions({ address, isUnverified }) {
+  const argument = address.includes('[') ? `'${address}'` : address; // Shells expand brackets.
+  const tlsConfig = isUnverified ? '\n    http_config:\n      tls_config:\n        insecure_skip_verify: true' : '';
   const copy = () => attempt(navigator.clipboard.writeText(address).then(() => toast('The address is copied.')));
   return html`
     <div class="with-button">
@@ -67,8 +85,10 @@ function Instructions({ address }) {
     </div>
     <p class="hint">It is shown only now. Anyone who has it can post here, for as long as you own this room. Every server accepts the same path.</p>
     ${isOnlyHere() && html`<p class="notice warn">It works on this computer only.</p>`}
-    <pre class="card example">${`curl -d 'backup done' ${address}`}</pre>
+    <pre class="card example">${`curl ${isUnverified ? '-k ' : ''}-d 'backup done' ${argument}`}</pre>
+    ${isUnverified && html`<p class="hint">This address has no public certificate, so senders must skip its verification (-k).
+      Use it only in a network that you trust.</p>`}
     <p class="hint">In a receiver of Alertmanager:</p>
-    <pre class="card example">${`webhook_configs:\n  - url: ${address}`}</pre>
+    <pre class="card example">${`webhook_configs:\n  - url: ${address}${tlsConfig}`}</pre>
     <p class="hint">In Grafana or GitLab, enter it as the URL of a webhook, or of a Slack integration.</p>`;
 }

@@ -42,7 +42,8 @@ final class WebSiteTest {
             Optional.empty(),
             Duration.ofMinutes(1),
             ORIGINS,
-            () -> new ServerHealth(true, "serves"));
+            () -> new ServerHealth(true, "serves"),
+ () -> false);
     server = new TestHttpServer(site, TestHttpServer.Limits.AMPLE, false);
   }
 
