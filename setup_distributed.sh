@@ -27,7 +27,7 @@ Holdfast: a chat cluster that keeps talking while its servers die.
 All commands; `./setup_distributed.sh COMMAND --help` says more:
 
   this machine    up down restart supervise status health open chat demo server
-  the cluster     add join remove replace move transfer found survivor
+  the cluster     add join remove replace move transfer certificate found survivor
   data            backup restore check dump import export
   people          user registration
   the program     build       only build

@@ -72,6 +72,9 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// Has the server asked vote again, although damage may have cost it acknowledged log entries.
   record AcceptLoss(RequestHeader header) implements ServerAdmin {}
 
+  /// Has the primary order the public certificate now. The answer comes when the order has ended.
+  record OrderCertificate(RequestHeader header) implements ServerAdmin {}
+
   /// Has the server asked go on by itself, with all that it has, though it may lack something.
   record Survive(RequestHeader header) implements ServerAdmin {}
 

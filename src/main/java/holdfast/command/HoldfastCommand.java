@@ -11,6 +11,7 @@ import holdfast.operate.OperatorClient;
 import holdfast.replication.log.ServerId;
 import holdfast.server.StartException;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.EnvironmentProxy;
 import holdfast.util.FileOwner;
 import holdfast.util.JournalPriority;
 import holdfast.util.LogEncoder;
@@ -72,6 +73,7 @@ public final class HoldfastCommand implements Runnable {
           UserCommand.RegistrationCommand.class,
           FoundCommand.class,
           SurvivorCommand.class,
+          CertificateCommand.class,
           ServerCommand.class,
           BenchCommand.class,
           RehearseCommand.class,
@@ -108,6 +110,7 @@ public final class HoldfastCommand implements Runnable {
 
   /// Runs the command given by `arguments` and exits with its status.
   public static void main(String[] arguments) {
+    EnvironmentProxy.allowPasswords();
     StandardOutput.install(System::exit);
     try {
       LogFile.limitSize();

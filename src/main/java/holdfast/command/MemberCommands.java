@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import java.util.stream.Stream;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,11 +52,13 @@ final class MemberCommands {
   }
 
   /// Returns the advice to change the DNS records of `server`, if it has any.
-  private static Optional<String> dnsAdvice(ServerConfig config, ServerId server, DnsChange change) {
+  private static Optional<String> dnsAdvice(
+      ServerConfig config, ServerId server, DnsChange change) {
     String names = String.join(" and ", dnsNames(config, server));
     String advice =
         switch (change) {
-          case ADD -> "add the address of server %s to %s, before you start it".formatted(server, names);
+          case ADD ->
+              "add the address of server %s to %s, before you start it".formatted(server, names);
           case MOVE -> "change the address of server %s in %s".formatted(server, names);
           case REMOVE -> "remove the old address of server %s from %s".formatted(server, names);
         };
@@ -64,7 +66,11 @@ final class MemberCommands {
     return Optional.of("In %s, %s.".formatted(place, advice)).filter(_ -> !names.isEmpty());
   }
 
-  private enum DnsChange { ADD, MOVE, REMOVE }
+  private enum DnsChange {
+    ADD,
+    MOVE,
+    REMOVE
+  }
 
   /// A command that gives a server an address. It writes the address into this machine's file, and
   /// prints the line for another machine.

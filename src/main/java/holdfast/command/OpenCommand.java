@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import holdfast.server.acme.AcmeState;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -18,6 +17,7 @@ import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
+import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.DirectoryUser;
 import holdfast.util.OwnHost;
 import io.nayuki.qrcodegen.QrCode;

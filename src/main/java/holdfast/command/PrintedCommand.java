@@ -18,7 +18,7 @@ final class PrintedCommand {
   /// A command within a sentence, as servers write it.
   private static final Pattern QUOTED =
       Pattern.compile(
-          "`(?:holdfast )?((?:add|backup|check|down|found|health|join|move|open|registration|remove|replace|restart|restore|server|status|supervise|survivor|transfer|up|user)"
+          "`(?:holdfast )?((?:add|backup|certificate|check|down|found|health|join|move|open|registration|remove|replace|restart|restore|server|status|supervise|survivor|transfer|up|user)"
               + "(?: [^`]*)?)`");
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:=@%+,-]+");

@@ -1,7 +1,5 @@
 package holdfast.command;
 
-import java.util.stream.Collectors;
-import java.util.ArrayList;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.SilentServers;
@@ -9,7 +7,9 @@ import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -53,7 +53,9 @@ final class StatusCommand extends ConfiguredCommand {
     if (!json) {
       status
           .key()
-          .ifPresent(key -> out.println(StatusTable.wrap("connections are encrypted; the cluster's key is " + key)));
+          .ifPresent(key ->
+              out.println(
+                  StatusTable.wrap("connections are encrypted; the cluster's key is " + key)));
     }
     out.flush();
     return exitStatus(status);

@@ -1,15 +1,12 @@
 package holdfast.command;
 
-import java.util.stream.Stream;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import holdfast.node.status.WarningText;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.node.status.WarningText;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.SilentServers;
 import holdfast.replication.log.Member;
@@ -19,7 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Formats the cluster's status: a row of at most 80 characters per server, and sentences that say
 /// what is wrong and what to do.

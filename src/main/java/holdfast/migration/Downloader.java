@@ -1,6 +1,7 @@
 package holdfast.migration;
 
 import holdfast.chat.model.StoredFile;
+import holdfast.util.EnvironmentProxy;
 import holdfast.util.TrustedHosts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -41,7 +42,8 @@ final class Downloader implements AutoCloseable {
   private final List<String> origins;
   private final Set<String> refusedOrigins = new TreeSet<>();
   private final HttpClient http =
-      HttpClient.newBuilder()
+      EnvironmentProxy.SYSTEM
+          .newClient()
           .connectTimeout(CONNECT_MAX)
           .followRedirects(HttpClient.Redirect.NEVER)
           .build();

@@ -149,7 +149,16 @@ public final class Server implements AutoCloseable {
             .map(shown -> new AcmeOrders(config, keys, shown, node));
     Services.Settings serviceSettings =
         new Services.Settings(config, clock, limits, surroundings.hashKib(), surroundings.push());
-    services = new Services(serviceSettings, keys, store, node, clients, peers, this::warnings);
+    services =
+        new Services(
+            serviceSettings,
+            keys,
+            store,
+            node,
+            clients,
+            peers,
+            acmeOrders.map(orders -> orders),
+            this::warnings);
     peers.connect(
         keys.linkSettings(self, encryption.certificates()),
         new OwnIdentity(own, store, putAside, views()),

@@ -73,7 +73,7 @@ final class WebPort implements AutoCloseable {
               ClusterView view = views.shown();
               return ServerHealth.of(own, Optional.of(view.status(List.of())), false);
             },
- ports::showsOwnCertificate);
+            ports::showsOwnCertificate);
     this.server =
         new HttpServer(
             new HttpServer.Settings(

@@ -8,6 +8,7 @@ import holdfast.node.Node;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
 import holdfast.service.admin.AdminHandler;
+import holdfast.service.admin.CertificateOrders;
 import holdfast.service.files.FileService;
 import holdfast.service.login.KnownAddresses;
 import holdfast.service.login.LoginHandler;
@@ -55,6 +56,7 @@ public final class Services {
       PushSender.Settings push) {}
 
   /// @param links carry the frames about files
+  /// @param certificates empty if this server orders none
   /// @param ownWarnings all warnings about this server, for STATUS
   public Services(
       Settings settings,
@@ -63,6 +65,7 @@ public final class Services {
       Node node,
       Clients clients,
       FileService.Links links,
+      Optional<CertificateOrders> certificates,
       Supplier<List<String>> ownWarnings) {
     ServerConfig config = settings.config();
     Path directory = config.directory(node.self());
@@ -88,7 +91,14 @@ public final class Services {
             node, hasher, known, () -> keys.keys(ClusterSecret.Use.TOKENS), config.tokenLifetime());
     admin =
         new AdminHandler(
-            node, clients, store, files, hasher, keys::forOperators, config.secret().isPresent());
+            node,
+            clients,
+            store,
+            files,
+            hasher,
+            keys::forOperators,
+            certificates,
+            config.secret().isPresent());
     purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());

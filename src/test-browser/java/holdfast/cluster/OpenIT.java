@@ -1,6 +1,5 @@
 package holdfast.cluster;
 
-import com.microsoft.playwright.options.AriaRole;
 import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.PlaywrightException;
+import com.microsoft.playwright.options.AriaRole;
 import holdfast.util.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +91,11 @@ final class OpenIT {
   void aPhoneJoinsAndStaysConnectedWhenItsServerDies() throws Exception {
     Files.copy(Path.of("servers.properties"), folder.resolve("servers.properties"));
     assertMentions(
-        holdfast("open"), "\n  https://" + ADDRESS + ":8190\n", "notifications", "web.url", "tls.certificate");
+        holdfast("open"),
+        "\n  https://" + ADDRESS + ":8190\n",
+        "notifications",
+        "web.url",
+        "tls.certificate");
     Path chromium =
         Files.createFile(
             folder.resolve("chromium"),
@@ -129,7 +133,9 @@ final class OpenIT {
 
   /// Adds a webhook, and runs its `curl` line on the phone.
   private static void postAsThePageSays(ChatPage anna) throws Exception {
-    anna.page().getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("About #town")).click();
+    anna.page()
+        .getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("About #town"))
+        .click();
     anna.textbox("Name of the webhook").fill("cron");
     anna.button("Add a webhook").click();
     String line = anna.page().locator("pre.example").first().textContent();

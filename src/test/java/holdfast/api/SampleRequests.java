@@ -258,6 +258,7 @@ public final class SampleRequests {
         new ServerAdmin.Unreplayable(header, Optional.of(7L), Optional.of(9L)),
         new ServerAdmin.FoundCluster(header),
         new ServerAdmin.AcceptLoss(header),
+        new ServerAdmin.OrderCertificate(header),
         new ImportAdmin.ImportStatus(header, 1, 2),
         new ImportAdmin.ImportLookup(header, "#r"),
         new ImportAdmin.ImportAccount(header, 1, 2, "bob", "Bob", true, true),

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -34,6 +35,10 @@ import org.shredzone.acme4j.util.KeyPairUtils;
 @Tag("slow")
 final class AcmeIT {
   private static final String NAME = "chat.example.org";
+
+  /// Only the proxy knows this name.
+  private static final String AUTHORITY = "acme.test";
+
   private static final int RSA_BITS = 2048;
   private static final String PASSWORD = "changeit";
 
@@ -57,61 +62,95 @@ final class AcmeIT {
 
   private final List<Process> programs = new ArrayList<>();
 
-  /// The authority asks server 2. Server 1 orders the certificate. Server 3 is dead.
+  /// The authority asks server 2, and server 1 orders the certificate, through a proxy.
   @Test
-  void allServersShowTheCertificateThatOneOrderedAndAnotherOneProved() throws Exception {
-    String pebble = Programs.require("pebble").toString();
-    String dns = Programs.require("pebble-challtestsrv").toString();
-    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
-      Path configuration = configuration(servers.folder());
+  void theFirstOrderWaitsForTheRollingRestartAndAnOperatorCanForceAnother() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM);
+        TunnelProxy proxy = new TunnelProxy(ports.get(1))) {
+      startAuthority(servers);
       for (int number : servers.all()) {
-        servers.configure(
-            number,
-            ServerProcesses.CALM,
-            "primary.preference=lowest",
-            "cluster.secret=a secret of this test that nobody can guess",
-            "web.url=https://" + NAME,
-            "web.servers=https://s{N}." + NAME,
-            "web.address=" + page(number) + ":" + ports.getFirst());
+        configure(servers, number);
       }
       servers.startAll();
       servers.awaitPrimary();
-      servers.stopAll();
+      String[] variables = {
+        "JAVA_TOOL_OPTIONS=-Dholdfast.acme=https://%s:%d/dir -Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
+            .formatted(AUTHORITY, ports.get(1), servers.folder().resolve("trusted"), PASSWORD),
+        "https_proxy=" + proxy.url(),
+        "no_proxy=other.test"
+      };
+      for (int number : servers.all()) {
+        configure(servers, number, "web.url=https://" + NAME, "web.servers=https://s{N}." + NAME);
+        servers.kill(number);
+        servers.startWith(number, variables);
+        ServerProcesses.await(
+            "server 1 as primary",
+            () ->
+                servers
+                    .hello(number)
+                    .filter(hello -> hello.path("primary").asString("").equals("1"))
+                    .isPresent());
+        if (number == 1) {
+          ServerProcesses.await(
+              "a warning that names the servers to restart",
+              () -> warning(servers, 1).matches("(?s).*certificate.*2, 3.*"));
+        }
+      }
+      for (int number : servers.all()) {
+        awaitCertificate(number);
+        assertFalse(servers.logText(number).contains("no public certificate for some"));
+      }
 
-      run(
-          servers,
-          dns,
-          "-dns01",
-          at(3),
-          "-management",
-          at(4),
-          "-defaultIPv4",
-          page(2),
-          "-defaultIPv6",
-          "",
-          "-http01",
-          "",
-          "-https01",
-          "",
-          "-tlsalpn01",
-          "");
-      run(servers, pebble, "-config", configuration.toString(), "-dnsserver", at(3));
-      String options =
-          "JAVA_TOOL_OPTIONS=-Dholdfast.acme=https://localhost:%d/dir -Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
-              .formatted(ports.get(1), servers.folder().resolve("trusted"), PASSWORD);
-      servers.startWith(1, options);
-      servers.startWith(2, options);
-      servers.awaitPrimary(List.of(1, 2));
-      awaitCertificate(1);
-      awaitCertificate(2);
-      servers.startWith(3, options);
-      awaitCertificate(3);
-
-      assertFalse(servers.status(3).path("warning").asString("").contains("certificate"));
+      X509Certificate first = shown(2);
+      servers.kill(3);
+      ServerProcesses.await("an order", () -> Commands.run(servers, "certificate").status() == 0);
+      ServerProcesses.await("another certificate", () -> !shown(2).equals(first));
+      assertFalse(warning(servers, 1).contains("certificate"));
       servers.passed();
     } finally {
       programs.forEach(Process::destroyForcibly);
     }
+  }
+
+  private static String warning(ServerProcesses servers, int number) throws IOException {
+    return servers.status(number).path("warning").asString("");
+  }
+
+  private void configure(ServerProcesses servers, int number, String... more) throws IOException {
+    Stream<String> always =
+        Stream.of(
+            ServerProcesses.CALM,
+            "primary.preference=lowest",
+            "cluster.secret=a secret of this test that nobody can guess",
+            "web.address=" + page(number) + ":" + ports.getFirst());
+    servers.configure(number, Stream.concat(always, Stream.of(more)).toArray(String[]::new));
+  }
+
+  /// Starts Pebble, and a DNS in which every name leads to server 2.
+  private void startAuthority(ServerProcesses servers)
+      throws IOException, GeneralSecurityException {
+    String pebble = Programs.require("pebble").toString();
+    String dns = Programs.require("pebble-challtestsrv").toString();
+    run(
+        servers,
+        dns,
+        "-dns01",
+        at(3),
+        "-management",
+        at(4),
+        "-defaultIPv4",
+        page(2),
+        "-defaultIPv6=",
+        "-http01=",
+        "-https01=",
+        "-tlsalpn01=");
+    run(
+        servers,
+        pebble,
+        "-config",
+        configuration(servers.folder()).toString(),
+        "-dnsserver",
+        at(3));
   }
 
   private static String page(int server) {
@@ -137,7 +176,7 @@ final class AcmeIT {
     X509Certificate trusted = CertificateUtils.createTestRootCertificate("CN=Test", from, to, root);
     KeyPair own = KeyPairUtils.createKeyPair(RSA_BITS);
     CSRBuilder request = new CSRBuilder();
-    request.addDomain("localhost");
+    request.addDomain(AUTHORITY);
     request.sign(own);
     X509Certificate shown =
         CertificateUtils.createTestCertificate(

@@ -56,6 +56,7 @@ final class AdministratorsTest {
       """
       ACCEPT_DATABASE
       ACCEPT_LOSS
+      ORDER_CERTIFICATE
       IMPORT_STATUS
       IMPORT_LOOKUP
       IMPORT_ACCOUNT

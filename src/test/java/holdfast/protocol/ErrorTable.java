@@ -565,6 +565,9 @@ public final class ErrorTable {
       ACCEPT_LOSS | alice | {} | FORBIDDEN
       ACCEPT_LOSS | operator | {} | BAD_REQUEST
 
+      ORDER_CERTIFICATE | alice | {} | FORBIDDEN
+      ORDER_CERTIFICATE | operator | {} | BAD_REQUEST
+
       READ_SLICE | alice | {'table':'message'} | FORBIDDEN
       READ_SLICE | operator | {'table':'sqlite_master'} | BAD_REQUEST
       READ_SLICE | operator | {'table':'message','from':'first'} | BAD_REQUEST

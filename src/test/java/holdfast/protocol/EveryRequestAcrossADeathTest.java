@@ -65,6 +65,7 @@ final class EveryRequestAcrossADeathTest {
           "ACCEPT_DATABASE",
           "FOUND_CLUSTER",
           "ACCEPT_LOSS",
+          "ORDER_CERTIFICATE",
           "IMPORT_STATUS",
           "IMPORT_LOOKUP",
           "IMPORT_ACCOUNT",

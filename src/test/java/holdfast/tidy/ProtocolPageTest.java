@@ -107,6 +107,7 @@ final class ProtocolPageTest {
           Map.entry("IMPORT_TALLY", Set.of(OkPayload.Tally.class)),
           Map.entry("END_IMPORT", Set.of(OkPayload.Empty.class)),
           Map.entry("ISSUE_CLAIM", Set.of(OkPayload.Empty.class)),
+          Map.entry("ORDER_CERTIFICATE", Set.of(OkPayload.Empty.class)),
           Map.entry("ACCEPT_LOSS", Set.of(OkPayload.Empty.class)),
           Map.entry("READ_SLICE", Set.of(OkPayload.TableSlice.class)),
           Map.entry("ACCEPT_DATABASE", Set.of(OkPayload.DatabaseAccepted.class)),

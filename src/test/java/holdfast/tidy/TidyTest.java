@@ -10,7 +10,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
+import holdfast.util.EnvironmentProxy;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -157,6 +159,21 @@ class TidyTest {
             .should()
             .dependOnClassesThat()
             .haveFullyQualifiedName("holdfast.config.ServersFile"));
+  }
+
+  /// The rehearsal connects to its own servers only.
+  @Test
+  void everyHttpClientHonoursTheProxySettings() {
+    check(
+        noClasses()
+            .that()
+            .doNotBelongToAnyOf(EnvironmentProxy.class)
+            .and()
+            .doNotHaveFullyQualifiedName("holdfast.command.RehearseCommand")
+            .should()
+            .callMethod(HttpClient.class, "newBuilder")
+            .orShould()
+            .callMethod(HttpClient.class, "newHttpClient"));
   }
 
   @Test

@@ -643,6 +643,7 @@ class ClientCodecTest {
             "ACCEPT_DATABASE",
             "FOUND_CLUSTER",
             "ACCEPT_LOSS",
+            "ORDER_CERTIFICATE",
             "IMPORT_STATUS",
             "IMPORT_LOOKUP",
             "IMPORT_ACCOUNT",

@@ -1,6 +1,5 @@
 package holdfast.gateway.web;
 
-import java.util.function.BooleanSupplier;
 import holdfast.api.service.ChatService;
 import holdfast.gateway.http.Exchange;
 import holdfast.gateway.http.HttpServer;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -56,7 +56,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       Duration idleMax,
       WebOrigins origins,
       Supplier<ServerHealth> ready,
- BooleanSupplier showsOwnCertificate)
+      BooleanSupplier showsOwnCertificate)
       throws IOException {
     this.chat = chat;
     this.downloads = downloads;

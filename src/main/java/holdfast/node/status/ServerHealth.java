@@ -34,7 +34,14 @@ public record ServerHealth(boolean serves, String sentence) {
       return new ServerHealth(
           false,
           "server %s answers but sends its clients to other servers: %s"
-              .formatted(member.id(), status.get().warning().map(all -> all.replace("\n", "; ")).or(status.get()::why).orElse("")));
+              .formatted(
+                  member.id(),
+                  status
+                      .get()
+                      .warning()
+                      .map(all -> all.replace("\n", "; "))
+                      .or(status.get()::why)
+                      .orElse("")));
     }
     Optional<String> primary = status.get().primary();
     if (primary.isEmpty()) {

@@ -1,5 +1,6 @@
 package holdfast.server.acme;
 
+import holdfast.api.ErrorCode;
 import holdfast.api.ServerStatus;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.Command;
@@ -12,9 +13,11 @@ import holdfast.node.ReplicaExecutor;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterViews;
 import holdfast.server.keys.ServerKeys;
+import holdfast.service.admin.CertificateOrders;
 import holdfast.storage.Reads;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.ServerCertificates;
+import holdfast.util.EnvironmentProxy;
 import java.net.URI;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -25,7 +28,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Authorization;
@@ -46,10 +56,19 @@ import org.slf4j.LoggerFactory;
 /// 8555), and renews it. The primary orders it. For each name, the authority connects to port 443
 /// of a server that the name leads to, and expects a proof (RFC 8737). All servers know it from the
 /// replicated state by then.
-public final class AcmeOrders implements Workers.Work {
+///
+/// The first order waits for the end of the rolling restart that brings the new settings: the
+/// authority may connect to any server, and tries only once.
+public final class AcmeOrders implements Workers.Work, CertificateOrders {
+  /// How long an operator waits for the result of an order.
+  public static final Duration ANSWER_MAX = Duration.ofMinutes(3);
+
   private static final Logger log = LoggerFactory.getLogger(AcmeOrders.class);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
+  /// How long the first order waits for a server that is down, and may be restarting.
+  private static final Duration RESTART_MAX = Duration.ofMinutes(1);
 
   /// For each step of the authority.
   private static final Duration STEP_MAX = Duration.ofMinutes(2);
@@ -74,6 +93,12 @@ public final class AcmeOrders implements Workers.Work {
   private final ReplicaExecutor replica;
   private volatile Optional<String> warning = Optional.empty();
 
+  /// An operator's request for an order. It completes with the fault, which is empty on success.
+  private final BlockingQueue<CompletableFuture<String>> requests = new ArrayBlockingQueue<>(1);
+
+  /// Since when the first order has waited only for servers that are down, by `System.nanoTime`.
+  private Optional<Long> awaitedNanos = Optional.empty();
+
   public AcmeOrders(
       ServerConfig config, ServerKeys keys, ServerCertificates certificates, Node node) {
     this.config = config;
@@ -88,6 +113,26 @@ public final class AcmeOrders implements Workers.Work {
   /// What an operator should know, for STATUS.
   public Optional<String> warning() {
     return warning;
+  }
+
+  @Override
+  public void orderNow() throws RequestRefused, InterruptedException {
+    CompletableFuture<String> request = new CompletableFuture<>();
+    if (!views.current().isPrimary()) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, "only the primary orders certificates");
+    }
+    if (!requests.offer(request)) {
+      throw new RequestRefused(ErrorCode.BAD_REQUEST, "another order is already waiting");
+    }
+    try {
+      String fault = request.get(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
+      if (!fault.isEmpty()) {
+        throw new RequestRefused(ErrorCode.BAD_REQUEST, "the order failed: " + fault);
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      throw new RequestRefused(
+          ErrorCode.TIMEOUT, "the result of the order is not known yet: check `status`");
+    }
   }
 
   private AcmeState state() {
@@ -121,17 +166,66 @@ public final class AcmeOrders implements Workers.Work {
     try {
       if (views.current().isPrimary()) {
         renew(state());
+      } else {
+        awaitedNanos = Optional.empty();
       }
       AcmeState state = state();
       Optional<X509Certificate> used = state.key(secrets()).map(key -> show(key, state));
-      warning = state.warning(used, names(), now());
+      warning = restartWarning(used).or(() -> state.warning(used, names(), now()));
     } catch (RuntimeException e) {
-      if (Thread.currentThread().isInterrupted()) {
-        return OVER;
-      }
-      log.warn("the public certificate was not checked; the next attempt follows", e);
+      logFailure(e);
     }
-    return CHECK_INTERVAL.toNanos();
+    CompletableFuture<String> request = requests.poll(CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+    if (request != null) {
+      try {
+        request.complete(attempt(state().withoutFailures(), names()).fault());
+      } catch (RuntimeException e) {
+        request.completeExceptionally(e);
+        logFailure(e);
+      }
+    }
+    return 0;
+  }
+
+  private static void logFailure(RuntimeException failure) {
+    if (!Thread.currentThread().isInterrupted()) {
+      log.warn("the public certificate was not checked; the next attempt follows", failure);
+    }
+  }
+
+  /// Whether the name of all servers has no certificate yet.
+  private boolean isFirst(Optional<X509Certificate> used) {
+    return used.filter(present -> AcmeState.namesOf(present).contains(names().getFirst()))
+        .isEmpty();
+  }
+
+  /// Names the running servers for which the first order waits: their page is not where this
+  /// server's configuration has it.
+  private Optional<String> restartWarning(Optional<X509Certificate> used) {
+    String outdated =
+        views.current().servers().stream()
+            .filter(server -> server.up() && !server.web().equals(config.page(server.member())))
+            .map(ServerStatus::serverId)
+            .collect(Collectors.joining(", "));
+    return outdated.isEmpty() || !isFirst(used)
+        ? Optional.empty()
+        : Optional.of(
+            "no public certificate for %s yet: the order waits for server %s to serve the page with the same web settings. Copy the settings and restart it, or order now: `certificate`"
+                .formatted(names().getFirst(), outdated));
+  }
+
+  /// Whether the first order has to wait for a restart.
+  private boolean awaitsRestart(Optional<X509Certificate> used) {
+    boolean isOutdated = restartWarning(used).isPresent();
+    if (isOutdated
+        || !isFirst(used)
+        || views.current().servers().stream().allMatch(ServerStatus::up)) {
+      awaitedNanos = Optional.empty();
+      return isOutdated;
+    }
+    long now = System.nanoTime();
+    awaitedNanos = Optional.of(awaitedNanos.orElse(now));
+    return now - awaitedNanos.get() < RESTART_MAX.toNanos();
   }
 
   private X509Certificate show(PrivateKey key, AcmeState state) {
@@ -147,24 +241,33 @@ public final class AcmeOrders implements Workers.Work {
       store(state.encrypted(key.get(), secrets()));
       return;
     }
-    Optional<X509Certificate> used = key.map(_ -> state.certificates().getFirst());
+    Optional<X509Certificate> used = state.certificate(secrets());
     List<String> names = names();
-    if (!state.isDue(used, names, now())) {
-      return;
+    if (!awaitsRestart(used) && state.isDue(used, names, now())) {
+      attempt(state, names);
     }
+  }
+
+  /// Orders a certificate, and stores and returns the result.
+  private AcmeState attempt(AcmeState state, List<String> names) throws InterruptedException {
     AcmeState attempt = state.attempt(names.getFirst(), now());
     store(attempt);
     log.info(
         "ordering a certificate for {} from {}", String.join(", ", names), AcmeState.AUTHORITY);
     AcmeState result;
     try {
+      Session session = new Session(AcmeState.AUTHORITY);
+      session.networkSettings().setProxySelector(EnvironmentProxy.SYSTEM);
+      EnvironmentProxy.SYSTEM
+          .authenticator()
+          .ifPresent(session.networkSettings()::setAuthenticator);
       Login login =
           new AccountBuilder()
               .agreeToTermsOfService()
               .useKeyPair(ClusterAuthority.keyPair(keys.key(ClusterSecret.Use.ACME)))
-              .createLogin(new Session(AcmeState.AUTHORITY));
-      result = order(login, names, used, attempt);
-    } catch (AcmeException | AcmeLazyLoadingException e) {
+              .createLogin(session);
+      result = order(login, names, state.certificate(secrets()), attempt);
+    } catch (AcmeException | AcmeLazyLoadingException | IllegalArgumentException e) {
       endIfInterrupted(e);
       result = attempt.failed(sentence(e), notBefore(e));
     }
@@ -173,6 +276,7 @@ public final class AcmeOrders implements Workers.Work {
           "no public certificate for some of {}: {}", String.join(", ", names), result.fault());
     }
     store(result.ended());
+    return result;
   }
 
   // ---- the authority
@@ -257,7 +361,7 @@ public final class AcmeOrders implements Workers.Work {
   /// The reason and its remedy.
   private String sentence(Exception failure) {
     if (!(failure instanceof AcmeServerException answer)) {
-      return "%s cannot be reached or used (%s): the primary needs a way to it"
+      return "%s cannot be reached or used (%s): the primary needs outgoing HTTPS, directly or through https_proxy"
           .formatted(AcmeState.AUTHORITY, failure.getMessage());
     }
     String type = answer.getType().toString();

@@ -18,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -144,7 +145,7 @@ public record AcmeState(
     return now.isAfter(end.minus(life.dividedBy(LIFE_PARTS)));
   }
 
-  private static List<String> namesOf(X509Certificate certificate) {
+  static List<String> namesOf(X509Certificate certificate) {
     try {
       return Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
           .flatMap(Collection::stream)
@@ -191,7 +192,12 @@ public record AcmeState(
 
   /// Ends an attempt: if it has no fault, no failure is remembered.
   AcmeState ended() {
-    return fault.isEmpty() ? new AcmeState(chain, keys, domain, 0, 0, "", "", NOTHING) : this;
+    return fault.isEmpty() ? withoutFailures() : this;
+  }
+
+  /// Forgets the failures so far, so that the wait after the next one is the shortest.
+  AcmeState withoutFailures() {
+    return new AcmeState(chain, keys, domain, 0, 0, "", "", NOTHING);
   }
 
   /// What an operator should know.
@@ -213,7 +219,8 @@ public record AcmeState(
                 ? "the public certificate ends at " + used.get().getNotAfter().toInstant()
                 : "the public certificate lacks " + String.join(", ", missing);
     return Optional.of(
-        "%s: %s; next attempt at %s".formatted(what, fault, Instant.ofEpochMilli(next)));
+        "%s: %s; next attempt at %s, or now with `certificate`"
+            .formatted(what, fault, Instant.ofEpochMilli(next).truncatedTo(ChronoUnit.SECONDS)));
   }
 
   // ---- the certificate and its key
@@ -228,6 +235,11 @@ public record AcmeState(
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a server stored it in this form", e);
     }
+  }
+
+  /// The certificate. Empty if there is none, or if none of the secrets decrypts its key.
+  Optional<X509Certificate> certificate(List<byte[]> secrets) {
+    return key(secrets).map(_ -> certificates().getFirst());
   }
 
   /// The private key. Empty if there is none, or if none of the secrets decrypts it.

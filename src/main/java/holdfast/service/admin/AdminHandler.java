@@ -73,7 +73,9 @@ public final class AdminHandler {
   private final BackupRequests backups;
   private final DifferenceRequests differences;
   private final FileService files;
+  private final Optional<CertificateOrders> certificates;
 
+  /// @param certificates empty if this server orders none
   /// @param isShared whether servers on other machines may have the cluster's secret
   public AdminHandler(
       Node node,
@@ -82,7 +84,9 @@ public final class AdminHandler {
       FileService files,
       PasswordHasher hasher,
       Supplier<List<OperatorKey>> keys,
+      Optional<CertificateOrders> certificates,
       boolean isShared) {
+    this.certificates = certificates;
     this.self = node.self();
     this.keys = keys;
     this.files = files;
@@ -175,9 +179,21 @@ public final class AdminHandler {
       case ServerAdmin.FoundCluster _ ->
           members.found(() -> replicaExecutor.change(ReplicaDriver::foundCluster));
       case ServerAdmin.AcceptLoss _ -> acceptLoss();
+      case ServerAdmin.OrderCertificate _ -> orderCertificate();
       case ServerAdmin.Survive _ -> survivor.survive();
       case ServerAdmin.Unreplayable lost -> survivor.unreplayable(lost);
     };
+  }
+
+  private OkPayload orderCertificate() throws RequestRefused, InterruptedException {
+    if (certificates.isEmpty()) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "server %s orders no certificate: that needs web.address at port 443, a DNS name in web.url, and no tls.certificate. Restart it after changing them"
+              .formatted(self));
+    }
+    certificates.get().orderNow();
+    return new OkPayload.Empty();
   }
 
   private OkPayload changeMembers(ServerAdmin.MemberRequest request)

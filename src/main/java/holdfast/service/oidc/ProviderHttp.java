@@ -2,6 +2,7 @@ package holdfast.service.oidc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.util.EnvironmentProxy;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -28,9 +29,9 @@ final class ProviderHttp implements AutoCloseable {
   private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
 
   private final HttpClient client =
-      HttpClient.newBuilder()
+      EnvironmentProxy.SYSTEM
+          .newClient()
           .version(HttpClient.Version.HTTP_1_1)
-          .proxy(new EnvironmentProxy(System.getenv()))
           .connectTimeout(REQUEST_MAX)
           .build();
 
@@ -65,9 +66,14 @@ final class ProviderHttp implements AutoCloseable {
   Response send(HttpRequest.Builder builder) throws ProviderException, InterruptedException {
     HttpRequest request = builder.header("Accept", "application/json").build();
     // The request's own timeout would not cover a body that trickles in.
-    CompletableFuture<HttpResponse<String>> pending =
-        client.sendAsync(
-            request, BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), RESPONSE_BYTES_MAX));
+    CompletableFuture<HttpResponse<String>> pending;
+    try {
+      pending =
+          client.sendAsync(
+              request, BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), RESPONSE_BYTES_MAX));
+    } catch (IllegalArgumentException invalidProxy) {
+      throw new ProviderException(invalidProxy.getMessage());
+    }
     try {
       HttpResponse<String> response = pending.get(REQUEST_MAX.toMillis(), TimeUnit.MILLISECONDS);
       return new Response(request.uri(), response.statusCode(), response.body());

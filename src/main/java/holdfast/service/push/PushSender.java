@@ -124,7 +124,7 @@ public final class PushSender implements Workers.Work {
     return outage
         .filter(last -> views.time() - last.time() < WARNING_LIFETIME.toMillis())
         .map(last ->
-            "push notifications were lost: the primary cannot reach %s; allow it outgoing HTTPS"
+            "push notifications were lost: the primary cannot reach %s; allow it outgoing HTTPS, or check https_proxy"
                 .formatted(last.host()));
   }
 

@@ -6,6 +6,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.transport.tls.ClusterAuthority;
+import holdfast.util.EnvironmentProxy;
 import holdfast.util.TrustedHosts;
 import holdfast.wire.Json;
 import java.io.IOException;
@@ -189,8 +190,12 @@ public final class WebPush implements AutoCloseable {
   }
 
   private Response exchange(HttpRequest request) throws IOException, InterruptedException {
-    CompletableFuture<HttpResponse<Void>> exchange =
-        http().sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    CompletableFuture<HttpResponse<Void>> exchange;
+    try {
+      exchange = http().sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    } catch (IllegalArgumentException invalidProxy) {
+      throw new IOException(invalidProxy.getMessage(), invalidProxy);
+    }
     try {
       HttpResponse<Void> response = exchange.get(REQUEST_MAX.toMillis(), TimeUnit.MILLISECONDS);
       return new Response(
@@ -213,7 +218,8 @@ public final class WebPush implements AutoCloseable {
     if (http.isEmpty()) {
       http =
           Optional.of(
-              HttpClient.newBuilder()
+              EnvironmentProxy.SYSTEM
+                  .newClient()
                   .followRedirects(HttpClient.Redirect.NEVER)
                   .connectTimeout(REQUEST_MAX)
                   .build());

@@ -43,7 +43,7 @@ final class WebSiteTest {
             Duration.ofMinutes(1),
             ORIGINS,
             () -> new ServerHealth(true, "serves"),
- () -> false);
+            () -> false);
     server = new TestHttpServer(site, TestHttpServer.Limits.AMPLE, false);
   }
 

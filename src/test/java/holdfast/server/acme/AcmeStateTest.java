@@ -1,5 +1,6 @@
 package holdfast.server.acme;
 
+import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -71,11 +72,12 @@ final class AcmeStateTest {
   void aFailureIsAWarningWithoutACertificateAndThreeWeeksBeforeItsEnd() {
     Instant asked = NOW.plus(Duration.ofDays(3));
     AcmeState failed = issued().attempt(NAME, NOW).failed("port 443 is closed", asked);
-    assertEquals(
-        Optional.of(
-            "no public certificate for chat.example.org: port 443 is closed; next attempt at "
-                + asked),
-        failed.warning(Optional.empty(), NAMES, NOW));
+    assertMentions(
+        failed.warning(Optional.empty(), NAMES, NOW),
+        NAME,
+        "port 443 is closed",
+        asked.toString(),
+        "`certificate`");
     assertTrue(failed.warning(USED, NAMES, Instant.parse("2999-12-09T00:00:00Z")).isEmpty());
     assertTrue(failed.warning(USED, NAMES, Instant.parse("2999-12-12T00:00:00Z")).isPresent());
   }

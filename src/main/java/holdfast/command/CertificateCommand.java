@@ -1,0 +1,45 @@
+package holdfast.command;
+
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerAdmin;
+import holdfast.client.DirectClient;
+import holdfast.config.ServerConfig;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.OperatorClient;
+import holdfast.server.acme.AcmeOrders;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/// The `certificate` command: has the primary order the public certificate now.
+@Command(
+    name = "certificate",
+    description = "Order the web page's certificate from Let's Encrypt now.",
+    footer = {
+      "",
+      "The cluster orders and renews the certificate automatically, but waits up to a day after a "
+          + "failure. Run this command once you have fixed the cause. Let's Encrypt allows five "
+          + "failures per name and hour, and five identical certificates per week.",
+      "Exit status: 0 issued, 4 refused or failed, 1 result unknown or no primary."
+    },
+    mixinStandardHelpOptions = true)
+final class CertificateCommand extends ConfiguredCommand {
+  @Override
+  public Integer call() throws Exception {
+    ServerConfig config = options.load();
+    Optional<ClusterStatus.Answer> primary = ClusterStatus.askCluster(config).primary();
+    if (primary.isEmpty()) {
+      say("not done: there is no primary; see `status`");
+      return ExitStatus.FAILED;
+    }
+    say("waiting for server %s to order the certificate".formatted(primary.get().member().id()));
+    try (DirectClient link = OperatorClient.connect(config, primary.get().member())) {
+      link.ask(
+          new ServerAdmin.OrderCertificate(RequestHeader.PLAIN),
+          OkPayload.Empty.class,
+          AcmeOrders.ANSWER_MAX.multipliedBy(2));
+    }
+    say("the certificate is issued; all servers use it within a few seconds");
+    return 0;
+  }
+}
