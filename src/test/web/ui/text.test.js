@@ -14,6 +14,9 @@ await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).load
 const flat = parts => [parts].flat(Infinity);
 const links = (text, notified) => flat(formatted(text, 'cat', notified)).filter(part => part.markup?.startsWith('<a')).map(part => part.values.find(value => /^(#|http|mailto)/.test(value)));
 
+// Shows a pattern that backtracks. Unlike the clock, it does not count the time in which other processes run.
+const processorMs = () => process.cpuUsage().user / 1000;
+
 test('a refusal is told in words for people, with the time to wait', () => {
   const told = (code, message, retryAfter) => sentence({ code, message, retryAfter });
   assert.equal(told('NOT_A_MEMBER', 'you are not in #team; JOIN_ROOM first'), 'You are not in this room. Join it first.');
@@ -37,10 +40,10 @@ test('a link ends before the punctuation of its sentence', () => {
 });
 
 test('a link with thousands of signs at its end does not stop the page', () => {
-  const begin = performance.now();
+  const begin = processorMs();
   assert.deepEqual(links('http://a.example/' + ')'.repeat(8000)), ['http://a.example/']);
   assert.deepEqual(links('http://a.example/' + '.'.repeat(8000) + 'x').length, 1);
-  assert.ok(performance.now() - begin < 500);
+  assert.ok(processorMs() - begin < 500);
 });
 
 test('only web and mail addresses become links', () => {
@@ -92,9 +95,9 @@ test('a block of code has no empty lines around it', () => {
 });
 
 test('a long text of signs is drawn quickly', () => {
-  const begin = performance.now();
+  const begin = processorMs();
   for (const piece of ['*a ', '*a*!', '_a', '*', '*`a', '*`*`', '~~a*_', '_a _b_c ', '[a](http://', '[', '> a\n> > b\n', '- a\n  - b\n']) formatted(piece.repeat(20_000 / piece.length), 'cat');
-  assert.ok(performance.now() - begin < 5_000);
+  assert.ok(processorMs() - begin < 5_000);
 });
 
 test('one line shows the words without the signs', () => {
