@@ -31,7 +31,7 @@ All commands; `./setup_distributed.sh COMMAND --help` says more:
   data            backup restore check dump import export
   people          user registration
   the program     build       only build
-                  package     an archive and a Debian package, for machines without Java, in target/package
+                  package     a release in target/package: archive, Debian package, SBOM, licences, checksums
 
 What starts servers builds first, if a source is newer than the jar; the other commands use what was built last. Servers
 that run keep the program they were started with.
@@ -156,14 +156,22 @@ show_progress() {
   done
 }
 
-build_now() {
+# Says $1, and runs Maven with the other arguments.
+maven() {
   find_jdk javac
   command -v mvn >/dev/null || die "building needs Maven: $(install_command maven)"
-  say "Building Holdfast (1 to 3 minutes the first time, when Maven downloads what it needs) ..."
-  # Tests and formatting are what `mvn verify` is for. The flags keep Maven quiet about its own use of a newer JDK.
+  say "$1"
+  shift
+  # The flags keep Maven quiet about its own use of a newer JDK.
   JAVA_HOME=$jdk MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
-    mvn -B -Dstyle.color=never -f "$root/pom.xml" -Dmaven.test.skip=true -Dexec.skip=true -Dmaven.compiler.failOnWarning=false package </dev/null 2>&1 | show_progress ||
+    mvn -B -Dstyle.color=never -f "$root/pom.xml" "$@" </dev/null 2>&1 | show_progress ||
     die "the build failed (above is why)"
+}
+
+build_now() {
+  # Tests and formatting are what `mvn verify` is for.
+  maven "Building Holdfast (1 to 3 minutes the first time, when Maven downloads what it needs) ..." \
+    -Dmaven.test.skip=true -Dexec.skip=true -Dmaven.compiler.failOnWarning=false package
   rehearse
 }
 
@@ -307,6 +315,7 @@ case $verb in
     ;;
   package)
     build_if_stale
+    maven "Listing the libraries ..." -Prelease validate
     find_jdk jlink
     exec "$root/src/package/package.sh" "$jdk"
     ;;

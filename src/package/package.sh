@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Makes packages of target/holdfast.jar in target/package: an archive with a Java runtime of its own and, on Linux, a Debian
-# package. `./setup_distributed.sh package` builds first and names the JDK: src/package/package.sh JDK
+# Makes a release of target/holdfast.jar in target/package: an archive with a Java runtime of its own and, on Linux, a Debian
+# package; their SBOM, licences and checksums. `./setup_distributed.sh package` builds first, lists the libraries in
+# target/libraries, and names the JDK: src/package/package.sh JDK
 set -euo pipefail
 unset CDPATH
 
@@ -9,8 +10,9 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 here=$root/src/package
 out=$root/target/package
 
-# What jdeps does not see: process metrics use jdk.management by reflection; jcmd and JFR are for an operator with a problem.
-MODULES_ADDED=jdk.management,jdk.unsupported,jdk.jcmd,jdk.jfr
+# What jdeps does not see: webhooks may name any charset; process metrics use jdk.management by reflection; jcmd and JFR are
+# for an operator with a problem.
+MODULES_ADDED=jdk.charsets,jdk.management,jdk.unsupported,jdk.jcmd,jdk.jfr
 
 # What only unused parts of libraries need, such as JLine's terminal in a window.
 MODULES_UNUSED='java.desktop'
@@ -37,13 +39,20 @@ program=$out/holdfast
 mkdir -p "$program"
 
 say "Linking a Java runtime ..."
-modules=$("$jdk/bin/jdeps" --ignore-missing-deps --multi-release 25 --print-module-deps "$root/target/holdfast.jar" |
-  tr ',' '\n' | grep -vxE "$MODULES_UNUSED" | paste -sd, -)
+modules=$("$jdk/bin/jdeps" --ignore-missing-deps --multi-release 25 --list-deps "$root/target/holdfast.jar" |
+  sed -nE 's,^ *((java|jdk)\.[a-z.]+).*,\1,p' | sort -u | grep -vxE "$MODULES_UNUSED" | paste -sd, -)
 "$jdk/bin/jlink" --add-modules "$modules,$MODULES_ADDED" --strip-java-debug-attributes --no-header-files --no-man-pages \
   --output "$program/runtime"
 cp -p "$root/target/holdfast.jar" "$root/src/main/launcher/holdfast" "$root/LICENSE" "$program"
-# The start-up cache fits only the runtime that made it.
-"$program/holdfast" rehearse
+"$jdk/bin/java" -cp "$program/holdfast.jar" "$here/Inventory.java" "$root/target/libraries" "$here/licenses" "$program"
+# The start-up cache fits only the runtime that made it. It must not contain adapters: they are machine code for this
+# processor, and Java 25 crashes with them on one that has fewer instructions.
+JAVA_TOOL_OPTIONS="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" "$program/holdfast" rehearse
+if [ ! -s "$program/holdfast.aot" ]; then
+  tail -n 30 "$program/holdfast.aot.log" >&2
+  say "No package is made: the rehearsal is also the test that servers work on the linked runtime."
+  exit 1
+fi
 rm -f "$program/holdfast.aot.log"
 version=$("$program/holdfast" --version | cut -d ' ' -f 2)
 
@@ -62,6 +71,8 @@ name=holdfast-$version
 mv "$program" "$out/$name"
 copy_documents "$out/$name/docs" ./holdfast
 sed "s,\./setup_distributed\.sh,./holdfast,g" "$root/servers.properties" >"$out/$name/servers.properties"
+cp "$out/$name/sbom.cdx.json" "$out/$name-$system-$machine.cdx.json"
+cp "$out/$name/THIRD-PARTY.txt" "$out/$name-$system-$machine.licenses.txt"
 archive=$out/$name-$system-$machine.tar.gz
 # A file gets its name when it is complete.
 tar -C "$out" --owner=0 --group=0 --numeric-owner -czf "$archive.part" "$name"
@@ -73,7 +84,8 @@ if [ "$system" = linux ] && command -v dpkg-deb >/dev/null; then
   mkdir -p "$tree/DEBIAN" "$tree/usr/bin" "$tree/usr/lib/systemd/system" "$tree/usr/share/doc/holdfast" "$tree/etc/holdfast"
   mv "$out/$name" "$tree/usr/lib/holdfast"
   rm -r "$tree/usr/lib/holdfast/docs"
-  mv "$tree/usr/lib/holdfast/LICENSE" "$tree/usr/share/doc/holdfast/copyright"
+  cat "$tree"/usr/lib/holdfast/{LICENSE,THIRD-PARTY.txt} >"$tree/usr/share/doc/holdfast/copyright"
+  rm "$tree"/usr/lib/holdfast/{LICENSE,THIRD-PARTY.txt}
   copy_documents "$tree/usr/share/doc/holdfast" holdfast
   # postinst copies it to /etc at the first installation.
   install -D -m 644 "$here/servers.properties" "$tree/usr/share/holdfast/servers.properties"
@@ -92,3 +104,11 @@ if [ "$system" = linux ] && command -v dpkg-deb >/dev/null; then
 else
   rm -r "${out:?}/$name"
 fi
+
+cd "$out"
+if command -v sha256sum >/dev/null; then
+  sha256sum holdfast[-_]* >SHA256SUMS
+else
+  shasum -a 256 holdfast[-_]* >SHA256SUMS
+fi
+say "$out/SHA256SUMS"

@@ -1,0 +1,148 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Writes what a package contains: `sbom.cdx.json` and `THIRD-PARTY.txt`. Maven's SBOM lists only
+/// the libraries, so this adds the Java runtime. It must run on the JDK that the runtime is linked
+/// from.
+///
+/// Arguments: the folder with Maven's `bom.json` and the libraries' jars; the folder with the
+/// licences that jars lack, as `GROUP_ID.txt`; the package's folder.
+final class Inventory {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final String RULE = "\n" + "=".repeat(80) + "\n";
+  private static final String RUNTIME_LICENCE = "GPL-2.0-only WITH Classpath-exception-2.0";
+
+  /// Holdfast's own licence, whose text is in every package.
+  private static final String APACHE = "Apache-2.0";
+
+  private static final Pattern NOTICE =
+      Pattern.compile("(?i)(?!.*\\.class$).*(licen[cs]e|notice|copying)[^/]*");
+
+  private static final String INTRODUCTION =
+      """
+      Third-party software in Holdfast
+
+      The Java runtime is OpenJDK %s from %s, under
+      %s. Its notices are in runtime/legal,
+      and its source code is available from that vendor.
+
+      holdfast.jar contains the libraries below, unchanged. Maven Central names the
+      source code of each. Where a library offers a choice that includes Apache-2.0,
+      it is used under that licence, whose text is that of Holdfast's own.
+
+      """;
+
+  public static void main(String[] arguments) throws IOException {
+    Path libraries = Path.of(arguments[0]);
+    Path output = Path.of(arguments[2]);
+    JsonNode bom = JSON.readTree(libraries.resolve("bom.json"));
+    correctJline(bom);
+    Files.writeString(
+        output.resolve("THIRD-PARTY.txt"), notices(bom, libraries, Path.of(arguments[1])));
+    addRuntime(bom);
+    JSON.writerWithDefaultPrettyPrinter().writeValue(output.resolve("sbom.cdx.json"), bom);
+  }
+
+  /// The plugin takes the name "The BSD License" for BSD-4-Clause. JLine's POM links BSD-3-Clause.
+  private static void correctJline(JsonNode bom) {
+    for (JsonNode library : bom.get("components")) {
+      if (library.get("group").asString().equals("org.jline")) {
+        ((ObjectNode) library)
+            .putArray("licenses")
+            .addObject()
+            .putObject("license")
+            .put("id", "BSD-3-Clause");
+      }
+    }
+  }
+
+  private static void addRuntime(JsonNode bom) {
+    String version = Runtime.version().toString();
+    String purl = "pkg:generic/openjdk@" + version.replace("+", "%2B");
+    bom.withArray("/components")
+        .addObject()
+        .put("type", "platform")
+        .put("bom-ref", purl)
+        .put("publisher", System.getProperty("java.vendor"))
+        .put("name", "openjdk")
+        .put("version", version)
+        .put("purl", purl)
+        .putArray("licenses")
+        .addObject()
+        .put("expression", RUNTIME_LICENCE);
+    JsonNode program = bom.at("/metadata/component/bom-ref");
+    for (JsonNode dependency : bom.get("dependencies")) {
+      if (dependency.get("ref").equals(program)) {
+        dependency.withArray("/dependsOn").add(purl);
+      }
+    }
+  }
+
+  /// Lists the libraries, then each distinct text with the libraries that it belongs to.
+  private static String notices(JsonNode bom, Path libraries, Path supplied) throws IOException {
+    StringBuilder notices =
+        new StringBuilder(
+            INTRODUCTION.formatted(
+                Runtime.version(), System.getProperty("java.vendor"), RUNTIME_LICENCE));
+    Map<String, List<String>> owners = new LinkedHashMap<>();
+    for (JsonNode library : bom.get("components")) {
+      String group = library.get("group").asString();
+      String artifact = library.get("name").asString();
+      String version = library.get("version").asString();
+      String name = String.join(":", group, artifact, version);
+      List<String> licences = licences(library);
+      List<String> texts = texts(libraries.resolve(artifact + "-" + version + ".jar"));
+      Path file = supplied.resolve(group + ".txt");
+      if (Files.exists(file)) {
+        texts.add(Files.readString(file));
+      }
+      if (texts.isEmpty() && !licences.contains(APACHE)) {
+        throw new IOException(
+            "%s has no text of its licence %s: add it as %s".formatted(name, licences, file));
+      }
+      notices.append("  %s (%s)\n".formatted(name, String.join(", ", licences)));
+      texts.forEach(text -> owners.computeIfAbsent(text.strip(), _ -> new ArrayList<>()).add(name));
+    }
+    owners.forEach(
+        (text, names) -> notices.append(RULE + String.join("\n", names) + RULE + text + "\n"));
+    return notices.toString();
+  }
+
+  /// Returns SPDX ids or expressions, and the names of licences that have none.
+  private static List<String> licences(JsonNode library) {
+    return library
+        .path("licenses")
+        .valueStream()
+        .flatMap(licence ->
+            List.of("/license/id", "/license/name", "/expression").stream().map(licence::at))
+        .filter(JsonNode::isString)
+        .map(JsonNode::asString)
+        .toList();
+  }
+
+  /// Returns the licence and notice files in a jar.
+  private static List<String> texts(Path jar) throws IOException {
+    List<String> texts = new ArrayList<>();
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : zip.stream().toList()) {
+        if (NOTICE.matcher(entry.getName()).matches()) {
+          texts.add(new String(zip.getInputStream(entry).readAllBytes(), UTF_8));
+        }
+      }
+    }
+    return texts;
+  }
+}
