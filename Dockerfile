@@ -1,0 +1,24 @@
+# Builds from a clone with a container engine alone: docker build --tag holdfast .
+# The image contains the archive of a release. compose.yaml shows how to run it.
+FROM maven:3.9-eclipse-temurin-25 AS build
+WORKDIR /build
+COPY . .
+RUN ./setup_distributed.sh package \
+ && mkdir /opt/holdfast \
+ && tar -xzf target/package/holdfast-*.tar.gz -C /opt/holdfast --strip-components=1 \
+ && rm /opt/holdfast/servers.properties
+
+FROM debian:13-slim
+RUN groupadd --gid 10001 holdfast \
+ && useradd --uid 10001 --gid 10001 --home-dir /var/lib/holdfast --no-create-home --shell /usr/sbin/nologin holdfast \
+ && install -d -o holdfast -g holdfast -m 700 /var/lib/holdfast \
+ && mkdir /etc/holdfast \
+ && echo data.dir=/var/lib/holdfast >/etc/holdfast/servers.properties \
+ && ln -s /opt/holdfast/holdfast /usr/local/bin/holdfast
+COPY --from=build /opt/holdfast /opt/holdfast
+ENV HOLDFAST_CONFIG_FILE=/etc/holdfast/servers.properties
+# By number, so that Kubernetes can verify runAsNonRoot.
+USER 10001:10001
+VOLUME /var/lib/holdfast
+ENTRYPOINT ["holdfast"]
+CMD ["--help"]
