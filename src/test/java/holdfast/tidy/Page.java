@@ -25,9 +25,11 @@ record Page(Path file, List<String> lines) {
     }
   }
 
-  /// README and everything in docs.
+  /// The documents in the top folder and in docs.
   static List<Page> all() {
-    List<Path> files = new ArrayList<>(List.of(Path.of("README.md")));
+    List<Path> files =
+        new ArrayList<>(
+            List.of(Path.of("README.md"), Path.of("CONTRIBUTING.md"), Path.of("SECURITY.md")));
     try (Stream<Path> below = Files.walk(Path.of("docs"))) {
       below.filter(file -> file.toString().endsWith(".md")).sorted().forEach(files::add);
     } catch (IOException e) {

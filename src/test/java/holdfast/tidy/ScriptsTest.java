@@ -19,7 +19,10 @@ final class ScriptsTest {
       List.of(
           "setup_distributed.sh",
           "pom.xml",
+          "Dockerfile",
+          "compose.yaml",
           ".ci",
+          ".github",
           "test-scripts",
           "src/package",
           "src/main/launcher",
