@@ -1,7 +1,7 @@
 package holdfast.operate;
 
+import holdfast.util.ProgramLocation;
 import java.lang.management.ManagementFactory;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class JavaCommand {
       }
     }
     command.addAll(flags);
-    Path own = ownCode();
+    Path own = ProgramLocation.path();
     if (Files.isRegularFile(own)) {
       command.addAll(List.of("-jar", own.toString()));
     } else {
@@ -40,13 +40,5 @@ public final class JavaCommand {
     }
     command.addAll(arguments);
     return command;
-  }
-
-  private static Path ownCode() {
-    try {
-      return Path.of(JavaCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException("this class was not loaded from a file", e);
-    }
   }
 }

@@ -1,12 +1,12 @@
 package holdfast.gateway.web;
 
 import holdfast.util.PageLibraries;
+import holdfast.util.ProgramLocation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,11 +85,7 @@ final class WebFiles implements AutoCloseable {
 
   /// @throws IOException if the program's own file cannot be opened
   WebFiles() throws IOException {
-    try {
-      program = Path.of(WebFiles.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IOException("the program has no path", e);
-    }
+    program = ProgramLocation.path();
     jar =
         Files.isDirectory(program) ? Optional.empty() : Optional.of(new JarFile(program.toFile()));
   }
