@@ -134,6 +134,7 @@ final class StatusTable {
         .findFirst()
         .map(server ->
             config.web().isOpen()
+                    && (config.web().url().isPresent() || config.web().servers().isEmpty())
                 ? OpenCommand.address(config, server.member())
                 : server.web().get())
         .map(address -> "chat in a browser: " + address);
