@@ -8,11 +8,14 @@ const ORIGIN = 'http://s1';
 
 // A server with files of one version, and a browser that runs the worker.
 function begin() {
-  const site = { version: 1, isUp: true, missing: null, files: ['/index.html', '/cluster.html', '/main.js'] };
+  const site = { version: 1, isUp: true, missing: null, open: 0, openMax: 0, files: ['/index.html', '/cluster.html', '/main.js'] };
   const kept = new Map();
   const listeners = {};
   const fetch = async request => {
     const path = new URL(request.url ?? request, ORIGIN).pathname;
+    site.openMax = Math.max(site.openMax, ++site.open);
+    await null;
+    site.open--;
     if (!site.isUp) throw new TypeError('refused');
     if (path === site.missing) return new Response('', { status: 404 });
     return new Response(path === '/files.json' ? JSON.stringify({ version: `v${site.version}`, files: site.files }) : `${path} ${site.version}`);
@@ -58,6 +61,15 @@ test('the page opens without its server', async () => {
   assert.equal(await load('/?x#/town', { page: 'p' }), '/index.html 1');
   assert.equal(await load('/cluster', { page: 'q' }), '/cluster.html 1');
   assert.equal(await load('/main.js', { from: 'p' }), '/main.js 1');
+});
+
+test('the time limit of a file does not run while others are loaded before it', async () => {
+  const { site, load, install } = begin();
+  site.files = Array.from({ length: 100 }, (_, i) => `/${i}.js`);
+  await install();
+  assert.equal(site.openMax, 3);
+  site.isUp = false;
+  assert.equal(await load('/99.js'), '/99.js 1');
 });
 
 test('a page gets all files of the version that it began with', async () => {

@@ -13,6 +13,9 @@ const NEVER_KEPT = new Set(['/readyz', '/ws', LIST]);
 const LIST_PATIENCE_MS = 5_000;
 const FILE_PATIENCE_MS = 20_000;
 
+// Chromium allows an installing worker this many requests. Further ones would spend their time limit in its queue.
+const LOADS_MAX = 3;
+
 // The version that each page began with: its scripts may still be loading when the next one is there.
 const versions = new Map();
 
@@ -64,7 +67,7 @@ async function replace() {
   const name = PREFIX + version;
   const before = await complete();
   if (before.at(-1) === name) return renewPages(name, version);
-  const answers = await Promise.all(files.map(file => load(file, FILE_PATIENCE_MS)));
+  const answers = await loadAll(files);
   await checkVersion(version);
   await caches.delete(name);
   const cache = await caches.open(name);
@@ -79,7 +82,7 @@ async function replace() {
 // The pages' security policy names the servers, and these change without a new version.
 async function renewPages(name, version) {
   const paths = Object.values(PAGES);
-  const pages = await Promise.all(paths.map(path => load(path, FILE_PATIENCE_MS)));
+  const pages = await loadAll(paths);
   await checkVersion(version);
   const cache = await caches.open(name);
   await Promise.all(paths.map((path, i) => cache.put(path, pages[i])));
@@ -90,10 +93,21 @@ async function checkVersion(version) {
   if (list.version !== version) throw new Error('the server has changed its version meanwhile');
 }
 
+async function loadAll(paths) {
+  const answers = [];
+  const waiting = paths.entries();
+  const loadNext = async () => {
+    for (const [i, path] of waiting) answers[i] = await load(path, FILE_PATIENCE_MS);
+  };
+  await Promise.all(Array.from({ length: LOADS_MAX }, loadNext));
+  return answers;
+}
+
+// Reads the whole body: an unread one holds its connection, and is aborted at the time limit.
 async function load(path, patience) {
   const response = await fetch(path, { cache: 'no-cache', signal: AbortSignal.timeout(patience) });
   if (!response.ok) throw new Error(`${path}: ${response.status}`);
-  return response;
+  return new Response(await response.arrayBuffer(), { headers: response.headers });
 }
 
 // The newest message of each conversation that this device has notified of. ui/notifications.js uses this cache, too.
