@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.ProtectionDomain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -174,6 +175,12 @@ class TidyTest {
             .callMethod(HttpClient.class, "newBuilder")
             .orShould()
             .callMethod(HttpClient.class, "newHttpClient"));
+  }
+
+  /// With the start-up cache of a package, classes have none; see `ProgramLocation`.
+  @Test
+  void noClassAsksForItsCodeSource() {
+    check(noClasses().should().callMethod(ProtectionDomain.class, "getCodeSource"));
   }
 
   @Test
