@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /// Two servers return to the last survivor. It repeats its offer of a snapshot until a receiver has
 /// caught up, so an offer may arrive after the installation.
-final class TimelineMoveTest {
+final class RepeatedOfferTest {
   private static final int SEEDS = 10;
   private static final long PATIENCE_US = 100 * Agenda.SECOND;
   private static final long BYTES_PER_SECOND = 10_000_000;
