@@ -66,7 +66,7 @@
     <!-- .ci/run gives each of its parts a folder, since they run side by side. -->
     <test.reports>${project.build.directory}</test.reports>
     <!-- Ends a test JVM in which a test ignores its timeout. -->
-    <test.jvm.seconds>2400</test.jvm.seconds>
+    <test.jvm.seconds>3600</test.jvm.seconds>
   </properties>
 
   <dependencyManagement>

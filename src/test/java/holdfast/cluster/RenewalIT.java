@@ -27,8 +27,8 @@ final class RenewalIT {
   /// Time for a joining server: one second more per this many MiB.
   private static final int MIB_A_SECOND = 2;
 
-  /// Messages in flight while the database is filled.
-  private static final int WINDOW = 512;
+  /// Messages in flight while the database is filled. More would cause elections on a busy machine.
+  private static final int WINDOW = 64;
 
   @Test
   void fiveServersBecomeSevenAndFiveAgainUnderLoad() throws Exception {

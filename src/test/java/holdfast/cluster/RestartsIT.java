@@ -4,8 +4,10 @@ import holdfast.cluster.TortureCluster.End;
 import holdfast.cluster.TortureStep.Kind;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Servers restart after snapshots, joins and restores: a fixed selection of the random steps in
 /// `Torture`.
@@ -19,6 +21,7 @@ final class RestartsIT {
           new TortureStep(Kind.RESTORE_WITH_A_STRAGGLER, 1, 0, false, Interruption.NONE));
 
   @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void allServersRestartAfterASnapshotAJoinAndARestore() throws Exception {
     try (TortureCluster cluster = TortureCluster.start(new SplittableRandom(1), false)) {
       for (TortureStep step : STEPS) {

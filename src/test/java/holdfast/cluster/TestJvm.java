@@ -13,6 +13,10 @@ public final class TestJvm {
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC",
           "-Xmx256m",
+          "-XX:MetaspaceSize=96m",
+          // Compiling the rehearsal's hot methods in advance takes a tenth of a start.
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTReplayTraining",
           "-XX:-UsePerfData",
           "-XX:+UseCompactObjectHeaders",
           "--enable-native-access=ALL-UNNAMED");
