@@ -58,6 +58,9 @@ public final class StoreBench implements AutoCloseable {
   public SqliteStore store;
   private ChatMachine machine;
 
+  /// The term of further commands.
+  public long term = TERM;
+
   public StoreBench(Path directory, StoreSettings settings) {
     this.directory = directory;
     this.settings = settings;
@@ -132,7 +135,7 @@ public final class StoreBench implements AutoCloseable {
     List<LogEntry> entries = new ArrayList<>();
     for (Command command : batch) {
       commands.add(command);
-      entries.add(entry(commands.size(), TERM, command.toString()));
+      entries.add(entry(commands.size(), term, command.toString()));
     }
     append(store, entries);
   }
@@ -143,7 +146,7 @@ public final class StoreBench implements AutoCloseable {
     RunningDigest digest = new RunningDigest(store.runningDigest());
     for (long next = store.appliedIndex() + 1; next <= index; next++) {
       Command command = commands.get((int) next - 1);
-      long id = EntryId.of(TERM, next);
+      long id = EntryId.of(term, next);
       ApplyResult result = machine.apply(id, command);
       digest.add(next, command.toString().getBytes(StandardCharsets.UTF_8), result.outcome());
       store.setApplied(next, id, digest.value());

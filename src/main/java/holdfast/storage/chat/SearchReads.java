@@ -149,13 +149,7 @@ public final class SearchReads {
     /// Searches messages with ids above `low` up to `top` without the index. Returns whether to
     /// continue with older ones.
     boolean scan(long low, long top) {
-      // Skips the gaps between the ids of two timelines.
-      long newest =
-          Math.max(
-              low,
-              main.query("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?")
-                  .with(top)
-                  .number());
+      long newest = Math.max(low, newestUpTo(top));
       long end = Math.max(low, newest - SCAN_IDS_MAX);
       reached = top + 1;
       if (top > end) {
@@ -182,7 +176,7 @@ public final class SearchReads {
 
     /// Searches with the index up to `top`, and checks the `changed` messages, too.
     void find(String expression, long top, NavigableSet<Long> changed) {
-      long high = top;
+      long high = newestUpTo(top);
       long stretch = STRETCH_IDS;
       while (high > 0 && !isFull()) {
         long low = Math.max(0, high - stretch);
@@ -204,7 +198,7 @@ public final class SearchReads {
           stretch *= STRETCH_GROWTH;
         }
         ids.addAll(batch);
-        high = low;
+        high = newestUpTo(low);
         wentOn = true;
         for (long id : ids.descendingSet()) {
           rows.message(id).ifPresent(this::look);
@@ -215,6 +209,12 @@ public final class SearchReads {
         }
       }
       reached = high == 0 ? 0 : high + 1;
+    }
+
+    /// The id of the newest message up to `id`, or 0. Skips the gap between the ids of two
+    /// timelines.
+    private long newestUpTo(long id) {
+      return main.query("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?").with(id).number();
     }
 
     private void look(Message message) {

@@ -12,6 +12,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
+import holdfast.replication.log.Timeline;
 import holdfast.storage.StoreBench;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.index.SearchIndexer;
@@ -110,6 +111,20 @@ final class SearchTest {
     assertEquals(List.of(first), found(BOB, "\"an octopus\""));
     bench.reopen();
     assertEquals(List.of(second, first), found(ALICE, "octopus"));
+  }
+
+  @Test
+  void aSearchSkipsTheIdsBetweenTwoTimelines() {
+    long old = send(TALK, "an octopus");
+    bench.term = new Timeline(1, 0).firstTerm();
+    send(TALK, "after a restore");
+    awaitIndexed();
+    // However slow the machine, a page covers one range of ids.
+    SearchPage page = search(BOB, "octopus", Long.MAX_VALUE, 7);
+    for (int i = 0; i < 2 && page.messages().isEmpty(); i++) {
+      page = search(BOB, "octopus", page.next().orElseThrow(), 7);
+    }
+    assertEquals(old, page.messages().getFirst().message().id());
   }
 
   @Test
