@@ -5,6 +5,7 @@ import holdfast.api.OkPayload.TableSlice;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
 import holdfast.client.ChatException;
+import holdfast.operate.OperatorClient;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -213,9 +214,12 @@ final class RowComparison {
         return Optional.of(slice);
       } catch (ChatException.Refused | IOException e) {
         servers.remove(server);
+        String reason =
+            e instanceof ChatException.Refused refused
+                ? OperatorClient.reason(refused)
+                : e.getMessage();
         failures.accept(
-            "server %s: its rows are not compared one by one: %s"
-                .formatted(server, e.getMessage()));
+            "server %s: its rows are not compared one by one: %s".formatted(server, reason));
         return Optional.empty();
       }
     }

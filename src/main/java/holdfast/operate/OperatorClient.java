@@ -126,7 +126,7 @@ public final class OperatorClient implements Closeable {
   public static String reason(ChatException.Refused refusal) {
     // A server of an older version knows nothing of the request, not even why it is refused.
     return refusal.code() == ErrorCode.UNKNOWN_TYPE
-        ? "the server asked runs an older version; upgrade all servers first"
+        ? "a server runs an older version; upgrade all servers first (`status` shows their versions)"
         : refusal.getMessage();
   }
 

@@ -1,5 +1,8 @@
 package holdfast.storage.sqlite;
 
+import holdfast.util.FileOwner;
+import java.nio.file.AccessDeniedException;
+
 /// A data directory could not be opened. The message says what to do.
 public final class StoreException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -23,7 +26,12 @@ public final class StoreException extends Exception {
 
   /// A disk failure in a user of the store.
   public static StoreException disk(String sentence, Exception cause) {
-    return new StoreException(Kind.DISK, sentence + ": " + cause.getMessage(), cause);
+    // The message of an AccessDeniedException is only a path.
+    String reason =
+        cause instanceof AccessDeniedException denied
+            ? FileOwner.sentence(denied)
+            : cause.getMessage();
+    return new StoreException(Kind.DISK, sentence + ": " + reason, cause);
   }
 
   public Kind kind() {
