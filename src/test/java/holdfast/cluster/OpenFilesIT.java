@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.protocol.RawClient;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -57,8 +56,13 @@ final class OpenFilesIT {
       }
       servers.start(2);
       servers.start(3);
-      ServerProcesses.await("server 1 knows a primary", () -> hasPrimary(first));
-      first.ok("REGISTER", "{'username':'ann','password':'a password'}");
+      // Not through `first`: after ten seconds without a login it may have lost its place.
+      ServerProcesses.await(
+          "server 1 knows a primary", () -> servers.logText(1).contains(" is primary"));
+      ServerProcesses.await("server 2 knows a primary", () -> hasPrimary(servers, 2));
+      try (RawClient ann = RawClient.connect(servers.clientPort(2))) {
+        ann.ok("REGISTER", "{'username':'ann','password':'a password'}", "'ack':'all'");
+      }
       assertTrue(servers.logText(1).contains("accepting at most " + CLIENTS_MAX + " client"));
       assertFalse(servers.logText(1).contains("none can be accepted"));
       servers.passed();
@@ -69,7 +73,11 @@ final class OpenFilesIT {
     }
   }
 
-  private static boolean hasPrimary(RawClient client) throws IOException {
-    return !client.ok("HELLO", "{}").path("primary").asString("").isEmpty();
+  private static boolean hasPrimary(ServerProcesses servers, int number) {
+    return !servers
+        .hello(number)
+        .map(hello -> hello.path("primary").asString(""))
+        .orElse("")
+        .isEmpty();
   }
 }

@@ -202,6 +202,10 @@ final class SurvivorIT {
       }
       servers.kill(3);
       servers.awaitVoters(List.of(1, 2), List.of(1, 2));
+      // Once it has applied a later write, server 2 knows that the membership is committed.
+      try (RawClient bob = RawClient.connect(servers.clientPort(2))) {
+        register(bob, "bob");
+      }
       servers.kill(1);
       servers.kill(2);
       servers.start(3);
