@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// gate runs it at the lowest priority, so its own timeout is long.
 @Isolated
 @Tag("simulation")
-@Timeout(value = 35, unit = TimeUnit.MINUTES)
+@Timeout(value = 55, unit = TimeUnit.MINUTES)
 final class SimulationTest {
   private static final int SEEDS = Cases.of(300);
   private static final long MORE_SEEDS = 3_000;
