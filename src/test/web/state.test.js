@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { withUnsent } from '../../main/resources/holdfast/web/core/messages.js';
 import { nameBefore } from '../../main/resources/holdfast/web/core/room.js';
 import { INITIAL, onEvent, opened } from '../../main/resources/holdfast/web/core/state.js';
 import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
@@ -9,6 +10,13 @@ test('nothing lies between a name and the name before it', () => {
   assert.equal(nameBefore('0'), undefined);
   assert.equal(nameBefore('bob-'), 'bob');
   assert.equal(nameBefore('al0'), 'al.'.padEnd(32, 'z'));
+});
+
+test('an unsent message is never dated before the message above it, although the device is a minute behind', () => {
+  const sent = { key: 'a', seq: 1, requestId: 'a', time: 100_000 };
+  const times = time => withUnsent([sent], [{ key: 'b', seq: null, requestId: 'b', time }]).map(message => message.time);
+  assert.deepEqual(times(40_000), [100_000, 100_000]);
+  assert.deepEqual(times(160_000), [100_000, 160_000]);
 });
 
 test('an event that comes twice changes nothing the second time', () => {

@@ -22,6 +22,16 @@ test('a server that this page does not reach, but the primary does, is up', () =
   assert.equal(roleOf(model, '1', 9_000), 'SILENT');
 });
 
+test('the start of a server whose clock is a minute behind or ahead is shown in the time of the page', () => {
+  for (const ahead of [-60_000, 60_000]) {
+    const model = emptyModel();
+    model.answers = { 1: { time: 200_000, status: status({ primary: '1', upSince: 190_000 + ahead }) } };
+    addTold(model, '1', [], -ahead);
+    record(model, 200_000);
+    assert.equal(model.lanes[1][0].from, 190_000);
+  }
+});
+
 test('history begins with each server and reaches ten minutes back', () => {
   const model = emptyModel();
   const at = (time, down) => {

@@ -26,6 +26,9 @@ final class Workspace implements Closeable {
   private static final int PAGE_POSTS = 200;
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
 
+  /// How far the clock of the exporting system may be ahead of this machine's.
+  private static final long CLOCK_SKEW_MS_MAX = TimeUnit.HOURS.toMillis(1);
+
   /// People by the keys that the export uses. Several keys may lead to one bot.
   final Map<String, Person> people = new LinkedHashMap<>();
 
@@ -34,7 +37,8 @@ final class Workspace implements Closeable {
 
   private final Path file;
   private final Sqlite sorted;
-  private final long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+  private final long latestMicros =
+      TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() + CLOCK_SKEW_MS_MAX);
   private long postsDigest;
 
   /// @param handle the username in the export
@@ -134,7 +138,7 @@ final class Workspace implements Closeable {
   void add(Post post, String place) {
     postsDigest +=
         hash(post.channel() + " " + post.key() + " " + post.micros() + " " + post.sender());
-    if (post.micros() <= 0 || post.micros() > nowMicros) {
+    if (post.micros() <= 0 || post.micros() > latestMicros) {
       omissions.add("messages whose time is missing, invalid or in the future", place);
       return;
     }

@@ -355,6 +355,11 @@ final class RequestDispatcher implements ChatService {
     }
 
     @Override
+    public long clusterTime() {
+      return info.clusterTime();
+    }
+
+    @Override
     public void end() {
       connection.awaitReplies(0);
       connection.closeAfterFlush();

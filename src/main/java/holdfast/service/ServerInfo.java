@@ -56,6 +56,11 @@ final class ServerInfo {
     return provider;
   }
 
+  /// The cluster time, ms since the epoch.
+  long clusterTime() {
+    return views.time();
+  }
+
   OkPayload pong() {
     return new OkPayload.Pong(applied());
   }

@@ -278,6 +278,18 @@ final class ImportTest {
   }
 
   @Test
+  void messagesOfASystemWhoseClockIsAMinuteAheadAreImported() throws Exception {
+    Path export = exportLinking();
+    Path day = export.resolve("general/2020-01-01.json");
+    long ahead = Instant.now().plusSeconds(60).getEpochSecond();
+    Files.writeString(day, Files.readString(day).replace("1577880000", Long.toString(ahead)));
+    try (TestServers _ = TestServers.start(folder, 1)) {
+      String printed = importing(0, folder, export, "anna");
+      assertTrue(Pattern.compile("messages +1 +1\n").matcher(printed).find(), printed);
+    }
+  }
+
+  @Test
   void badInputIsRefusedAndNoPathLeavesTheExport() throws Exception {
     try (TestServers _ = TestServers.start(folder, 1)) {
       for (String bad : List.of("day-cut-short.zip", "download-cut-short.zip", "no-users.zip")) {

@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static holdfast.protocol.IrcSocket.tag;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -118,11 +119,6 @@ class IrcExtensionsTest {
       assertTrue(client.next().startsWith(":holdfast FAIL CHATHISTORY INVALID_TARGET LATEST #now"));
       assertTrue(client.next().startsWith(":holdfast FAIL CHATHISTORY INVALID_PARAMS FOO :"));
     }
-  }
-
-  private static String tag(String line, String name) {
-    String rest = line.substring(line.indexOf(name + "=") + name.length() + 1);
-    return rest.split("[; ]", 2)[0];
   }
 
   /// The texts in an answer, one letter each.

@@ -53,6 +53,12 @@ public final class IrcSocket implements AutoCloseable {
     return "AUTHENTICATE " + Base64.getEncoder().encodeToString(text);
   }
 
+  /// Returns the value of a message tag in `line`.
+  static String tag(String line, String name) {
+    String rest = line.substring(line.indexOf(name + "=") + name.length() + 1);
+    return rest.split("[; ]", 2)[0];
+  }
+
   /// Sends all lines in one packet.
   public void send(String... lines) throws IOException {
     out.write((String.join("\r\n", lines) + "\r\n").getBytes(UTF_8));

@@ -11,9 +11,11 @@ import holdfast.replication.member.MemberChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +69,45 @@ final class WrongClockTest {
         assertEquals(first, send(servers, alice, 1, "first"), "a repeat");
       }
     }
+  }
+
+  /// All clocks are off together, so the cluster time is a minute away from this machine's clock.
+  @ParameterizedTest
+  @ValueSource(strings = {"PT1M", "PT-1M"})
+  void ircComparesMessageTimesWithTheClusterTime(Duration ahead) throws Exception {
+    int port = FreePorts.take(1).getFirst();
+    InstantSource clock = InstantSource.offset(RIGHT, ahead);
+    try (TestServers servers =
+            TestServers.startWithClocks(folder, List.of(clock), "irc.port=" + port);
+        RawClient bob = servers.as(servers.register("bob"), 1);
+        IrcSocket alice =
+            IrcSocket.signIn(
+                port, servers.register("alice").name(), "server-time draft/read-marker")) {
+      Instant before = clock.instant().minusSeconds(1);
+      bob.ok("SEND", "{'to':'@alice','text':'hi'}");
+      String sent = IrcSocket.tag(alice.until(" PRIVMSG ").getLast(), "time");
+
+      alice.send("MARKREAD bob timestamp=" + sent);
+      assertEquals(sent, IrcSocket.tag(alice.until(" MARKREAD ").getLast(), "timestamp"));
+      alice.send("MARKREAD bob timestamp=2999-01-01T00:00:00.000Z");
+      List<String> markers = alice.all();
+      assertBetween(before, IrcSocket.tag(markers.getLast(), "timestamp"), clock);
+
+      alice.send("TIME");
+      assertBetween(before, alice.until(" 391 ").getLast().replaceFirst(".* ", ""), clock);
+
+      bob.ok("DELETE", "{'conversation':'@alice','seq':1}");
+      String notice = alice.until("(deleted)").getLast();
+      long minutes = Duration.between(before, clock.instant()).toMinutes();
+      assertTrue(
+          LongStream.rangeClosed(0, minutes).anyMatch(age -> notice.contains(" " + age + " min")),
+          notice);
+    }
+  }
+
+  private static void assertBetween(Instant earliest, String time, InstantSource clock) {
+    Instant actual = Instant.parse(time);
+    assertTrue(actual.isAfter(earliest) && actual.isBefore(clock.instant().plusSeconds(1)), time);
   }
 
   private static JsonNode send(TestServers servers, Person from, int server, String text)

@@ -48,6 +48,11 @@ public interface ChatSession {
   /// or if no server has a web port. Does not block.
   Optional<String> fileLink(String file);
 
+  /// The cluster time, ms since the epoch. Compare the times of messages and events with this,
+  /// never with the local clock. It may trail the newest message by the delay of a heartbeat. Does
+  /// not block.
+  long clusterTime();
+
   /// The client sends no more: waits a bounded time for the open requests, then closes the
   /// connection.
   void end();

@@ -272,10 +272,10 @@ final class EventStream {
   }
 
   /// What clients without redaction are told: they still show the text.
-  private static String deletion(ServerEvent.MessageDeleted event, OkPayload.HistoryMessage last) {
+  private String deletion(ServerEvent.MessageDeleted event, OkPayload.HistoryMessage last) {
     int count = event.seqs().size();
     String whose = last.sender().equals(event.by()) ? "my" : last.sender() + "'s";
-    long minutes = Duration.ofMillis(System.currentTimeMillis() - last.time()).toMinutes();
+    long minutes = Duration.ofMillis(client.session().clusterTime() - last.time()).toMinutes();
     return "(deleted) %s from %s ago%s"
         .formatted(
             count == 1 ? whose + " message" : count + " messages, the last",

@@ -307,13 +307,21 @@ final class History {
     }
   }
 
+  /// Clamps a marker to the cluster time, so that a client whose clock is ahead cannot mark future
+  /// messages as read. The result is never before message `seq`, the last one that is read.
+  private long markerTime(Reference until, long seq) throws Refusal {
+    long now = reply.client().session().clusterTime();
+    if (until.time() <= now) {
+      return until.time();
+    }
+    return seq == 0 ? now : Math.max(now, atOrBefore(seq).map(HistoryMessage::time).orElse(now));
+  }
+
   private void markRead(Reference until) {
     IrcClient client = reply.client();
     try {
       long seq = firstBehind(until) - 1;
-      // A client's clock may be ahead. What comes later is unread all the same.
-      long time = Math.min(until.time(), System.currentTimeMillis());
-      if (client.markers().set(conversation, seq, ServerLine.time(time))) {
+      if (client.markers().set(conversation, seq, ServerLine.time(markerTime(until, seq)))) {
         reply.ask(
             new ClientRequest.MarkRead(client.newWrite(), conversation, seq), OkPayload.class);
       }

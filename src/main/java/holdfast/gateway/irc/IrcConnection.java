@@ -12,7 +12,6 @@ import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ErrorSentences;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
@@ -170,7 +169,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
       case "MOTD" -> ServerQueries.motd(reply);
       case "VERSION" -> ServerQueries.version(reply);
       case "INFO" -> ServerQueries.info(reply);
-      case "TIME" -> reply.numeric(Numeric.TIME, client.server(), Instant.now().toString());
+      case "TIME" ->
+          reply.numeric(Numeric.TIME, client.server(), ServerLine.time(session.clusterTime()));
       default -> reply.numeric(Numeric.UNKNOWN_COMMAND, line.command());
     }
   }

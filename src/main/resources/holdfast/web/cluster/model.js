@@ -20,6 +20,7 @@ export function emptyModel() {
   return {
     answers: {}, // server id → { time, status }, the last answer to STATUS
     told: {}, // server id → [the terms it has told of (ELECTIONS), in this page's time]
+    offsets: {}, // server id → what to add to its clock to get this page's time
     lanes: {}, // server id → [{ from, to, role }], oldest first, without holes
     commits: [], // [{ time, index }], ascending in both
     since: null, // when this page began to watch
@@ -37,8 +38,14 @@ export function addTold(model, id, elections, offset) {
     time: election.time + offset,
     ...(election.ended !== undefined && { ended: election.ended + offset }),
   }));
+  model.offsets[id] = offset;
   const first = next[0]?.term ?? Infinity;
   model.told[id] = [...(model.told[id] ?? []).filter(({ term }) => term < first), ...next].slice(-TERMS_MAX);
+}
+
+/** When the server of a STATUS row started, in this page's time. Undefined if the row does not say. */
+export function upSince(model, row) {
+  return row.up_since && row.up_since + (model.offsets[row.server_id] ?? 0);
 }
 
 export function isFresh(answer, now) {
@@ -90,7 +97,7 @@ export function record(model, now) {
     const lane = (model.lanes[row.server_id] ??= []);
     if (lane.length === 0 && row.up && row.up_since) {
       // Until now it was primary, of which the terms know, or a backup.
-      lane.push({ from: Math.min(now, row.up_since), to: now, role: 'BACKUP' });
+      lane.push({ from: Math.min(now, upSince(model, row)), to: now, role: 'BACKUP' });
     }
     addRole(lane, roleOf(model, row.server_id, now), now);
     dropWhile(lane, part => part.to < now - HISTORY_MS);

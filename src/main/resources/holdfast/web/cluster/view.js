@@ -1,7 +1,7 @@
 // The cluster view: everything on the page, from the model. The demonstration adds buttons to it.
 
 import { html, useState } from '/lib/preact.js';
-import { bestView, isFresh, lastEntries, rowOf, roleOf, SILENT } from './model.js';
+import { bestView, isFresh, lastEntries, rowOf, roleOf, SILENT, upSince } from './model.js';
 import { mergeTerms, termText } from './terms.js';
 import { Timeline } from './timeline.js';
 import { bytes, electionText, lag, opinions, ROLE_WORDS, sentence, span } from './words.js';
@@ -100,7 +100,7 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
   // Its own word is newer than what the primary heard of it.
   const own = (isFresh(answer, now) && rowOf(answer.status, id)) || row;
   const reign = terms.findLast(term => term.primary === id && term.end === null);
-  const since = role === 'PRIMARY' && reign ? reign.begin : own.up_since;
+  const since = role === 'PRIMARY' && reign ? reign.begin : upSince(model, own);
   const isUp = role !== SILENT;
   return html`
     <tr role="row" class=${role.toLowerCase()}>

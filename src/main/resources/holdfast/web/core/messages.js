@@ -108,12 +108,14 @@ export function withUnsent(messages, unsent) {
   const known = new Map(messages.map(message => [message.key, message]));
   const shown = unsent
     .filter(message => !requests.has(message.requestId))
+    // An unsent message has this device's time, which may be behind the cluster time of the messages above it.
+    .map(message => ({ ...message, time: Math.max(message.time, sent.at(-1)?.time ?? 0) }))
     .map(message => (isSame(known.get(message.key), message) ? known.get(message.key) : message));
   return [...sent, ...shown];
 }
 
 function isSame(a, b) {
-  return a && a.seq === b.seq && a.status === b.status && a.requestId === b.requestId && a.error === b.error;
+  return a && ['seq', 'status', 'requestId', 'error', 'time'].every(field => a[field] === b[field]);
 }
 
 export function change(messages, seq, changes) {
