@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// A WebSocket by RFC 6455 only: hand-written frames over a socket. For one thread.
@@ -87,11 +88,11 @@ final class RawWebSocket implements AutoCloseable {
     return head.toString(ISO_8859_1);
   }
 
-  /// Sends raw bytes.
+  /// Sends raw bytes in one write, because the server may close after the first invalid byte.
   void bytes(int... bytes) throws IOException {
-    for (int one : bytes) {
-      out.write(one);
-    }
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    Arrays.stream(bytes).forEach(all::write);
+    out.write(all.toByteArray());
   }
 
   void send(int opcode, byte[] payload) throws IOException {
