@@ -99,14 +99,16 @@ public final class Server implements AutoCloseable {
       ChatLimits limits,
       int hashKib,
       PushSender.Settings push,
-      Scrubber.Settings scrub) {
+      Scrubber.Settings scrub,
+      Preallocation preallocation) {
     public static final Surroundings USUAL =
         new Surroundings(
             InstantSource.system(),
             ChatLimits.defaults(),
             PasswordHasher.MEMORY_KIB,
             PushSender.Settings.USUAL,
-            Scrubber.Settings.USUAL);
+            Scrubber.Settings.USUAL,
+            Preallocation.DEFAULT);
   }
 
   /// @param configured the members until the log has a membership
@@ -186,7 +188,9 @@ public final class Server implements AutoCloseable {
     requireLocal(config, self);
     Leftovers.checkNoDataIsIgnored(config, self);
     ClusterSecret secret = secret(config);
-    SqliteStore store = StoreOpening.open(config, self, secret, surroundings.wallClock());
+    SqliteStore store =
+        StoreOpening.open(
+            config, self, secret, surroundings.wallClock(), surroundings.preallocation());
     Membership configured = new Membership(0, config.servers());
     try {
       return start(
@@ -209,7 +213,8 @@ public final class Server implements AutoCloseable {
     requireLocal(config, joinClient.own().id());
     ClusterSecret secret = secret(config);
     SqliteStore store =
-        StoreOpening.open(config, joinClient.own().id(), secret, InstantSource.system());
+        StoreOpening.open(
+            config, joinClient.own().id(), secret, InstantSource.system(), Preallocation.DEFAULT);
     try {
       List<Member> members = joinClient.admitted(config, secret, store);
       return start(

@@ -30,14 +30,8 @@ final class StoreOpening {
   /// Reads queued for the read pool; beyond: BUSY.
   private static final int READS_WAITING_MAX = 1_024;
 
-  /// Size of a log file: about a second of writing at full speed.
-  private static final int LOG_FILE_BYTES_MAX = 8 << 20;
-
   /// `log.keep` is divided into at least this many files.
   private static final int LOG_FILES_MIN = 8;
-
-  /// Space reserved for the write-ahead log, slightly more than the length at which it is reset.
-  private static final long WAL_BYTES_RESERVED = 40L << 20;
 
   /// Maximum time between SQL commits. A commit's cost is shared by all writes in the transaction,
   /// and a read that needs them ends it early. Decision 12 has measurements.
@@ -51,7 +45,11 @@ final class StoreOpening {
   ///
   /// @throws StartException if it is in use or refused
   static SqliteStore open(
-      ServerConfig config, ServerId self, ClusterSecret secret, InstantSource clock)
+      ServerConfig config,
+      ServerId self,
+      ClusterSecret secret,
+      InstantSource clock,
+      Preallocation sizes)
       throws StartException {
     try {
       completeRestore(config.directory(self));
@@ -61,7 +59,7 @@ final class StoreOpening {
     checkNotRemoved(config.directory(self));
     Optional<StartingPeerPort> peerPort = StartingPeerPort.open(config, self, secret, clock);
     try {
-      SqliteStore store = open(config, self, clock);
+      SqliteStore store = open(config, self, clock, sizes);
       if (!ClusterFounding.isUnused(self, store, new Membership(0, config.servers()))) {
         return store;
       }
@@ -73,7 +71,7 @@ final class StoreOpening {
             Leftovers.moveOut(data),
             config.file());
       }
-      return open(config, self, clock);
+      return open(config, self, clock, sizes);
     } catch (StoreException e) {
       throw new StartException(exitCode(e.kind()), e.getMessage());
     } catch (IOException e) {
@@ -83,14 +81,15 @@ final class StoreOpening {
     }
   }
 
-  private static SqliteStore open(ServerConfig config, ServerId self, InstantSource clock)
+  private static SqliteStore open(
+      ServerConfig config, ServerId self, InstantSource clock, Preallocation sizes)
       throws StoreException {
-    int fileBytes = (int) Math.min(LOG_FILE_BYTES_MAX, config.logKeepBytes() / LOG_FILES_MIN);
+    int fileBytes = (int) Math.min(sizes.logFileBytesMax(), config.logKeepBytes() / LOG_FILES_MIN);
     return SqliteStore.open(
         config.directory(self),
         new StoreSettings(INDEX_TAIL_MAX, READS_WAITING_MAX, fileBytes)
             .running(clock, true)
-            .reserving(WAL_BYTES_RESERVED)
+            .reserving(sizes.walBytes())
             .settling(SETTLE_AFTER),
         new CommandCodec(),
         new CommandCodec());

@@ -39,9 +39,11 @@ final class ClusterSecretTest {
   void keysDifferByUseAndSaltAndSecret() {
     Set<String> keys = new HashSet<>();
     for (String text : new String[] {CHOSEN, "another secret of a person"}) {
+      // One instance stretches each salt only once.
+      ClusterSecret secret = new ClusterSecret(text);
       for (String salt : new String[] {"home", "away"}) {
         for (ClusterSecret.Use use : ClusterSecret.Use.values()) {
-          keys.add(key(text, salt, use).substring(0, 64));
+          keys.add(HexFormat.of().formatHex(secret.key(use, salt), 0, 32));
         }
       }
     }

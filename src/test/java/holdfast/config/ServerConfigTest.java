@@ -1,7 +1,6 @@
 package holdfast.config;
 
 import static holdfast.util.Facts.assertMentions;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -54,9 +53,7 @@ final class ServerConfigTest {
   }
 
   private static void assertSecret(String text, ServerConfig config) {
-    assertArrayEquals(
-        new ClusterSecret(text).key(ClusterSecret.Use.PEERS, "any"),
-        config.secret().orElseThrow().key(ClusterSecret.Use.PEERS, "any"));
+    assertEquals(text, config.secret().orElseThrow().text());
   }
 
   @Test

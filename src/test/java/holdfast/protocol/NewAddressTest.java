@@ -36,7 +36,8 @@ final class NewAddressTest {
     servers.add(
         Server.start(
             ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off")),
-            new ServerId(number)));
+            new ServerId(number),
+            TestServers.CHEAP));
   }
 
   @AfterEach

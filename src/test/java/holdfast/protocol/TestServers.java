@@ -10,6 +10,7 @@ import holdfast.config.ServerConfig;
 import holdfast.node.repair.Scrubber;
 import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
+import holdfast.server.Preallocation;
 import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.service.push.PushSender;
@@ -46,6 +47,13 @@ public final class TestServers implements AutoCloseable {
 
   /// Real hashes would take most of the time of all tests.
   private static final int HASH_KIB = 64;
+
+  /// Writing the default 56 MiB of zeros would be most of the cost of starting a server.
+  private static final Preallocation SMALL_FILES = new Preallocation(1 << 20, 0);
+
+  /// The defaults, except for cheap password hashes and small files.
+  public static final Server.Surroundings CHEAP =
+      with(InstantSource.system(), ChatLimits.defaults());
 
   private static final AtomicInteger names = new AtomicInteger();
 
@@ -95,9 +103,8 @@ public final class TestServers implements AutoCloseable {
   /// Starts servers whose data `prepare` makes from their configuration file.
   static TestServers startPrepared(Path folder, int count, Consumer<Path> prepare, String... sets)
       throws Exception {
-    Server.Surroundings usual = with(InstantSource.system(), ChatLimits.defaults());
     return start(
-        folder, FreePorts.take(2 * count), Collections.nCopies(count, usual), prepare, sets);
+        folder, FreePorts.take(2 * count), Collections.nCopies(count, CHEAP), prepare, sets);
   }
 
   /// Starts a server for each of the wall clocks.
@@ -123,7 +130,12 @@ public final class TestServers implements AutoCloseable {
       throws Exception {
     var surroundings =
         new Server.Surroundings(
-            InstantSource.system(), ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.USUAL);
+            InstantSource.system(),
+            ChatLimits.defaults(),
+            HASH_KIB,
+            push,
+            Scrubber.Settings.USUAL,
+            SMALL_FILES);
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
   }
 
@@ -135,19 +147,19 @@ public final class TestServers implements AutoCloseable {
             ChatLimits.defaults(),
             HASH_KIB,
             PushSender.Settings.USUAL,
-            scrub);
+            scrub,
+            SMALL_FILES);
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings), sets);
   }
 
   /// Starts servers at these ports: for each its client port, then its peer port.
   static TestServers startAt(Path folder, List<Integer> ports, String... sets) throws Exception {
-    Server.Surroundings usual = with(InstantSource.system(), ChatLimits.defaults());
-    return start(folder, ports, Collections.nCopies(ports.size() / 2, usual), sets);
+    return start(folder, ports, Collections.nCopies(ports.size() / 2, CHEAP), sets);
   }
 
   private static Server.Surroundings with(InstantSource clock, ChatLimits limits) {
     return new Server.Surroundings(
-        clock, limits, HASH_KIB, PushSender.Settings.USUAL, Scrubber.Settings.USUAL);
+        clock, limits, HASH_KIB, PushSender.Settings.USUAL, Scrubber.Settings.USUAL, SMALL_FILES);
   }
 
   private static TestServers start(

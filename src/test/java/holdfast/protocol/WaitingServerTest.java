@@ -33,7 +33,7 @@ final class WaitingServerTest {
       ServerConfig config =
           ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
       Member second = config.server(new ServerId(2));
-      try (Server waiting = Server.start(config, second.id());
+      try (Server waiting = Server.start(config, second.id(), TestServers.CHEAP);
           RawClient client = RawClient.connect(ports.get(0))) {
         String why =
             await()

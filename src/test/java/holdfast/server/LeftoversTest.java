@@ -35,7 +35,7 @@ final class LeftoversTest {
   }
 
   private static Server start(ServerConfig config, int number) throws StartException {
-    return Server.start(config, new ServerId(number));
+    return Server.start(config, new ServerId(number), TestServers.CHEAP);
   }
 
   private void runAlone(int number, boolean signsUp) throws Exception {

@@ -7,9 +7,8 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
-/// Makes the folders of `@TempDir` in memory, if the machine has a suitable file system there. Each
-/// server writes and syncs 56 MiB at its first start, which is most of a test's time on a disk.
-/// Tests with real processes (`*IT`) always use the disk.
+/// Makes the folders of `@TempDir` in memory, if the machine has a suitable file system there. On a
+/// disk, syncs are most of a test's time. Tests with real processes (`*IT`) always use the disk.
 public final class TempFolders implements TempDirFactory {
   private static final Path MEMORY = Path.of("/dev/shm");
 

@@ -82,6 +82,13 @@ public final class PasswordHasher implements AutoCloseable {
     return thread.check(origin, () -> matches(normal, stored));
   }
 
+  /// Does the work of `verify` for a hash that no password has, so that the response time does not
+  /// reveal whether an account exists.
+  void verifyAgainstDummy(String password, String origin)
+      throws RequestRefused, InterruptedException {
+    verify(password, format(new byte[SALT_BYTES], new byte[HASH_BYTES]), origin);
+  }
+
   /// Normalizes passwords that look the same but were composed differently by the keyboard (RFC
   /// 8265, OpaqueString).
   private static String normal(String password) {

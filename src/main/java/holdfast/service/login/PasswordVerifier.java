@@ -12,11 +12,6 @@ import java.util.function.LongSupplier;
 /// Compares passwords with those of accounts, and counts the wrong ones. Thread-safe; blocks the
 /// calling virtual thread.
 public final class PasswordVerifier {
-  /// The hash of a random password, with the costs of new ones.
-  private static final String HASH_OF_NOBODY =
-      "$argon2id$v=19$m=19456,t=2,p=1$aG9sZGZhc3Qgbm9ib2R5IQ"
-          + "$7YkMZ3nq1x0Xj0n2mS9m0V2q8f0yV7v1c0s9m2kT3hE";
-
   private final Reads reads;
   private final PasswordHasher hasher;
   private final LoginThrottle throttle;
@@ -58,7 +53,7 @@ public final class PasswordVerifier {
   /// Takes as long as any other comparison, so that a refusal does not reveal the account.
   private boolean isClaimCode(String password, Account account, String origin)
       throws RequestRefused, InterruptedException {
-    hasher.verify(password, HASH_OF_NOBODY, origin);
+    hasher.verifyAgainstDummy(password, origin);
     return Account.claimHash(password).equals(account.passwordHash());
   }
 
@@ -68,7 +63,7 @@ public final class PasswordVerifier {
       throws RequestRefused, InterruptedException {
     // Throttled under another key, so that a later sign-up with this name does not find it locked.
     try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
-      hasher.verify(password, HASH_OF_NOBODY, origin);
+      hasher.verifyAgainstDummy(password, origin);
       attempt.failed();
     }
   }

@@ -55,6 +55,12 @@ final class LogTail {
   /// The bytes up to the last one that is not zero.
   byte[] written() {
     int length = bytes.limit();
+    // Most of a preallocated file is zeros: skip them a sector at a time.
+    byte[] zeros = new byte[SECTOR_BYTES];
+    while (length >= SECTOR_BYTES
+        && Arrays.equals(bytes.array(), length - SECTOR_BYTES, length, zeros, 0, SECTOR_BYTES)) {
+      length -= SECTOR_BYTES;
+    }
     while (length > 0 && bytes.get(length - 1) == 0) {
       length--;
     }

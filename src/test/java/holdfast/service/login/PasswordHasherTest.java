@@ -14,17 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-///
+/// Argon2id hashes: their format, their salts, and reference values.
 final class PasswordHasherTest {
   private static final String PASSWORD = "correct horse";
 
-  /// 19 MiB, 2 passes, 1 lane: OWASP's minimum for Argon2id.
   private static final Pattern FORM =
-      Pattern.compile("\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$([A-Za-z0-9+/]+)\\$([A-Za-z0-9+/]+)");
+      Pattern.compile("\\$argon2id\\$v=19\\$m=\\d+,t=2,p=1\\$([A-Za-z0-9+/]+)\\$([A-Za-z0-9+/]+)");
 
   private static final String HERE = "127.0.0.1";
 
-  private final PasswordHasher hasher = new PasswordHasher(PasswordHasher.MEMORY_KIB);
+  /// More than the reference values use, and far cheaper than the default.
+  private static final int MEMORY_KIB = 512;
+
+  private final PasswordHasher hasher = new PasswordHasher(MEMORY_KIB);
 
   @AfterEach
   void close() {
@@ -40,7 +42,13 @@ final class PasswordHasherTest {
 
   @Test
   void storedHashHasAlgorithmCostsSaltAndHash() throws Exception {
-    String stored = hasher.hash(PASSWORD, HERE);
+    String stored;
+    try (PasswordHasher real = new PasswordHasher(PasswordHasher.MEMORY_KIB)) {
+      stored = real.hash(PASSWORD, HERE);
+      assertTrue(real.verify(PASSWORD, stored, HERE));
+    }
+    // 19 MiB, 2 passes, 1 lane: OWASP's minimum for Argon2id.
+    assertTrue(stored.startsWith("$argon2id$v=19$m=19456,t=2,p=1$"), stored);
     assertEquals(16, Base64.getDecoder().decode(parts(stored).get(0)).length);
     byte[] hash = Base64.getDecoder().decode(parts(stored).get(1));
     assertEquals(32, hash.length);
