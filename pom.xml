@@ -57,8 +57,8 @@
     <!-- The second compiler of the JVM costs more than it gains in a process that lives for a minute; so it does in javac, below.
          Heap and metaspace begin large: each step of growth is a full collection, which pauses all servers of the tests for seconds. -->
     <test.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g -Xmn300m -XX:MetaspaceSize=200m</test.jvm>
-    <!-- With -Pall also tests with the tag "slow" run, and random tests try all their cases. -->
-    <test.excluded>slow</test.excluded>
+    <!-- -Pall adds the tests with these tags, and all cases of randomized tests. CONTRIBUTING.md describes the tiers. -->
+    <test.excluded>slow,nightly</test.excluded>
     <test.all>false</test.all>
     <!-- What tests and their servers print; see TestReport. -->
     <test.logs>${project.build.directory}/test-logs</test.logs>
@@ -302,31 +302,10 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <!-- Commands travel as the bytes they were made of; the records that carry them never change the array. -->
-            <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+            <arg>-J-Xms768m</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error.prone.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -436,7 +415,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Last, for what comes after the jar is made. The formatter must run on the toolchain's JDK: older ones cannot parse the syntax used here.
+      <!-- The formatter must run on the toolchain's JDK: older ones cannot parse the syntax used here.
            `mvn process-test-classes -Dformat.mode=write` rewrites what is not formatted. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -452,19 +431,7 @@
             <configuration>
               <executable>java</executable>
               <classpathScope>test</classpathScope>
-              <commandlineArgs>${format.exports} -XX:TieredStopAtLevel=1 -cp %classpath holdfast.tidy.FormatCheck ${format.mode} ${project.basedir}/src</commandlineArgs>
-            </configuration>
-          </execution>
-          <!-- What servers start faster with. It must be made with the JVM's flags of the launcher. -->
-          <execution>
-            <id>rehearse</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/setup_distributed.sh</executable>
-              <commandlineArgs>rehearse</commandlineArgs>
+              <commandlineArgs>${format.exports} -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms512m -cp %classpath holdfast.tidy.FormatCheck ${format.mode} ${project.basedir}/src</commandlineArgs>
             </configuration>
           </execution>
           <!-- For test-scripts/test-java.sh only. -->
@@ -486,6 +453,46 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Error Prone: mvn -Plint test-compile. A profile, because it makes compiling four times as slow. -->
+      <id>lint</id>
+      <build>
+        <!-- Classes that were compiled without it must not count as up to date. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <!-- Commands travel as the bytes they were made of; the records that carry them never change the array. -->
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error.prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Tests of the web page in Chromium, which must be on the path. A profile: Playwright has 200 MB. -->
       <id>browser</id>

@@ -168,22 +168,36 @@ maven() {
     die "the build failed (above is why)"
 }
 
-build_now() {
+build_jar() {
   # Tests and formatting are what `mvn verify` is for.
   maven "Building Holdfast (1 to 3 minutes the first time, when Maven downloads what it needs) ..." \
     -Dmaven.test.skip=true -Dexec.skip=true -Dmaven.compiler.failOnWarning=false package
-  rehearse
 }
 
-# Records the start-up cache of the jar in target.
+# Whether the jar still needs its start-up cache, which Maven does not record. A failed rehearsal is not retried.
+needs_rehearsal() {
+  [ -w "$root/target" ] && [ "$jar" -nt "$cache" ] && [ "$jar" -nt "$cache.failed" ]
+}
+
 rehearse() {
   find_jdk java
   JAVA_HOME=$jdk HOLDFAST_HOME=$root/target "$launcher" rehearse
+  [ "$cache" -nt "$jar" ] || touch -r "$jar" "$cache.failed"
+}
+
+# Makes the jar and its start-up cache, unless they are current. The caller holds the build lock.
+build_what_is_missing() {
+  if is_stale; then
+    build_jar
+  fi
+  if needs_rehearsal; then
+    rehearse
+  fi
 }
 
 # Several starts at once build once: the first builds, the others wait and find nothing left to do.
 build_if_stale() {
-  is_stale || return 0
+  is_stale || needs_rehearsal || return 0
   if [ -e "$jar" ] && [ ! -w "$root/target" ]; then
     say "$jar is older than its sources, and this user may not write there: it is run as it is."
     return 0
@@ -192,9 +206,7 @@ build_if_stale() {
   if command -v flock >/dev/null; then
     (
       flock 9
-      if is_stale; then
-        build_now
-      fi
+      build_what_is_missing
     ) 9>"$root/target/build.lock" || exit 1
     return
   fi
@@ -210,9 +222,7 @@ build_if_stale() {
   done
   printf '%s\n' $$ >"$lock/pid"
   trap 'rm -rf "$lock"' EXIT
-  if is_stale; then
-    build_now
-  fi
+  build_what_is_missing
   rm -rf "$lock"
   trap - EXIT
 }
@@ -319,7 +329,7 @@ case $verb in
     find_jdk jlink
     exec "$root/src/package/package.sh" "$jdk"
     ;;
-  # Maven calls this once it has made the jar.
+  # Records the start-up cache again.
   rehearse)
     rehearse
     exit 0

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The tests with real processes, longer: ROUNDS deaths in each, the whole repeated TIMES.
-# Usage: test-scripts/real-processes.sh [ROUNDS [TIMES [TEST]]], as in: real-processes.sh 20 5 DeathsIT
+# Usage: test-scripts/real-processes.sh [ROUNDS [TIMES [TEST]]], as in: real-processes.sh 20 5 KillPrimaryIT
 set -eu
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -11,6 +11,6 @@ i=0
 while [ "$i" -lt "$times" ]; do
   i=$((i + 1))
   echo "run $i of $times"
-  mvn -B -q verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
+  mvn -B -q verify -Dtest.excluded= -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dit.test=$tests" "-Dholdfast.rounds=$rounds"
 done

@@ -5,6 +5,11 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      tier:
+        description: The argument of .ci/run. "all" runs every check.
+        type: string
+        default: ""
 
 permissions:
   contents: read
@@ -25,7 +30,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: .ci/run
+      - run: .ci/run ${{ inputs.tier }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

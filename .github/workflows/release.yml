@@ -15,6 +15,8 @@ defaults:
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
+    with:
+      tier: all
 
   # Each architecture builds on a machine of its own: the build runs servers, to record their start-up cache.
   build:

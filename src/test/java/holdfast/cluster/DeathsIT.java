@@ -20,62 +20,9 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 final class DeathsIT {
   private static final String ROOM = "#ledger";
-  private static final int ROUNDS = Integer.getInteger("holdfast.rounds", 2);
 
   /// The pause after the successor serves: four election timeouts.
   private static final long PAUSE_MS = 5_000;
-
-  @Test
-  void repeatedlyKillingThePrimaryOfThreeLosesNoMessage() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(3)) {
-      servers.startAll();
-      long term = servers.term(servers.awaitPrimary());
-      try (Writers writers = Writers.start(4, ROOM, servers.clientPorts())) {
-        for (int round = 0; round < ROUNDS; round++) {
-          writers.awaitMore(20);
-          int primary = servers.awaitPrimary();
-          servers.kill(primary);
-          writers.awaitMore(20);
-          servers.start(primary);
-        }
-        int primary = servers.awaitPrimary();
-        writers.stop();
-        writers.check(servers, servers.all());
-        System.out.println(
-            "killed primaries of 3: longest gap "
-                + writers.longestGapMs()
-                + " ms, "
-                + (servers.term(primary) - term)
-                + " terms");
-        servers.passed();
-      }
-    }
-  }
-
-  @Test
-  void threeOfFiveServersContinueAndTheOthersCatchUp() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.create(5)) {
-      servers.startAll();
-      servers.awaitPrimary();
-      try (Writers writers = Writers.start(4, ROOM, servers.clientPorts())) {
-        for (int round = 0; round < ROUNDS; round++) {
-          int first = servers.awaitPrimary();
-          servers.kill(first);
-          writers.awaitMore(10);
-          int second = servers.awaitPrimary(servers.allBut(first));
-          servers.kill(second);
-          writers.awaitMore(20);
-          servers.start(first);
-          servers.start(second);
-        }
-        writers.awaitMore(20);
-        writers.stop();
-        writers.check(servers, servers.all());
-        System.out.println("killed two of 5: longest gap " + writers.longestGapMs() + " ms");
-        servers.passed();
-      }
-    }
-  }
 
   /// The primary keeps running, and remembers the sequence numbers of the killed server's
   /// connections.

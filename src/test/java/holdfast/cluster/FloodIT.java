@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import holdfast.protocol.RawClient;
 import holdfast.tools.Crowd;
 import holdfast.tools.Flood;
+import holdfast.util.Cases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A server with the JVM flags of the launcher, and processes that attack it.
 @Tag("slow")
@@ -50,8 +51,12 @@ final class FloodIT {
         Integer.toString(kind.isForWeb() ? server.webPort() : server.clientPort()));
   }
 
+  static List<Flood.Kind> kinds() {
+    return Cases.sample(List.of(Flood.Kind.values()));
+  }
+
   @ParameterizedTest
-  @EnumSource(Flood.Kind.class)
+  @MethodSource("kinds")
   void aFloodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
     server = new LaunchedServer(folder);
     assumeTrue(kind != Flood.Kind.HANDSHAKES || server.encrypts(), "no TLS here");
@@ -91,6 +96,7 @@ final class FloodIT {
     assertTrue(server.isAlive());
   }
 
+  @Tag("nightly")
   @Test
   @Timeout(value = 11, unit = TimeUnit.MINUTES)
   void tenThousandPeopleBehindOneRouterSignInAtOnce() throws Exception {

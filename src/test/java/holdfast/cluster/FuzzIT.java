@@ -1,6 +1,7 @@
 package holdfast.cluster;
 
 import holdfast.tools.Fuzzer;
+import holdfast.util.Cases;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,6 @@ final class FuzzIT {
 
   @Test
   void noInputMakesAServerFail(@TempDir Path folder) throws Exception {
-    Fuzzer.run(folder, System.nanoTime(), SECONDS);
+    Fuzzer.run(folder, Cases.seed(), SECONDS);
   }
 }

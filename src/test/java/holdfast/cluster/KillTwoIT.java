@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.demo.Narrator;
 import holdfast.tools.KillTwo;
+import holdfast.util.Cases;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -11,23 +12,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the check of test-scripts/kill-two-of-five.sh with few rounds.
+@Tag("slow")
 final class KillTwoIT {
+  private static final int ROUNDS = Integer.getInteger("holdfast.rounds", Cases.of(3));
   private static final int WRITERS = 4;
-
-  private static void run(int rounds) throws Exception {
-    StringWriter story = new StringWriter();
-    Narrator narrator = new Narrator(new PrintWriter(story), false);
-    assertTrue(KillTwo.run(rounds, WRITERS, List.of(), narrator), story::toString);
-  }
 
   @Test
   void killingTwoOfFiveServersLosesDuplicatesAndReordersNothing() throws Exception {
-    run(1);
-  }
-
-  @Tag("slow")
-  @Test
-  void twoOfFiveServersKilledAgainAndAgainLoseDoubleAndReorderNothing() throws Exception {
-    run(3);
+    StringWriter story = new StringWriter();
+    Narrator narrator = new Narrator(new PrintWriter(story), false);
+    assertTrue(KillTwo.run(ROUNDS, WRITERS, List.of(), narrator), story::toString);
   }
 }

@@ -1,6 +1,7 @@
 package holdfast.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,9 +69,17 @@ final class SetupScriptTest {
     assertTrue(file.toFile().setExecutable(true));
   }
 
-  private void isBuilt() throws IOException {
+  /// Leaves a current jar without a start-up cache, as `mvn verify` does.
+  private Path isBuiltByMaven() throws IOException {
     Path jar = Files.writeString(folder.resolve("project/target/holdfast.jar"), "");
-    Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(60)));
+    return Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(60)));
+  }
+
+  /// Leaves a current jar that needs no further rehearsal.
+  private void isBuilt() throws IOException {
+    FileTime built = Files.getLastModifiedTime(isBuiltByMaven());
+    Path marker = Files.writeString(folder.resolve("project/target/holdfast.aot.failed"), "");
+    Files.setLastModifiedTime(marker, built);
   }
 
   private Process start(Map<String, String> environment, String... arguments) throws IOException {
@@ -219,6 +228,34 @@ final class SetupScriptTest {
   }
 
   @Test
+  void firstStartAfterMavenRecordsTheStartUpCache() throws Exception {
+    program(
+        "jdk/bin/java",
+        """
+        #!/bin/sh
+        for argument; do case $argument in -XX:AOTCacheOutput=*) cache=${argument#*=} ;; esac; done
+        if [ -n "$cache" ]; then echo cache > "$cache"; touch -t 209901010000 "$cache"; fi
+        echo "jdk: $*"
+        """);
+    isBuiltByMaven();
+    assertFalse(run("status").out().contains("Rehearsing"));
+    String first = run("up").out();
+    assertTrue(first.contains("Rehearsing") && first.contains("-XX:AOTCache="), first);
+    String second = run("up").out();
+    assertTrue(!second.contains("Rehearsing") && second.contains("-XX:AOTCache="), second);
+    assertTrue(Files.notExists(folder.resolve("builds")));
+  }
+
+  @Test
+  void failedRehearsalIsNotRetried() throws Exception {
+    isBuiltByMaven();
+    Result first = run("up");
+    assertEquals(0, first.status());
+    assertTrue(first.out().contains("holdfast.aot.log"), first.out());
+    assertFalse(run("up").out().contains("Rehearsing"));
+  }
+
+  @Test
   void changedSourceTriggersBuild() throws Exception {
     isBuilt();
     changeASource();
@@ -267,6 +304,7 @@ final class SetupScriptTest {
     assertNotEquals(jar, jar(run("4")));
     // `mvn clean` deletes the folder.
     Files.delete(cache);
+    Files.delete(target.resolve("holdfast.aot.failed"));
     Files.delete(target.resolve("holdfast.jar"));
     Files.delete(target);
     assertEquals("old", Files.readString(jar));

@@ -26,6 +26,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds. A seed hits the
 /// same field of the database in every run, but times and keys differ. So a failure also names the
 /// byte and shows those around it.
+@Tag("nightly")
 @Execution(ExecutionMode.CONCURRENT)
 final class BitFlipTest {
   private static final int FROM = Integer.getInteger("flips.from", 0);

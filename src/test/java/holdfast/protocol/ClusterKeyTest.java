@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The key by which clients know a cluster, made from a secret and the cluster's salt.
+@Tag("slow")
 final class ClusterKeyTest {
   private static final String SECRET = "cluster.secret=correct horse battery";
   private static final Duration LONG = Duration.ofSeconds(30);

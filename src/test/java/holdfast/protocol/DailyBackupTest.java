@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -73,6 +74,7 @@ final class DailyBackupTest {
     assertTrue(FileClient.copyIn(backups, id).isPresent());
   }
 
+  @Tag("slow")
   @Test
   void aBackupThatLacksFilesSaysSoAcrossRestartsUntilItHasThem() throws Exception {
     String id = sendPicture();
@@ -99,6 +101,7 @@ final class DailyBackupTest {
     assertTrue(FileClient.copyIn(backups, id).isPresent());
   }
 
+  @Tag("slow")
   @Test
   void anUnreadableBackupOfSomebodyElseKeepsAllFilesAndDoesNotSpoilTheDailyOne() throws Exception {
     String id = sendPicture();

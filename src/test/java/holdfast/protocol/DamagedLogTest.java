@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -102,6 +103,7 @@ final class DamagedLogTest {
     Files.write(file, bytes);
   }
 
+  @Tag("slow")
   @Test
   void aServerWithADamagedLastRecordVotesOnlyAfterTheOthersHaveElectedAPrimary() throws Exception {
     start(3, "log.keep=1MiB");

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The text of a deleted message leaves the files of a server.
+@Tag("slow")
 final class DeletedTextTest {
   /// Longer than a page of the database.
   private static final String LONG = "the launch code is 4711 ".repeat(300);

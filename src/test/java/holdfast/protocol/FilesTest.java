@@ -183,6 +183,7 @@ final class FilesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void picturesThatTakeTooMuchMemoryAreFilesAndNamesLoseTheirPadding() throws Exception {
     Person alice = servers.person("alice");
@@ -350,6 +351,7 @@ final class FilesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aMessageWaitsForAMajorityAndItsFileSurvivesTheUploadersServer(@TempDir Path own)
       throws Exception {
@@ -386,6 +388,7 @@ final class FilesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void onlyFailuresThatCostNoFileAreTolerated(@TempDir Path own) throws Exception {
     try (TestServers cluster = TestServers.start(own, 3)) {
@@ -430,6 +433,7 @@ final class FilesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aGrownClusterToleratesAFailureOnceANewServerHasTheFiles(@TempDir Path own) throws Exception {
     try (TestServers cluster = TestServers.start(own, 1)) {
@@ -465,6 +469,7 @@ final class FilesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aServerWithTheLastCopyIsOnlyRemovedAtTheOperatorsWord(@TempDir Path own) throws Exception {
     try (TestServers cluster = TestServers.start(own, 3)) {
@@ -502,6 +507,7 @@ final class FilesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void quotasHoldAndFilesThatWereNeverSentAreDeleted(@TempDir Path own) throws Exception {
     ChatLimits dayOf48Seconds = new ChatLimits(48_000, 1_000, 10, 10);

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -365,6 +366,7 @@ final class ImportTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void anInterruptedImportContinuesAndLeavesOtherPromisesIntact() throws Exception {
     Path export = folder.resolve("generated.jsonl");

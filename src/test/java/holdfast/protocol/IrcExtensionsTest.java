@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -255,6 +256,7 @@ class IrcExtensionsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void roomMembersAndWatchersSeePresenceChanges() throws Exception {
     String alice = servers.person("alice").name();

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -69,6 +70,7 @@ final class LastBackupTest {
     return messages.valueStream().map(message -> message.path("text").asString()).toList();
   }
 
+  @Tag("slow")
   @Test
   void nothingIsWrittenAfterTheLastBackupUntilItIsRestoredOrWritesAreResumed() throws Exception {
     Path backup = folder.resolve("last.backup");

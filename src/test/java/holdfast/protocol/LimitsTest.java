@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -103,6 +104,7 @@ final class LimitsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aSlowReaderIsDisconnectedAndGetsTheRestAtItsPace() throws IOException {
     // Nobody else writes to this account.

@@ -7,12 +7,14 @@ import holdfast.protocol.TestServers.Person;
 import holdfast.server.Server;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// An absent member without a vote reaches the limit of what is kept for it: the others go on, and
 /// it still returns (survivor rule 8).
+@Tag("slow")
 final class LogLimitTest {
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);
 

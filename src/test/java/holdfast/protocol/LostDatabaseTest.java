@@ -17,10 +17,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers that lose their database after older log files were deleted.
+@Tag("slow")
 @Order(1)
 final class LostDatabaseTest {
   private static final String LONG_TEXT = "\ud83d\ude00".repeat(8_000);

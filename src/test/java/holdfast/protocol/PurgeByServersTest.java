@@ -12,10 +12,12 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The primary has the messages of a closed room deleted on all servers.
+@Tag("slow")
 final class PurgeByServersTest {
   /// More than ten slices.
   private static final int MESSAGES = 250;

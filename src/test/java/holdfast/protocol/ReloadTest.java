@@ -27,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Clients that cannot resume, because the missed events are no longer known: they are told to
 /// reload.
+@Tag("slow")
 @Order(1)
 final class ReloadTest {
 
@@ -186,7 +187,6 @@ final class ReloadTest {
 
   /// Two servers go on alone, one after the other, and the second has heard nothing from the first.
   /// If they met, the timeline whose founder has the greater number would win; they do not meet.
-  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aCursorOfALostTimelineStartsAgainAndOthersContinue(boolean greaterIsLeft) throws Exception {

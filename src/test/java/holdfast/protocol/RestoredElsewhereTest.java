@@ -16,12 +16,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// A cluster restored on one machine, while the other machines have empty directories or those of
 /// the previous cluster.
+@Tag("slow")
 @Order(1)
 final class RestoredElsewhereTest {
   @TempDir Path folder;

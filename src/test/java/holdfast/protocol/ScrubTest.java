@@ -49,6 +49,7 @@ import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
 /// Rows that change on a disk are found and repaired from the majority, and nothing else is.
+@Tag("slow")
 @Order(1)
 final class ScrubTest {
   private static final Scrubber.Settings OFTEN =
@@ -179,7 +180,6 @@ final class ScrubTest {
     damageBeside(Door.PRIMARY, Third.BEHIND);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "PRIMARY, AWAY",

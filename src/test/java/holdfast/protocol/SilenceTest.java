@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Connections that are silent for `idle.timeout` are closed, at a primary and at a backup.
+@Tag("slow")
 final class SilenceTest {
   /// Short enough for the test, but long compared with a pause of a busy machine.
   private static final String SHORT = "idle.timeout=5s";
@@ -55,7 +56,6 @@ final class SilenceTest {
   }
 
   /// A closed laptop does not sign out. Its client has told how long it is silent at most.
-  @Tag("slow")
   @Test
   void aClientSilentForLongerThanAnnouncedIsOffline() throws Exception {
     try (TestServers servers = TestServers.start(folder, 3)) {

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -376,6 +377,7 @@ final class SingleSignOnTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void whileTheProviderFailsOnlyNewSignInsFailAndStatusWarns() throws Exception {
     Map<String, Object> claims = staff("patient");

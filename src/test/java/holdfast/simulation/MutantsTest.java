@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Cases;
 import holdfast.util.Check;
 import java.io.IOException;
 import java.util.List;
@@ -25,9 +26,13 @@ final class MutantsTest {
     return Mutant.names();
   }
 
+  static List<String> sampledMutants() throws IOException {
+    return Cases.sample(mutants());
+  }
+
   @Tag("slow")
   @ParameterizedTest
-  @MethodSource("mutants")
+  @MethodSource("sampledMutants")
   void aMistakeFailsItsTest(String name) throws IOException {
     Mutant.TestMethod test = Mutant.test(name);
     assertEquals(List.of(), NO_MISTAKE.failures(test), test + " fails without the mistake");

@@ -9,9 +9,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three servers in three places, each behind a line of its own with a rate and a distance.
+@Tag("slow")
 final class NarrowLinesTest {
   private static final long TICK_US = 10 * Agenda.MS;
   private static final long PATIENCE_US = 100 * Agenda.SECOND;

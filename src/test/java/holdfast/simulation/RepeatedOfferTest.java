@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two servers return to the last survivor. It repeats its offer of a snapshot until a receiver has
 /// caught up, so an offer may arrive after the installation.
+@Tag("slow")
 final class RepeatedOfferTest {
   private static final int SEEDS = 10;
   private static final long PATIENCE_US = 100 * Agenda.SECOND;

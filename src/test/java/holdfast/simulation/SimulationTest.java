@@ -20,7 +20,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(value = 55, unit = TimeUnit.MINUTES)
 final class SimulationTest {
   private static final int SEEDS = Cases.of(300);
-  private static final long MORE_SEEDS = 3_000;
+  private static final int MORE_SEEDS = Cases.of(3_000);
+  private static final int FRESH_SEEDS = 300;
 
   @Test
   void noSeedBreaksAPromise() {
@@ -31,6 +32,12 @@ final class SimulationTest {
   @Test
   void noneOfManySeedsBreaksAPromise() {
     assertPromisesHold(SEEDS + 1, MORE_SEEDS);
+  }
+
+  @Tag("nightly")
+  @Test
+  void noFreshSeedBreaksAPromise() {
+    assertPromisesHold(Cases.seed(), FRESH_SEEDS);
   }
 
   private static void assertPromisesHold(long from, long count) {

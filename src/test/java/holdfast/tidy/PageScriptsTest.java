@@ -3,6 +3,7 @@ package holdfast.tidy;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.util.Cases;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -16,11 +17,13 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the tests of the web pages' scripts, TypeScript's checks and Prettier. They need Node and
 /// nothing else: Maven fetches the tools.
+@Order(1)
 final class PageScriptsTest {
   private static final Path TESTS = Path.of("src/test/web");
   private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
@@ -30,12 +33,16 @@ final class PageScriptsTest {
 
   private static final int MINOR_MIN = 19;
 
+  /// Seeds of the web client's simulation.
+  private static final int SEEDS = 10;
+
   @Test
   void scriptsOfThePagePassTheirTests(@TempDir Path tools) throws Exception {
     requireNode();
     unpack("org.webjars.npm/marked", "marked.esm.js", tools);
     String parser = "PAGE_PARSER=" + tools.resolve("marked.esm.js");
-    Result tests = run(TESTS, "env", parser, "node", "--test", "--test-reporter=dot");
+    String seeds = "SEEDS=" + System.getenv().getOrDefault("SEEDS", "" + Cases.of(SEEDS));
+    Result tests = run(TESTS, "env", parser, seeds, "node", "--test", "--test-reporter=dot");
     assertEquals(0, tests.status, tests.output);
   }
 

@@ -1,12 +1,35 @@
 package holdfast.util;
 
-/// How many cases a test with random input tries: a part of them, or all with `mvn verify -Pall`.
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+/// Selects the cases of randomized and long parameterized tests. `mvn verify` and `.ci/run` try a
+/// fixed fifth of them. `-Pall` and `.ci/run all` try all.
 public final class Cases {
-  private static final int PART = Boolean.getBoolean("test.all") ? 1 : 5;
+  private static final boolean ALL = Boolean.getBoolean("test.all");
+  private static final int STRIDE = ALL ? 1 : 5;
+
+  /// Fresh seeds begin above all fixed ones.
+  private static final int FRESH_SEED_MIN = 1_000_000;
+
+  private static final int FRESH_SEED_MAX = 1_000_000_000;
 
   private Cases() {}
 
+  /// Returns how many of `all` cases to try; at least 1.
   public static int of(int all) {
-    return Math.ceilDiv(all, PART);
+    return Math.ceilDiv(all, STRIDE);
+  }
+
+  /// Returns the cases to try, evenly spaced and beginning with the first.
+  public static <T> List<T> sample(List<T> all) {
+    return IntStream.range(0, of(all.size())).mapToObj(i -> all.get(i * STRIDE)).toList();
+  }
+
+  /// Returns a fresh seed in the full run, and a fixed one otherwise. A test that fails must report
+  /// its seed.
+  public static int seed() {
+    return ALL ? ThreadLocalRandom.current().nextInt(FRESH_SEED_MIN, FRESH_SEED_MAX) : 1;
   }
 }

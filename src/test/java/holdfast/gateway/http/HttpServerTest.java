@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -239,6 +240,7 @@ final class HttpServerTest {
     await().until(() -> server.budget().used() < FRAMES * 10);
   }
 
+  @Tag("slow")
   @Test
   void http2WindowUpdatesCountWhileTheClientReadsNothing() throws Exception {
     beginStalledResponse();
@@ -253,6 +255,7 @@ final class HttpServerTest {
   }
 
   /// Their responses stay queued behind the write in progress, with the requests.
+  @Tag("slow")
   @Test
   void http2StreamsThatWereResetCountWhileTheClientReadsNothing() throws Exception {
     Connection tls = beginStalledResponse().getConnection();

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ final class HttpPortTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void slowClientsDoNotSilenceTheHealthCheck() throws Exception {
     List<Socket> slow = new ArrayList<>();

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ final class TlsPortTest {
     certificates = certificates(authority, Instant.now());
   }
 
+  @Tag("slow")
   @Test
   void aRecordLongerThanTlsAllowsEndsTheConnection() throws IOException {
     try (Socket socket = connect(false)) {

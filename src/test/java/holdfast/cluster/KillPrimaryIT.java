@@ -1,0 +1,38 @@
+package holdfast.cluster;
+
+import holdfast.util.Cases;
+import org.junit.jupiter.api.Test;
+
+/// Starts three servers from the jar and kills the primary under load: once in `mvn verify`, where
+/// this is the only test with real servers, and repeatedly in the full run.
+final class KillPrimaryIT {
+  private static final String ROOM = "#ledger";
+  private static final int ROUNDS = Integer.getInteger("holdfast.rounds", Cases.of(2));
+
+  @Test
+  void killingThePrimaryOfThreeLosesNoMessage() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(3)) {
+      servers.startAll();
+      long term = servers.term(servers.awaitPrimary());
+      try (Writers writers = Writers.start(4, ROOM, servers.clientPorts())) {
+        for (int round = 0; round < ROUNDS; round++) {
+          writers.awaitMore(20);
+          int primary = servers.awaitPrimary();
+          servers.kill(primary);
+          writers.awaitMore(20);
+          servers.start(primary);
+        }
+        int primary = servers.awaitPrimary();
+        writers.stop();
+        writers.check(servers, servers.all());
+        System.out.println(
+            "killed primaries of 3: longest gap "
+                + writers.longestGapMs()
+                + " ms, "
+                + (servers.term(primary) - term)
+                + " terms");
+        servers.passed();
+      }
+    }
+  }
+}
