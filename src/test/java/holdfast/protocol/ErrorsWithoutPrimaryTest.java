@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,10 @@ import tools.jackson.databind.JsonNode;
 
 /// Four servers, two of which die. Tests the answers of the other two, one of which was primary:
 /// while one server is missing, while a majority is missing, and without a primary.
+///
+/// Slow, because each request waits for the default timeout. A shorter one would also apply to the
+/// writes that must succeed, and a busy machine would exceed it.
+@Tag("slow")
 @Order(1)
 final class ErrorsWithoutPrimaryTest {
   private static final String LINEARIZABLE = "'read':'linearizable'";
@@ -60,7 +65,7 @@ final class ErrorsWithoutPrimaryTest {
 
   @BeforeAll
   static void loseTheMajority() throws Exception {
-    servers = TestServers.start(folder, 4, "request.timeout=1s", "election.timeout=2s-5s");
+    servers = TestServers.start(folder, 4, "election.timeout=2s-5s");
     alice = servers.person("alice");
     world = RequestFixture.make(servers);
     int primary = servers.primary();

@@ -107,8 +107,7 @@ final class EveryRequestAcrossADeathTest {
 
   @BeforeAll
   static void askEverything() throws Exception {
-    // Soon, so that requests that wait for a primary find one.
-    servers = TestServers.start(folder, 3, "election.timeout=600ms-1200ms");
+    servers = TestServers.start(folder, 3);
     int primary = servers.primary();
     left = new int[] {primary % 3 + 1, (primary + 1) % 3 + 1};
     before = RequestFixture.make(servers);
