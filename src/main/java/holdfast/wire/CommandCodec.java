@@ -40,6 +40,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   private static final byte[] TYPE = ascii("\"type\":\"");
   private static final byte[] FOUND = ascii("FOUND\"");
   private static final byte[] MEMBERS = ascii("MEMBERS\"");
+  private static final byte[] SET_READ_ONLY = ascii("SET_READ_ONLY\"");
 
   private static final Map<String, Class<? extends Command>> TYPES =
       RecordShape.byTypeName(Command.class);
@@ -247,14 +248,21 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(write), write.time());
   }
 
+  /// Whether a stamped command is `Command.SetReadOnly`. Reads only its first bytes.
+  public static boolean isSetReadOnly(byte[] command) {
+    return hasType(command, SET_READ_ONLY);
+  }
+
   private static boolean statesMembers(byte[] command) {
+    return hasType(command, FOUND) || hasType(command, MEMBERS);
+  }
+
+  private static boolean hasType(byte[] command, byte[] name) {
     if (versionOf(command) == 0 || !startsWith(command, HEAD_BYTES, TIME)) {
       return false;
     }
     int type = digitsEnd(command, HEAD_BYTES + TIME.length) + 1;
-    return startsWith(command, type, TYPE)
-        && (startsWith(command, type + TYPE.length, FOUND)
-            || startsWith(command, type + TYPE.length, MEMBERS));
+    return startsWith(command, type, TYPE) && startsWith(command, type + TYPE.length, name);
   }
 
   /// Checks a list of members that was read.

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -102,6 +103,36 @@ final class LastBackupTest {
       assertArrayEquals(PICTURE, download(servers, 1, link(client, file)));
       assertEquals(2, client.ok("SEND", note).path("seq").asInt());
     }
+  }
+
+  /// Without its backups, the primary cannot commit the order to stop writes.
+  @Test
+  @Tag("slow")
+  void writeBehindAnUncommittedOrderToStopWritesIsNotAccepted() throws Exception {
+    try (TestServers servers = TestServers.start(folder, 3, "request.timeout=3s")) {
+      Person alice = servers.person("alice");
+      int primary = servers.primary();
+      try (RawClient client = servers.as(alice, primary);
+          RawClient operator = servers.operator(primary)) {
+        long before = ownRow(client, primary).path("last_index").asLong();
+        servers.server(primary % 3 + 1).close();
+        servers.server((primary + 1) % 3 + 1).close();
+        operator.send("SET_READ_ONLY", "{'read_only':true}");
+        await()
+            .until(
+                () -> ownRow(client, primary),
+                row ->
+                    row.path("last_index").asLong() > before
+                        || !row.path("role").asString().equals("PRIMARY"));
+        String note = "{'to':'@%s','text':'late'}".formatted(alice.name());
+        JsonNode reply = client.ask("SEND", note, "'ack':'primary'");
+        assertTrue(RawClient.isError(reply), reply::toString);
+      }
+    }
+  }
+
+  private static JsonNode ownRow(RawClient client, int number) throws IOException {
+    return client.ok("STATUS", "{}").path("servers").path(number - 1);
   }
 
   private static void assertReadOnly(TestServers servers, Person person, String note)

@@ -16,11 +16,14 @@ import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /// Requests that this server, as primary, has passed to the core and must answer: writes of its own
@@ -33,6 +36,7 @@ final class Proposals {
   private final ReadIndexWaiters readIndexes;
   private final BooleanSupplier diskFull;
   private final Supplier<Optional<ErrorCode>> closed;
+  private final LongPredicate isWritableAfter;
   private final ForwardSequence forwards = new ForwardSequence();
   private final Map<Long, ProposalOrigin> origins = new HashMap<>();
   private final Map<Long, RemoteRead> remoteReads = new HashMap<>();
@@ -42,11 +46,18 @@ final class Proposals {
   private long lastProposalId;
   private long lastReadId;
 
+  /// The ids of the proposals of `Command.SetReadOnly` that the core has not answered yet.
+  private final Set<Long> readOnlyProposals = new HashSet<>();
+
+  /// No entry after this log index is a `Command.SetReadOnly`.
+  private long readOnlyIndex;
+
   /// A read index requested by a backup, or by this server if `from` is empty.
   private record RemoteRead(Optional<ServerId> from, long readId) {}
 
   /// @param diskFull whether this server's disk is full
   /// @param closed the reason if this primary accepts no writes now
+  /// @param isWritableAfter whether a log index is applied, and the cluster is not read-only
   Proposals(
       Replica replica,
       Peers peers,
@@ -54,7 +65,8 @@ final class Proposals {
       PendingWrites pendingWrites,
       ReadIndexWaiters readIndexes,
       BooleanSupplier diskFull,
-      Supplier<Optional<ErrorCode>> closed) {
+      Supplier<Optional<ErrorCode>> closed,
+      LongPredicate isWritableAfter) {
     this.replica = replica;
     this.peers = peers;
     this.clock = clock;
@@ -62,6 +74,7 @@ final class Proposals {
     this.readIndexes = readIndexes;
     this.diskFull = diskFull;
     this.closed = closed;
+    this.isWritableAfter = isWritableAfter;
     this.term = replica.term();
   }
 
@@ -69,8 +82,12 @@ final class Proposals {
 
   /// Proposes a command in the next pass.
   void propose(byte[] body, ProposalOrigin origin) {
-    waiting.add(new Event.Proposal(++lastProposalId, CommandCodec.stamp(body, clock.stamp())));
+    byte[] command = CommandCodec.stamp(body, clock.stamp());
+    waiting.add(new Event.Proposal(++lastProposalId, command));
     origins.put(lastProposalId, origin);
+    if (CommandCodec.isSetReadOnly(command)) {
+      readOnlyProposals.add(lastProposalId);
+    }
   }
 
   /// The proposals since the last call, as one event.
@@ -135,6 +152,8 @@ final class Proposals {
     term = newTerm;
     if (!sameTerm) {
       forwards.newTerm();
+      // Any entry of an earlier primary may be one.
+      readOnlyIndex = replica.last().index();
       ackAllWaiters.clear();
       // The core refuses the reads it still has. This drops the others; their servers ask the next
       // primary.
@@ -148,22 +167,33 @@ final class Proposals {
     switch (answer) {
       case Answer.Appended(long proposalId, LogPosition position) -> {
         ProposalOrigin origin = origins.remove(proposalId);
+        if (readOnlyProposals.remove(proposalId)) {
+          readOnlyIndex = position.index();
+        }
         switch (origin.ack()) {
           case MAJORITY -> {}
           case ALL -> ackAllWaiters.add(position, origin);
-          // While the disk is full the entry is not saved; it is then acknowledged when applied.
           case PRIMARY -> {
-            if (!diskFull.getAsBoolean()) {
+            if (mayAcceptBeforeCommit()) {
               onAcked(origin, position, 1);
             }
           }
         }
       }
-      case Answer.Refused(long proposalId, Answer.Reason reason) ->
-          onRefused(origins.remove(proposalId), reason);
+      case Answer.Refused(long proposalId, Answer.Reason reason) -> {
+        readOnlyProposals.remove(proposalId);
+        onRefused(origins.remove(proposalId), reason);
+      }
       case Answer.ReadReady(long readId, long index) -> onReadAnswer(readId, index);
       case Answer.ReadRefused(long readId) -> onReadAnswer(readId, -1);
     }
+  }
+
+  /// Whether a write with ack=primary is answered now; otherwise it is answered when it is applied.
+  /// A full disk has not saved it. A `Command.SetReadOnly` before it in the log would reject it
+  /// after the client got an OK, even if that command is not committed yet (DESIGN, rule 12).
+  private boolean mayAcceptBeforeCommit() {
+    return !diskFull.getAsBoolean() && isWritableAfter.test(readOnlyIndex);
   }
 
   private void onRefused(ProposalOrigin origin, Answer.Reason reason) {

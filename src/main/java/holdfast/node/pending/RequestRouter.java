@@ -69,7 +69,8 @@ public final class RequestRouter {
             writes,
             readIndexes,
             route::isDiskFull,
-            () -> route.refusal().map(RequestRefused::code));
+            () -> route.refusal().map(RequestRefused::code),
+            index -> applier.appliedIndex() >= index && !applier.machine().isReadOnly());
     slowWrites = new SlowWriteLog(nanoTime);
   }
 

@@ -110,7 +110,8 @@ final class ProposalsTest {
           pendingWrites,
           reads,
           () -> diskFull,
-          () -> closed);
+          () -> closed,
+          index -> core.applied() >= index && !machine.isReadOnly());
 
   @BeforeEach
   void listenToTheCore() {
@@ -388,6 +389,35 @@ final class ProposalsTest {
     pass();
     assertEquals(
         List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, LANE, 1, 4, TERM, 1))), takeSent());
+  }
+
+  @Test
+  void ackPrimaryIsNotAnsweredBehindAnUnappliedOrderToStopWrites() {
+    proposals.propose(
+        CommandCodec.body(new Command.SetReadOnly(0, key("stop"), true)), new ProposalOrigin.Own());
+    pass();
+    proposals.onForward(
+        TWO, new PeerFrame.Forward(TERM, LANE, 1, CommandCodec.noop(), AckLevel.PRIMARY));
+    pass();
+    assertEquals(4, core.replica.last().index());
+    assertEquals(List.of(), takeSent());
+  }
+
+  @Test
+  void newPrimaryAnswersAckPrimaryOnlyAfterApplyingTheEntriesOfEarlierOnes() {
+    proposals.propose(body("earlier"), new ProposalOrigin.Own());
+    pass();
+    proposals.onRoleChanged(TERM, false);
+    proposals.onForward(
+        TWO, new PeerFrame.Forward(TERM, LANE, 1, CommandCodec.noop(), AckLevel.PRIMARY));
+    pass();
+    assertEquals(4, core.replica.last().index());
+    assertEquals(List.of(), takeSent());
+    core.hold(TWO, THREE);
+    proposals.onForward(TWO, forward(LANE, 2, AckLevel.PRIMARY));
+    pass();
+    assertEquals(
+        List.of(new Sent(TWO, new PeerFrame.Forwarded(TERM, LANE, 2, 5, TERM, 1))), takeSent());
   }
 
   @Test
