@@ -19,7 +19,9 @@ import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -46,6 +48,9 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   private final ObjIntConsumer<Runnable> tasks;
   private final ReplicaDriver driver;
   private final BiConsumer<ServerId, PeerFrame.FileFrame> files;
+
+  /// The members that belonged to another cluster when they were last seen.
+  private final Set<ServerId> inOtherCluster = ConcurrentHashMap.newKeySet();
 
   /// @param identity who this server is
   /// @param tasks runs tasks on the replica thread, in order; each with the bytes that it holds
@@ -126,12 +131,36 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     if (known.isPresent() && !known.get().equals(other.memberKey())) {
       return refusal(
           LOST_DISK,
-          "server %d has another data directory than the one it joined the cluster with. If its disk is not mounted, mount it and start the server again. If the disk is lost,"
-                  .formatted(peer)
-              + " replace it with `replace %d --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an id never used before"
-                  .formatted(peer));
+          "server %d has another data directory than the one it joined the cluster with. %s"
+              .formatted(peer, lostDiskAdvice(id, view)));
     }
     return Optional.empty();
+  }
+
+  /// What to do about a member with another data directory. After a restore, that member is the
+  /// healthy one, and this server is left over from the old cluster. So the command to replace it
+  /// is given only if this cluster works, and no member is known to have left it for another.
+  private String lostDiskAdvice(ServerId peer, ClusterView view) {
+    String restored =
+        "If the cluster was restored from a backup, server %s still has the old data: stop it, rename its data directory, and start it again"
+            .formatted(self);
+    String unmounted =
+        "If the disk of server %s is not mounted, mount it and start the server again"
+            .formatted(peer);
+    Optional<ServerId> moved =
+        view.membership().members().stream()
+            .map(Member::id)
+            .filter(id -> !id.equals(peer) && inOtherCluster.contains(id))
+            .findFirst();
+    if (moved.isPresent()) {
+      return "Server %s belongs to another cluster than server %s. %s. Otherwise see `status`"
+          .formatted(moved.get(), self, restored);
+    }
+    return view.primary().isPresent()
+        ? "%s. If the disk is lost, replace it with `replace %s --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an id never used before"
+            .formatted(unmounted, peer)
+        : "%s. %s. If nothing was restored and the disk is lost, see `replace --help`"
+            .formatted(unmounted, restored);
   }
 
   private static Optional<PeerLinks.Refusal> refusal(String code, String sentence) {
@@ -186,6 +215,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
 
   @Override
   public void onLinkUp(int peer, PeerIdentity other) {
+    inOtherCluster.remove(new ServerId(peer));
     post(() -> driver.onLinkUp(new ServerId(peer), other));
   }
 
@@ -225,6 +255,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   private void onStranger(ServerId peer, PeerIdentity other) {
+    inOtherCluster.add(peer);
     Condition condition = new Condition.OtherCluster(peer, other, self, identity.get());
     post(() -> driver.members().onStranger(condition));
   }

@@ -41,6 +41,14 @@ final class RestoredElsewhereTest {
       Files.move(config.directory(new ServerId(2)), folder.resolve("restored-2"));
       servers.restart(3);
       servers.restart(2);
+      try (RawClient empty = servers.client(2)) {
+        String why =
+            await()
+                .until(
+                    () -> empty.ok("STATUS", "{}").path("why").asString(""),
+                    text -> text.contains("another data directory"));
+        assertTrue(why.contains("restored") && !why.contains("`replace 2"), why);
+      }
       servers.restart(1);
       assertEquals(Server.RESTART, servers.server(2).awaitExit(), "it is given the database");
       servers.server(2).stop();
