@@ -137,6 +137,11 @@ public final class FaultProxy implements AutoCloseable {
     stalled.addAll(sockets);
   }
 
+  /// Like `stall`, but only for data that the client sends.
+  public void stallThere() {
+    sockets.stream().filter(socket -> socket.getLocalPort() == port()).forEach(stalled::add);
+  }
+
   /// Delays all data in both directions.
   public void delay(long milliseconds) {
     delayMs = milliseconds;

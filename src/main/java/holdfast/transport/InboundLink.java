@@ -2,18 +2,21 @@ package holdfast.transport;
 
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.FrameException;
+import holdfast.wire.peer.PeerCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A link that a peer dialled, and on which this server only receives. The thread that accepted it
 /// reads its frames. A second thread sends signs of life, also while the first one waits for the
-/// replica thread. Thread-safe.
+/// replica thread. They stop while no byte arrives although some should: the peer then replaces the
+/// link, as it does when the other direction stalls. Thread-safe.
 final class InboundLink {
   /// Interval between signs of life. A few may be late before the peer doubts the link.
   private static final Duration SIGN_OF_LIFE = Duration.ofMillis(200);
@@ -22,7 +25,15 @@ final class InboundLink {
 
   private final int peer;
   private final SecuredSocket socket;
+  private final ReadProgress progress;
+  private final PeerLinks.Settings settings;
+  private final BooleanSupplier expectsBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
+
+  /// When the last line arrived, and the last one that was a response.
+  private volatile long lineNanos = System.nanoTime();
+
+  private volatile long responseNanos = lineNanos;
 
   /// Receives the frames of a link.
   interface Receiver {
@@ -32,9 +43,19 @@ final class InboundLink {
     void onFrames(List<byte[]> lines) throws FrameException;
   }
 
-  InboundLink(int peer, SecuredSocket socket) {
+  /// @param progress the input below `socket`
+  /// @param expectsBytes whether the peer sends something in every keepalive interval now
+  InboundLink(
+      int peer,
+      SecuredSocket socket,
+      ReadProgress progress,
+      PeerLinks.Settings settings,
+      BooleanSupplier expectsBytes) {
     this.peer = peer;
     this.socket = socket;
+    this.progress = progress;
+    this.settings = settings;
+    this.expectsBytes = expectsBytes;
   }
 
   /// Passes frames to `receiver` until the link ends.
@@ -44,8 +65,15 @@ final class InboundLink {
       List<byte[]> batch = new ArrayList<>();
       LineReader.Result next = lines.read();
       while (next instanceof LineReader.Line(byte[] line) && !socket.isClosed()) {
-        batch.add(line);
-        if (!lines.hasLine()) {
+        lineNanos = System.nanoTime();
+        if (PeerCodec.isResponse(line)) {
+          responseNanos = lineNanos;
+        }
+        // An empty line is a keepalive.
+        if (line.length > 0) {
+          batch.add(line);
+        }
+        if (!batch.isEmpty() && !lines.hasLine()) {
           receiver.onFrames(batch);
           batch = new ArrayList<>();
         }
@@ -59,10 +87,32 @@ final class InboundLink {
     }
   }
 
+  /// When the peer last responded, for `ProbeTimer`. A response may be waiting behind a frame that
+  /// is still arriving, or in the socket while this server does not read.
+  long respondedNanos() {
+    if (progress.waitedNanos() == 0 && !socket.isClosed()) {
+      return System.nanoTime();
+    }
+    long arrivedNanos = progress.arrivedNanos();
+    return arrivedNanos - lineNanos > 0 ? arrivedNanos : responseNanos;
+  }
+
   private void sendSignsOfLife() {
+    long stallNanos = settings.stallTimeout().toNanos();
+    long expectedSinceNanos = System.nanoTime();
     try {
       while (!awaitEnd(SIGN_OF_LIFE)) {
-        socket.out().write('\n');
+        long now = System.nanoTime();
+        if (!expectsBytes.getAsBoolean()) {
+          expectedSinceNanos = now;
+        }
+        long silentNanos = Math.min(progress.waitedNanos(), now - expectedSinceNanos);
+        if (silentNanos < stallNanos) {
+          socket.out().write('\n');
+        } else if (silentNanos >= stallNanos + settings.silenceMax().toNanos()) {
+          // The peer has given the link up by now, or is gone.
+          close();
+        }
       }
     } catch (IOException | InterruptedException e) {
       // The reader meets the same end, after the frames that have arrived.

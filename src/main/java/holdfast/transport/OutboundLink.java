@@ -1,10 +1,12 @@
 package holdfast.transport;
 
+import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.util.ProcessEnd;
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -14,9 +16,16 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// A link that this server dialled, and on which it only sends. Nothing comes back but an empty
 /// line now and then, so that a link that leads nowhere is noticed long before TCP gives up. One
-/// thread reads those, and one writes. Thread-safe.
+/// thread reads those and queues keepalives, and one writes. Thread-safe.
 final class OutboundLink {
+  private static final byte[] KEEPALIVE = {'\n'};
+
   private final SecuredSocket socket;
+  private final byte[] keepalive;
+
+  /// Present if the peer knows no keepalives, and gets probes instead.
+  private final Optional<ProbeTimer> probes;
+
   private final ThreadPoolExecutor writerThread;
   private final FrameWriter writer;
   private final AtomicReference<Optional<String>> endReason =
@@ -25,8 +34,14 @@ final class OutboundLink {
   private volatile long heardNanos = System.nanoTime();
 
   /// @param socket its other end has proven to be `peer`
-  OutboundLink(int peer, SecuredSocket socket, PeerLinks.Settings settings) {
+  OutboundLink(int peer, PeerIdentity other, SecuredSocket socket, PeerLinks.Settings settings) {
     this.socket = socket;
+    this.keepalive =
+        other.usesKeepalives() ? KEEPALIVE : PeerCodec.probe(new ServerId(settings.self()));
+    this.probes =
+        other.usesKeepalives()
+            ? Optional.empty()
+            : Optional.of(new ProbeTimer(settings.stallTimeout(), System.nanoTime()));
     this.writerThread =
         new ThreadPoolExecutor(
             1,
@@ -40,12 +55,13 @@ final class OutboundLink {
     this.writer = new FrameWriter(socket, settings.queueBytesMax(), writerThread);
     ProcessEnd.vitalThread("peer-" + peer + "-watcher")
         .daemon(true)
-        .start(() -> close(readSignsOfLife(settings.silenceMax())));
+        .start(() -> close(readSignsOfLife(settings)));
   }
 
   /// Queues a frame for the next `flush`. Closes the link and returns false if its queue is full:
   /// leaving one frame out would break the order of the others.
   boolean send(byte[] frame) {
+    probes.ifPresent(timer -> timer.onSent(frame.length, System.nanoTime()));
     boolean isQueued = writer.send(frame);
     if (!isQueued) {
       close("it does not read what is sent");
@@ -61,6 +77,14 @@ final class OutboundLink {
   /// When the last sign of life came, as `System.nanoTime`.
   long heardNanos() {
     return heardNanos;
+  }
+
+  /// Whether the peer gets probes and has not responded in time.
+  ///
+  /// @param respondedNanos see `InboundLink.respondedNanos`
+  boolean isUnanswered(long respondedNanos) {
+    probes.ifPresent(timer -> timer.onResponse(respondedNanos));
+    return probes.isPresent() && probes.get().isExpired(System.nanoTime());
   }
 
   /// Waits for the end of the link. Returns false if it has not ended within the time.
@@ -82,14 +106,20 @@ final class OutboundLink {
   }
 
   /// Returns the reason when the link ends.
-  private String readSignsOfLife(Duration silenceMax) {
+  private String readSignsOfLife(PeerLinks.Settings settings) {
+    long keepaliveNanos = System.nanoTime();
     try {
-      socket.socket().setSoTimeout(Math.toIntExact(silenceMax.toMillis()));
+      socket.socket().setSoTimeout(Math.toIntExact(settings.silenceMax().toMillis()));
       for (int next = socket.in().read(); next >= 0; next = socket.in().read()) {
         if (next != '\n') {
           return "it sent something back on a link for sending";
         }
         heardNanos = System.nanoTime();
+        if (heardNanos - keepaliveNanos >= settings.keepaliveInterval().toNanos()) {
+          keepaliveNanos = heardNanos;
+          send(keepalive);
+          flush();
+        }
       }
       return "it closed the link";
     } catch (SocketTimeoutException e) {

@@ -35,12 +35,15 @@ final class PeerDialer {
   /// The time for such an attempt to connect, in round trips: soon there may be a line again.
   private static final int CONNECT_ROUND_TRIPS = 3;
 
+  /// A dead process's link ends at once; one that does not is no proof that it lives.
+  private static final Duration INBOUND_END_MAX = Duration.ofMillis(200);
+
   private final PeerLinks.Settings settings;
   private final PeerLinks.PeerAddress address;
   private final PeerConnector connector;
   private final PeerLinks.Handler handler;
   private final PeerLinks.Places places;
-  private final LastWords lastWords;
+  private final Inbound inbound;
   private final Optional<PeerDialer> before;
   private final Thread thread;
   private final Semaphore hurry = new Semaphore(0);
@@ -70,9 +73,9 @@ final class PeerDialer {
   private Optional<String> missing = Optional.empty();
 
   /// The link that the peer dialled.
-  interface LastWords {
-    /// Waits, a bounded time, until everything that came on it is handed over.
-    void awaitEnd(int peer) throws InterruptedException;
+  interface Inbound {
+    /// Returns the link, if there is one now.
+    Optional<InboundLink> from(int peer);
   }
 
   /// @param before dialled the same server at another address, and has been stopped: its link's end
@@ -83,10 +86,10 @@ final class PeerDialer {
       Supplier<PeerIdentity> identity,
       PeerLinks.Handler handler,
       PeerLinks.Places places,
-      LastWords lastWords,
+      Inbound inbound,
       Optional<PeerDialer> before) {
     this.before = before;
-    this.lastWords = lastWords;
+    this.inbound = inbound;
     this.settings = settings;
     this.address = address;
     this.connector = new PeerConnector(settings, address, identity, handler);
@@ -186,7 +189,7 @@ final class PeerDialer {
       delay = doubled(delay);
       if (missing.isPresent()) {
         // What it still said stands in the link that it dialled: heard later, it would look alive.
-        lastWords.awaitEnd(address.id());
+        awaitInboundEnd();
         died();
       }
     } catch (HandshakeException e) {
@@ -220,6 +223,14 @@ final class PeerDialer {
     }
     keepAll(
         elsewhere(places.elsewhere(address.id(), false)).or(() -> elsewhere(Optional.of(address))));
+  }
+
+  /// Waits, a bounded time, until everything that came on the peer's link is handed over.
+  private void awaitInboundEnd() throws InterruptedException {
+    Optional<InboundLink> last = inbound.from(address.id());
+    if (last.isPresent() && !last.get().awaitEnd(INBOUND_END_MAX)) {
+      log.debug("the link from server {} outlives its process", address.id());
+    }
   }
 
   private void keepAll(Optional<PeerConnector.Proven> first) throws InterruptedException {
@@ -273,7 +284,7 @@ final class PeerDialer {
     }
     missing = Optional.empty();
     long begun = System.nanoTime();
-    OutboundLink opened = new OutboundLink(address.id(), proven.socket(), settings);
+    OutboundLink opened = new OutboundLink(address.id(), other, proven.socket(), settings);
     Optional<PeerConnector.Proven> next = Optional.empty();
     try {
       link = Optional.of(opened);
@@ -331,7 +342,7 @@ final class PeerDialer {
         return Optional.empty();
       }
       Optional<PeerConnector.Proven> next =
-          isDoubted(opened) ? dialBeside(opened) : Optional.empty();
+          isDoubted(opened) || isUnanswered(opened) ? dialBeside(opened) : Optional.empty();
       if (next.isPresent()) {
         return next;
       }
@@ -340,6 +351,12 @@ final class PeerDialer {
 
   private boolean isDoubted(OutboundLink open) {
     return silentNanos(open) >= settings.silenceDoubted().toNanos();
+  }
+
+  /// Whether a peer that gets probes does not respond. Without a link of its own it cannot.
+  private boolean isUnanswered(OutboundLink open) {
+    return open.isUnanswered(
+        inbound.from(address.id()).map(InboundLink::respondedNanos).orElseGet(System::nanoTime));
   }
 
   private static long silentNanos(OutboundLink open) {
@@ -352,7 +369,7 @@ final class PeerDialer {
     try {
       return connector.connect(
           within.compareTo(settings.connectTimeout()) < 0 ? within : settings.connectTimeout(),
-          () -> silent.heardNanos() - begun < 0);
+          () -> silent.heardNanos() - begun < 0 || isUnanswered(silent));
     } catch (ConnectException e) {
       // Its process has ended, and its machine could not say so at the time.
       silent.close("nothing is heard, and connections are refused");

@@ -58,6 +58,8 @@ public final class PeerLinks implements AutoCloseable {
       Duration retryMin,
       Duration retryMax) {
     private static final int DOUBTED_PERCENT = 12;
+    private static final int KEEPALIVE_PERCENT = 20;
+    private static final int STALL_PERCENT = 60;
 
     /// The protocol's times.
     public static Settings of(
@@ -85,7 +87,21 @@ public final class PeerLinks implements AutoCloseable {
     /// The silence after which a link is dialled again, while it stays open. With the protocol's
     /// times 600 ms, the minimum election timeout.
     Duration silenceDoubted() {
-      return silenceMax.multipliedBy(DOUBTED_PERCENT).dividedBy(100);
+      return percentOfSilenceMax(DOUBTED_PERCENT);
+    }
+
+    /// The interval between two keepalives of the dialler. With the protocol's times 1 s.
+    Duration keepaliveInterval() {
+      return percentOfSilenceMax(KEEPALIVE_PERCENT);
+    }
+
+    /// A link that delivers no byte for this long is stalled. With the protocol's times 3 s.
+    Duration stallTimeout() {
+      return percentOfSilenceMax(STALL_PERCENT);
+    }
+
+    private Duration percentOfSilenceMax(int percent) {
+      return silenceMax.multipliedBy(percent).dividedBy(100);
     }
 
     @Override
@@ -196,9 +212,6 @@ public final class PeerLinks implements AutoCloseable {
 
   private static final int PROVING_MAX = CONNECTIONS_MAX / 4 * 3;
 
-  /// A dead process's link ends at once; one that does not is no proof that it lives.
-  private static final Duration LAST_WORDS_MAX = Duration.ofMillis(200);
-
   /// How long a server that asks to join waits for the answer.
   static final Duration JOIN_MAX = Duration.ofSeconds(12);
 
@@ -276,7 +289,7 @@ public final class PeerLinks implements AutoCloseable {
               identity,
               handler,
               places,
-              this::awaitInboundEnd,
+              peer -> Optional.ofNullable(inbound.get(peer)),
               Optional.ofNullable(before));
       dialers.put(address.id(), dialer);
       dialer.start();
@@ -353,8 +366,9 @@ public final class PeerLinks implements AutoCloseable {
       }
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+      ReadProgress input = new ReadProgress(socket.getInputStream());
       PeerSocket proving =
-          PeerSocket.accepted(socket, settings.encryption(), settings.handshakeTimeout());
+          PeerSocket.accepted(socket, input, settings.encryption(), settings.handshakeTimeout());
       Handshake handshake = new Handshake(proving, settings, identity);
       Handshake.Arrived arrived =
           handshake.accept(
@@ -366,8 +380,10 @@ public final class PeerLinks implements AutoCloseable {
         return;
       }
       places.onArrived(arrived.peer(), arrived.identity());
-      receive(
-          arrived, new InboundLink(arrived.peer(), proving.secured()), handshake.frames(), host);
+      InboundLink link =
+          new InboundLink(
+              arrived.peer(), proving.secured(), input, settings, () -> expectsBytes(arrived));
+      receive(arrived, link, handshake.frames(), host);
     } catch (HandshakeException e) {
       // Without the port, which is another one each time.
       warn("no link from %s: %s".formatted(host, e.getMessage()));
@@ -429,11 +445,10 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  private void awaitInboundEnd(int peer) throws InterruptedException {
-    Optional<InboundLink> last = Optional.ofNullable(inbound.get(peer));
-    if (last.isPresent() && !last.get().awaitEnd(LAST_WORDS_MAX)) {
-      log.debug("the link from server {} outlives its process", peer);
-    }
+  /// Whether a peer sends something in every keepalive interval. One that knows no keepalives
+  /// responds to probes, if this server has a link to send them on.
+  private boolean expectsBytes(Handshake.Arrived from) {
+    return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }
 
   private void hurry(int peer) {

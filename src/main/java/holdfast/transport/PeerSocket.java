@@ -4,6 +4,7 @@ import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.net.SocketException;
@@ -50,18 +51,25 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
   /// @throws EOFException if nothing came, as from a port scan
   static PeerSocket accepted(Socket socket, PeerEncryption encryption, Duration within)
       throws IOException, HandshakeException {
+    return accepted(socket, socket.getInputStream(), encryption, within);
+  }
+
+  /// Like above, but reads all input of the socket from `input`.
+  static PeerSocket accepted(
+      Socket socket, InputStream input, PeerEncryption encryption, Duration within)
+      throws IOException, HandshakeException {
     Deadline deadline = new Deadline(socket, within);
     try {
-      return new PeerSocket(accepted(socket, encryption), deadline);
+      return new PeerSocket(secure(socket, input, encryption), deadline);
     } catch (IOException e) {
       deadline.check();
       throw e;
     }
   }
 
-  private static SecuredSocket accepted(Socket socket, PeerEncryption encryption)
+  private static SecuredSocket secure(Socket socket, InputStream input, PeerEncryption encryption)
       throws IOException, HandshakeException {
-    PushbackInputStream in = new PushbackInputStream(socket.getInputStream());
+    PushbackInputStream in = new PushbackInputStream(input);
     int first = in.read();
     if (first < 0) {
       throw new EOFException("it closed the connection before it said anything");

@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.demo.FaultProxy;
 import holdfast.protocol.FreePorts;
+import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.wire.peer.DirectoryContent;
+import holdfast.wire.peer.PeerCodec;
+import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -18,7 +22,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerLinksTest {
@@ -296,6 +304,99 @@ class PeerLinksTest {
     assertTrue(one.send(2, line("b")));
     assertEquals("frame from 1/key-1: b", two.handler().next());
     assertNull(one.handler().downs.poll(), "the peer was never gone");
+  }
+
+  /// Links server 1 to server 2 through a proxy with this bandwidth.
+  private FaultProxy linkThroughProxy(Server one, Server two, long bytesPerSecond)
+      throws Exception {
+    FaultProxy proxy = FaultProxy.to(two.links().port());
+    open.add(proxy);
+    proxy.over(new FaultProxy.Line(bytesPerSecond, 0, 0), new FaultProxy.Line(FRAME_MAX, 0, 0));
+    one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, proxy.port())));
+    assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
+    return proxy;
+  }
+
+  @Test
+  @Tag("slow")
+  void linkThatDeliversNothingIsReplacedAlthoughTheWayBackWorks() throws Exception {
+    silenceMax = Duration.ofSeconds(5);
+    Server one = server(1);
+    Server two = server(2);
+    linkThroughProxy(one, two, FRAME_MAX).stallThere();
+    assertEquals("up 2/key-2 cluster cluster-id boot boot-2", one.handler().next());
+  }
+
+  /// The frame, and its first TLS record, take longer than the stall timeout of 4.2 s.
+  @Test
+  @Tag("slow")
+  void slowLinkThatMakesProgressAndIdleLinkAreKept() throws Exception {
+    silenceMax = Duration.ofSeconds(7);
+    Server one = server(1);
+    Server two = server(2);
+    linkThroughProxy(one, two, 3_000);
+    two.links().peers(List.of(one.address()));
+    assertEquals("up 1/key-1 cluster cluster-id boot boot-1", two.handler().next());
+    assertTrue(one.send(2, line("x".repeat(20_000))));
+    assertTrue(two.handler().next().startsWith("frame from 1/key-1: xxx"));
+    assertNull(one.handler().reports.poll());
+  }
+
+  /// The test plays server 2 of version 1.1, which sends signs of life whatever it receives.
+  @Test
+  @Tag("slow")
+  void linkToAnOlderServerIsReplacedIfItsProbesGetNoResponse() throws Exception {
+    silenceMax = Duration.ofSeconds(5);
+    Server one = server(1);
+    PeerLinks.Settings settings = settings(2, "secret", "home");
+    Duration within = settings.handshakeTimeout();
+    PeerIdentity older =
+        new PeerIdentity(
+            Optional.empty(),
+            "key-2",
+            "boot-2",
+            PeerIdentity.ALL_COMMANDS,
+            1,
+            Optional.empty(),
+            DirectoryContent.NOTHING);
+    try (ServerSocket port = Sockets.server();
+        Socket dialled = Sockets.connect(one.links().port())) {
+      PeerSocket back = PeerSocket.dialled(dialled, settings.encryption(), within);
+      new Handshake(back, settings, () -> older).dial(1);
+      back.deadline().cancel();
+      one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, port.getLocalPort())));
+      try (Socket first = port.accept()) {
+        PeerSocket link = PeerSocket.accepted(first, settings.encryption(), within);
+        Handshake handshake = new Handshake(link, settings, () -> older);
+        handshake.accept((_, _) -> Optional.empty());
+        link.deadline().cancel();
+        ScheduledExecutorService signs = Executors.newSingleThreadScheduledExecutor();
+        open.add(signs::shutdownNow);
+        var _ =
+            signs.scheduleAtFixedRate(
+                () -> writeQuietly(link, line("")), 0, 100, TimeUnit.MILLISECONDS);
+
+        LineReader.Line probe = (LineReader.Line) handshake.frames().read();
+        assertEquals(new PeerFrame.ReadIndex(0, 0), PeerCodec.decode(probe.bytes()).frame());
+        assertTrue(
+            PeerCodec.isResponse(
+                PeerCodec.encode(new ServerId(2), new PeerFrame.ReadIndexReply(1, 0, -1))));
+        // Its own requests show nothing about the link that it does not read.
+        var _ =
+            signs.scheduleAtFixedRate(
+                () -> writeQuietly(back, line("vote for me")), 0, 1, TimeUnit.SECONDS);
+        port.setSoTimeout(30_000);
+        port.accept().close();
+      }
+    }
+  }
+
+  private static void writeQuietly(PeerSocket socket, byte[] bytes) {
+    try {
+      socket.secured().out().write(bytes);
+    } catch (IOException _) {
+      // The test has ended.
+    }
   }
 
   @Test

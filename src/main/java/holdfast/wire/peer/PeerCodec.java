@@ -6,12 +6,21 @@ import holdfast.util.Check;
 import holdfast.util.RecordShape;
 import holdfast.wire.FrameException;
 import holdfast.wire.Json;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The peer port's frames as bytes, after the handshake: `{type, term, server_id, payload}`, in
 /// this order. Lines go in without their newline and come out with it. A command is embedded as its
 /// own bytes, and sliced out as exactly those.
 public final class PeerCodec {
+  /// The beginnings of frames that a server sends only after it has received one.
+  private static final List<byte[]> RESPONSES =
+      Stream.of("READ_INDEX_REPLY", "HEARTBEAT_ACK", "REPLICATE_ACK", "SNAPSHOT_ACK")
+          .map(type -> ("{\"type\":\"" + type + '"').getBytes(StandardCharsets.US_ASCII))
+          .toList();
+
   private PeerCodec() {}
 
   /// A frame and the server that says it sent it: the caller checks that this is the server its
@@ -47,6 +56,19 @@ public final class PeerCodec {
       case PeerFrame.Obsolete _ ->
           throw new IllegalArgumentException("obsolete frames are never sent");
     };
+  }
+
+  /// Encodes a request without effect that servers of every version and in every role respond to.
+  /// No read has the id 0, so the response is ignored.
+  public static byte[] probe(ServerId self) {
+    return encode(self, new PeerFrame.ReadIndex(0, 0));
+  }
+
+  /// Whether a line shows that its sender receives this server's frames. Reads only its type.
+  public static boolean isResponse(byte[] line) {
+    return RESPONSES.stream()
+        .anyMatch(head ->
+            line.length > head.length && Arrays.equals(line, 0, head.length, head, 0, head.length));
   }
 
   /// Encodes SNAPSHOT_ROWS with the rows as bytes, not as base64; see `RawRows`.

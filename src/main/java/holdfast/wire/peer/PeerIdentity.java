@@ -30,7 +30,10 @@ public record PeerIdentity(
 
   /// The newest version of the frames. A frame of a later version may be sent only to servers that
   /// show that version (`PeerLinks.frameVersion`); a new field needs none.
-  public static final int FRAME_VERSION = 1;
+  public static final int FRAME_VERSION = 2;
+
+  /// The version of the frames that introduced keepalives: empty lines from the dialler.
+  private static final int KEEPALIVE_VERSION = 2;
 
   /// The versions of commands of a server that has no cluster yet.
   public static final Versions ALL_COMMANDS = new Versions(1, CommandCodec.VERSION);
@@ -57,6 +60,12 @@ public record PeerIdentity(
   public PeerIdentity at(Optional<Address> own) {
     return new PeerIdentity(
         clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
+  }
+
+  /// Whether the server sends and accepts keepalives, and stops its signs of life on a link that
+  /// carries none.
+  public boolean usesKeepalives() {
+    return frameVersion >= KEEPALIVE_VERSION;
   }
 
   /// Whether the server belongs to a cluster, or has an entry of one that is being founded.

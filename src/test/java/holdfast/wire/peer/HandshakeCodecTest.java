@@ -15,7 +15,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 public class HandshakeCodecTest {
-  private static final PeerIdentity IDENTITY = new PeerIdentity(Optional.of("cl"), "key", "boot");
+  private static final PeerIdentity IDENTITY = ofVersion110(Optional.of("cl"));
+
+  private static PeerIdentity ofVersion110(Optional<String> clusterId) {
+    return new PeerIdentity(
+        clusterId,
+        "key",
+        "boot",
+        new HandshakeFrame.Versions(1, 2),
+        1,
+        Optional.empty(),
+        DirectoryContent.NOTHING);
+  }
 
   public static List<HandshakeFrame> frames() {
     return List.of(
@@ -24,7 +35,7 @@ public class HandshakeCodecTest {
         new HandshakeFrame.Proof("abcd", Optional.empty()),
         new HandshakeFrame.Proof("abcd", Optional.of("ef01")),
         new HandshakeFrame.Identity(IDENTITY),
-        new HandshakeFrame.Identity(new PeerIdentity(Optional.empty(), "key", "boot")),
+        new HandshakeFrame.Identity(ofVersion110(Optional.empty())),
         new HandshakeFrame.Refused("OTHER_KEY", "why, in a sentence", Optional.empty()),
         new HandshakeFrame.Join(IDENTITY, "2001:db8::6", 8096, 8086),
         new HandshakeFrame.Joined(
