@@ -80,6 +80,7 @@ public sealed interface OkPayload {
   ///   file
   /// @param failuresAwaitingFiles how many further ones would stop no writes, but could lose a file
   /// @param avoided the server sends its clients to others, as `warning` says
+  /// @param fault why the server cannot serve clients, whether or not another one can
   record Status(
       List<ServerStatus> servers,
       @As(NULLABLE) Optional<String> primary,
@@ -90,7 +91,8 @@ public sealed interface OkPayload {
       Optional<String> why,
       Optional<String> warning,
       @As(UNLESS_ZERO) boolean avoided,
-      @As(UNLESS_ZERO) int failuresAwaitingFiles)
+      @As(UNLESS_ZERO) int failuresAwaitingFiles,
+      Optional<String> fault)
       implements OkPayload {
     /// The status of a server that does not send its clients away.
     public Status(
@@ -102,7 +104,18 @@ public sealed interface OkPayload {
         boolean solo,
         Optional<String> why,
         Optional<String> warning) {
-      this(servers, primary, term, quorum, failuresTolerated, solo, why, warning, false, 0);
+      this(
+          servers,
+          primary,
+          term,
+          quorum,
+          failuresTolerated,
+          solo,
+          why,
+          warning,
+          false,
+          0,
+          Optional.empty());
     }
 
     /// How many more voters may stop for a while, as for a restart. Their files come back with

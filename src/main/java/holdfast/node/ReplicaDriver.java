@@ -97,6 +97,9 @@ public final class ReplicaDriver {
   private Role role = Role.BACKUP;
   private boolean diskFull;
 
+  /// Whether the core has been told that applying has stopped.
+  private boolean applyStopped;
+
   /// Rescued writes that are marked as done were committed up to here. The next one may refer to
   /// what they created, so after a start or a rollback it waits until that is applied again.
   private long rescuedIndex;
@@ -126,7 +129,8 @@ public final class ReplicaDriver {
     takeover =
         new SurvivorTakeover(
             self, replica, settings.survivorTakeover(), members::isRefused, clock::stamp, nanoTime);
-    route = new PrimaryRoute(replica, clock, statusTable, members.versions(), () -> diskFull);
+    route =
+        new PrimaryRoute(replica, clock, statusTable, members.versions(), () -> diskFull, applier);
     requests =
         new RequestRouter(
             replica, applier, peers, host, route, settings.requestTimeout(), events::add);
@@ -334,6 +338,9 @@ public final class ReplicaDriver {
 
   void afterStep(Effects effects) {
     electionLog.afterStep(replica);
+    if (!applyStopped && applier.stopped().isPresent()) {
+      onApplyStopped();
+    }
     boolean newTerm = route.term() != replica.term();
     if (replica.role() == Role.PRIMARY && (newTerm || role != Role.PRIMARY)) {
       clock.onNewestEntry(applier.newestTime(replica));
@@ -391,13 +398,20 @@ public final class ReplicaDriver {
     pushCluster();
   }
 
+  private void onApplyStopped() {
+    applyStopped = true;
+    events.add(new Event.ApplyStopped());
+    publish();
+    requests.onApplyStopped();
+  }
+
   /// The disk is full. The store's transaction was rolled back, and the applier with it.
   void onDiskFull() {
     // Entries that were rolled back can no longer be read.
     requests.readIndexes().onApplied(applier.appliedIndex());
     diskFull = true;
     publish();
-    transfers.onDiskFull().ifPresent(events::add);
+    transfers.toAnySuccessor().ifPresent(events::add);
     statusTable.linked().forEach(this::tellDisk);
     requests.onDiskFull();
   }
@@ -443,7 +457,7 @@ public final class ReplicaDriver {
     events.addAll(members.onTime(now, founding.isJoining()));
     takeover.onTime(now).ifPresent(events::add);
     snapshots.onTime(now).ifPresent(events::add);
-    events.addAll(transfers.onTime(diskFull, now));
+    events.addAll(transfers.onTime(diskFull, applyStopped, now));
     stopIfNoCopyCanCome();
     publish();
     members.dropRemovedMembers();
@@ -477,7 +491,7 @@ public final class ReplicaDriver {
   private void publish() {
     long now = nanoTime.getAsLong();
     List<Condition> warnings =
-        health.warnings(replica, host.stats(), store.syncMs(), diskFull, applier.stopped(), now);
+        health.warnings(replica, host.stats(), store.syncMs(), diskFull, now);
     if (replica.role() == Role.PRIMARY) {
       views.onTime(clock.now());
       warnings.addAll(clock.warnings(replica.membership().voters(), settings.clockSkewMax()));
@@ -496,7 +510,9 @@ public final class ReplicaDriver {
     if (!store.hasState()) {
       warnings.addFirst(new Condition.DatabaseLost(self));
     }
-    boolean avoided = !store.hasState() || (diskFull && replica.membership().members().size() > 1);
+    Optional<Condition> fault =
+        applier.stopped().map(entry -> new Condition.LogUnreadable(self, entry));
+    fault.ifPresent(warnings::addFirst);
     List<String> told = new ArrayList<>();
     // For STATUS of this server they are added when it is asked.
     host.warnings().forEach(text -> told.add(withName(text)));
@@ -508,9 +524,18 @@ public final class ReplicaDriver {
             rescueReplayer.counts(),
             founding.whyWaiting(),
             takeover.advice(),
-            avoided,
+            fault,
+            isAvoided(),
             warnings));
     statusTable.conditions().tell(told, replica.term(), replica.membership().members(), peers, now);
+  }
+
+  /// Whether clients are better served by another server. If no server can apply the log, they stay
+  /// and can still read.
+  private boolean isAvoided() {
+    return !store.hasState()
+        || (diskFull && replica.membership().members().size() > 1)
+        || route.isOvertaken();
   }
 
   private String withName(String warning) {

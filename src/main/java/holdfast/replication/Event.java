@@ -57,6 +57,9 @@ public sealed interface Event {
   /// Commands up to `index` are applied.
   record Applied(long index) implements Event {}
 
+  /// The next command cannot be applied, so nothing more is applied until the server restarts.
+  record ApplyStopped() implements Event {}
+
   /// `peer` now holds everything up to `index`: it has installed a snapshot, or needed none. The
   /// primary probes its log again.
   record SnapshotEnded(ServerId peer, long index) implements Event {}

@@ -98,17 +98,19 @@ public sealed interface PeerMessage {
   /// on the sender's disk.
   ///
   /// @param lacksState see `StoredLog.hasState`
+  /// @param applyStopped see `Event.ApplyStopped`; servers before version 1.2 do not report it
   record HeartbeatAck(
       long term,
       long round,
       long lastIndex,
       long appliedIndex,
-      @As(As.Form.UNLESS_ZERO) boolean lacksState)
+      @As(As.Form.UNLESS_ZERO) boolean lacksState,
+      @As(As.Form.UNLESS_ZERO) boolean applyStopped)
       implements PeerMessage {
     public static final long NO_ROUND = 0;
 
     public HeartbeatAck(long term, long round, long lastIndex, long appliedIndex) {
-      this(term, round, lastIndex, appliedIndex, false);
+      this(term, round, lastIndex, appliedIndex, false, false);
     }
 
     @Override

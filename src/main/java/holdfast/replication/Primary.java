@@ -293,7 +293,7 @@ final class Primary implements RoleState {
       members
           .progress(from)
           .ifPresent(progress -> {
-            progress.onApplied(ack.appliedIndex(), ack.lacksState());
+            progress.onApplied(ack);
             progress.onHeartbeatAck(ack.round(), sentTick.get(), ack.lastIndex(), log);
           });
     }

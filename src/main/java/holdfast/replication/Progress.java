@@ -71,6 +71,9 @@ final class Progress {
   /// The member reported last that it has lost its database.
   private boolean lacksState;
 
+  /// The member reported last that it cannot apply the entry after `appliedIndex`.
+  private boolean applyStopped;
+
   /// @param next the first index to send
   Progress(long next, ReplicaSettings settings) {
     this.next = next;
@@ -301,9 +304,15 @@ final class Progress {
     return lacksState;
   }
 
-  void onApplied(long index, boolean withoutState) {
-    lacksState = withoutState;
-    appliedIndex = Math.max(appliedIndex, index);
+  /// Returns whether the member cannot apply an entry up to `index`.
+  boolean isStoppedBefore(long index) {
+    return applyStopped && appliedIndex < index;
+  }
+
+  void onApplied(PeerMessage.HeartbeatAck ack) {
+    lacksState = ack.lacksState();
+    applyStopped = ack.applyStopped();
+    appliedIndex = Math.max(appliedIndex, ack.appliedIndex());
   }
 
   private void become(State newState, long newNext) {

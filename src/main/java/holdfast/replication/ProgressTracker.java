@@ -138,7 +138,8 @@ final class ProgressTracker {
 
   /// Returns whether `peer` is in sync, so that it can acknowledge new entries within an election
   /// time-out: it answers, needs no snapshot, and has on disk what this log had so long ago. Thesis
-  /// §4.2.1 demands the same of a server before it gets a vote.
+  /// §4.2.1 demands the same of a server before it gets a vote. A member that cannot apply an entry
+  /// which this primary has applied is not in sync either.
   ///
   /// Only voters in sync count wherever the question is whether the cluster can do without another
   /// one: in membership changes, hand-overs, `failuresTolerated` and for writes with ack=all. A
@@ -149,7 +150,10 @@ final class ProgressTracker {
     return answers(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
         && progress(peer)
-            .map(p -> p.state() != Progress.State.SNAPSHOT && !p.lacksState())
+            .map(p ->
+                p.state() != Progress.State.SNAPSHOT
+                    && !p.lacksState()
+                    && !p.isStoppedBefore(log.appliedIndex()))
             .orElse(peer.equals(self));
   }
 
@@ -247,9 +251,13 @@ final class ProgressTracker {
   }
 
   /// Returns whether `peer` can take over the primary role. Proposals are refused meanwhile, so it
-  /// must be in sync.
+  /// must be in sync. If this primary cannot apply an entry, its successor must have applied that
+  /// entry: the role then cannot circle among servers that share the fault.
   boolean maySucceed(ServerId peer) {
-    return !peer.equals(self) && membership().counts(peer) && isInSync(peer);
+    return !peer.equals(self)
+        && membership().counts(peer)
+        && isInSync(peer)
+        && (!log.isApplyStopped() || appliedIndex(peer) > log.appliedIndex());
   }
 
   /// The member to hand over to if none is named: the one with the highest match index.

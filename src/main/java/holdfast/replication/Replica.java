@@ -139,6 +139,7 @@ public final class Replica {
       }
       case Event.Synced(var last) -> log.synced(last);
       case Event.Applied(var index) -> log.applied(index);
+      case Event.ApplyStopped _ -> log.stopApplying();
       case Event.SnapshotEnded(var peer, var index) -> {
         if (elections.state() instanceof Primary primary) {
           primary.onSnapshotEnded(peer, index);
@@ -229,7 +230,12 @@ public final class Replica {
     outbox.sendAfterSync(
         from,
         new PeerMessage.HeartbeatAck(
-            elections.term(), round, log.syncedIndex(), applied, !log.hasState()));
+            elections.term(),
+            round,
+            log.syncedIndex(),
+            applied,
+            !log.hasState(),
+            log.isApplyStopped()));
   }
 
   /// Advances the commit index to what the primary says is committed and known to be in this log.

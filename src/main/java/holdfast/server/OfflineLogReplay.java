@@ -33,7 +33,7 @@ public final class OfflineLogReplay {
       Applier applier = new Applier(store, ChatLimits.defaults());
       applier.applyRest();
       if (applier.stopped().isPresent()) {
-        throw StoreException.refused(applier.stopped().get());
+        throw StoreException.refused(applier.stopped().get().text());
       }
       store.snapshots().copyTo(target);
       return StateFile.verified(target);

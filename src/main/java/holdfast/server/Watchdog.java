@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends clients to other servers while this one cannot serve them: its disk is full, or its
-/// replica thread is blocked, usually by a disk that does not respond. Also watches the scheduler
-/// of virtual threads. Runs on a thread of its own that never uses the disk.
+/// Sends clients to other servers while this one cannot serve them: it cannot apply its log, its
+/// disk is full, or its replica thread is blocked, usually by a disk that does not respond. Also
+/// watches the scheduler of virtual threads. Runs on a thread of its own that never uses the disk.
 final class Watchdog implements AutoCloseable {
   /// Interval between two checks.
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -87,8 +87,9 @@ final class Watchdog implements AutoCloseable {
       }
       boolean avoided = hangs || views.current().avoided();
       if (avoided && !sentAway) {
+        String cause = views.current().fault().isPresent() ? "apply its log" : "use its disk";
         connections.forEach(connection ->
-            connection.askToLeave("this server cannot use its disk; use another server"));
+            connection.askToLeave("this server cannot " + cause + "; use another server"));
       }
       sentAway = avoided;
       gateways.setAvoided(avoided);

@@ -134,23 +134,17 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     int version = versionOf(command);
     if (version > VERSION) {
       throw new UnreadableCommandException(
-          "a command of the log is of version "
-              + version
-              + "; this server reads up to "
-              + VERSION
-              + ": update it");
+          "it has command version %d, and this server reads up to version %d"
+              .formatted(version, VERSION),
+          true);
     }
     if (version == 0) {
-      throw new UnreadableCommandException(
-          "a command of the log is damaged: it does not begin with its version");
+      throw new UnreadableCommandException("it does not begin with a command version", false);
     }
     try {
       return Envelope.readCommand(command, body);
     } catch (FrameException e) {
-      throw new UnreadableCommandException(
-          e.code() == ErrorCode.UNKNOWN_TYPE
-              ? e.getMessage()
-              : "a command of the log is damaged: " + e.getMessage());
+      throw new UnreadableCommandException(e.getMessage(), false);
     }
   }
 
@@ -159,8 +153,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     Class<? extends Command> type = TYPES.get(head.type());
     if (type == null) {
       throw new FrameException(
-          ErrorCode.UNKNOWN_TYPE,
-          "a command of the log is of a type that this server does not know: update it");
+          ErrorCode.UNKNOWN_TYPE, "its type is unknown in command version " + VERSION);
     }
     if (type == Command.Send.class) {
       return body.bind(CommandFields.SendFields.class).command(head.count("time"));
@@ -328,8 +321,17 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   public static final class UnreadableCommandException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    UnreadableCommandException(String message) {
-      super(message);
+    private final boolean isNewer;
+
+    UnreadableCommandException(String cause, boolean isNewer) {
+      super(
+          (isNewer ? "written by a newer version of Holdfast: " : "not a valid command: ") + cause);
+      this.isNewer = isNewer;
+    }
+
+    /// Whether the command states a later version than this server reads. Otherwise it is corrupt.
+    public boolean isNewer() {
+      return isNewer;
     }
   }
 }

@@ -113,6 +113,40 @@ final class TakeOverTest {
     assertEquals(3, server.sentTo(3, TakeOver.class).size());
   }
 
+  private static void report(TestServer server, int peer, long appliedIndex, boolean applyStopped) {
+    server.tick(SETTINGS.heartbeatTicks());
+    long last = server.replica().last().index();
+    server.receive(
+        peer,
+        new PeerMessage.HeartbeatAck(
+            2, server.lastRound(peer), last, appliedIndex, false, applyStopped));
+  }
+
+  @Test
+  void primaryThatCannotApplyHandsOverOnlyToAVoterThatHasAppliedTheEntry() {
+    TestServer server = primaryInSync();
+    long applied = server.replica().appliedAndSynced();
+    server.step(new Event.ApplyStopped());
+    report(server, 2, applied, true);
+    // A server before version 1.2 does not say that it has stopped.
+    report(server, 3, applied, false);
+    server.step(new Event.TakeOverRequested(Optional.empty()));
+    assertFalse(server.replica().handingOver());
+    report(server, 3, applied + 1, false);
+    server.step(new Event.TakeOverRequested(Optional.empty()));
+    assertEquals(List.of(new TakeOver(2)), server.sentTo(3, TakeOver.class));
+  }
+
+  @Test
+  void voterThatCannotApplyIsNotInSyncAndDoesNotGetTheRoleBack() {
+    TestServer server = primaryInSync();
+    report(server, 3, server.replica().appliedAndSynced() - 1, true);
+    assertFalse(server.replica().isInSync(id(3)));
+    assertEquals(0, server.replica().failuresTolerated());
+    server.step(new Event.TakeOverRequested(Optional.of(id(3))));
+    assertFalse(server.replica().handingOver());
+  }
+
   @Test
   void theDeathOfTheSuccessorEndsTheHandOver() {
     TestServer server = primaryInSync();

@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Applies committed entries to the chat machine, in log order, inside the store's open
 /// transaction. Also computes the running digest with which replicas detect that their tables
@@ -40,7 +38,16 @@ public final class Applier {
   /// primary began is continued if the digest at its last entry is known to be the same.
   private static final int RECENT_DIGESTS = 1 << 14;
 
-  private static final Logger log = LoggerFactory.getLogger(Applier.class);
+  /// A committed entry that this server cannot read. It is never skipped: this replica would differ
+  /// from the others.
+  ///
+  /// @param isNewer see `UnreadableCommandException.isNewer`
+  public record UnreadableEntry(long index, String cause, boolean isNewer) {
+    /// Names the entry and the cause.
+    public String text() {
+      return "log entry %d is %s".formatted(index, cause);
+    }
+  }
 
   private final Store store;
   private final ChatLimits limits;
@@ -53,7 +60,7 @@ public final class Applier {
   private RunningDigest digest;
   private long appliedIndex;
   private long digestIndex;
-  private Optional<String> stopped = Optional.empty();
+  private Optional<UnreadableEntry> stopped = Optional.empty();
 
   /// No entry after this index is applied.
   private long stopIndex = Long.MAX_VALUE;
@@ -112,8 +119,8 @@ public final class Applier {
     return store.chat().time();
   }
 
-  /// Set if applying has stopped at an entry that this version cannot read: the error message.
-  public Optional<String> stopped() {
+  /// The entry at which applying has stopped for good, if it has.
+  public Optional<UnreadableEntry> stopped() {
     return stopped;
   }
 
@@ -158,12 +165,7 @@ public final class Applier {
       try {
         command = CommandCodec.decode(entry.command());
       } catch (UnreadableCommandException e) {
-        stopped =
-            Optional.of(
-                "log entry %d was written by a newer version of Holdfast (%s): this server has stopped"
-                        .formatted(entry.index(), e.getMessage())
-                    + " applying the log; install that version");
-        log.error(stopped.get());
+        stopped = Optional.of(new UnreadableEntry(entry.index(), e.getMessage(), e.isNewer()));
         break;
       }
       long id = EntryId.of(entry.term(), entry.index());

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/// Transfers the primary role if another server is better suited for it: this one's disk is full or
-/// slow, or `primary.preference` ranks the other higher. Owned by the replica thread.
+/// Transfers the primary role if another server is better suited for it: this one cannot apply its
+/// log, its disk is full or slow, or `primary.preference` ranks the other higher. Owned by the
+/// replica thread.
 public final class PrimaryTransfers {
   private final Replica replica;
   private final ToLongFunction<ServerId> syncMs;
@@ -35,11 +36,15 @@ public final class PrimaryTransfers {
   }
 
   /// Returns the requests for a transfer that are due.
-  public List<Event> onTime(boolean diskFull, long nowNanos) {
+  public List<Event> onTime(boolean diskFull, boolean applyStopped, long nowNanos) {
+    if (applyStopped) {
+      // The core accepts only a successor that has applied the entry.
+      return toAnySuccessor().stream().toList();
+    }
     List<Event> requests = new ArrayList<>();
     // Repeated, because the successor may fail, too.
     if (diskFull) {
-      onDiskFull().ifPresent(requests::add);
+      toAnySuccessor().ifPresent(requests::add);
     }
     slowDisk.check(replica, syncMs, nowNanos).ifPresent(requests::add);
     preferred.check(replica, this::isFit, nowNanos).ifPresent(requests::add);
@@ -47,7 +52,7 @@ public final class PrimaryTransfers {
   }
 
   /// Returns a request to transfer the role to any successor, unless a transfer is under way.
-  public Optional<Event> onDiskFull() {
+  public Optional<Event> toAnySuccessor() {
     return replica.role() == Role.PRIMARY && !replica.handingOver()
         ? Optional.of(new Event.TakeOverRequested(Optional.empty()))
         : Optional.empty();

@@ -2,6 +2,7 @@ package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.node.log.Applier;
 import holdfast.node.members.ClusterClock;
 import holdfast.node.members.CommandVersions;
 import holdfast.node.status.ClusterStatusTable;
@@ -20,6 +21,7 @@ public final class PrimaryRoute {
   private final ClusterStatusTable statusTable;
   private final CommandVersions versions;
   private final BooleanSupplier diskFull;
+  private final Applier applier;
   private long term;
   private Optional<ServerId> primary = Optional.empty();
 
@@ -29,12 +31,14 @@ public final class PrimaryRoute {
       ClusterClock clock,
       ClusterStatusTable statusTable,
       CommandVersions versions,
-      BooleanSupplier diskFull) {
+      BooleanSupplier diskFull,
+      Applier applier) {
     this.replica = replica;
     this.clock = clock;
     this.statusTable = statusTable;
     this.versions = versions;
     this.diskFull = diskFull;
+    this.applier = applier;
     this.term = replica.term();
   }
 
@@ -96,6 +100,24 @@ public final class PrimaryRoute {
               "not done: the disks of so many servers are full that no majority can store it; repeat later"));
     }
     return isDiskFull() ? Optional.of(diskFullRefusal()) : Optional.empty();
+  }
+
+  /// Whether this server cannot apply an entry that another one has applied.
+  public boolean isOvertaken() {
+    return applier.stopped().isPresent()
+        && statusTable.isAnotherPast(applier.appliedIndex(), replica);
+  }
+
+  /// Why the writes of this server's own clients are rejected: it would never learn their outcome.
+  /// As primary it still takes forwarded writes, which their servers may be able to apply.
+  Optional<RequestRefused> applyRefusal() {
+    return applier
+        .stopped()
+        .map(entry ->
+            new RequestRefused(
+                isOvertaken() ? ErrorCode.SHUTTING_DOWN : ErrorCode.NO_PRIMARY,
+                "write rejected: this server cannot apply log entry %d; use another server"
+                    .formatted(entry.index())));
   }
 
   /// A backup with a full disk could forward the write, but never apply it. Without a primary, no

@@ -176,6 +176,11 @@ public final class RequestRouter {
     writes.failAll(route.diskFullRefusal());
   }
 
+  /// Fails all unanswered writes, because this server will never apply them.
+  public void onApplyStopped() {
+    route.applyRefusal().ifPresent(writes::failAll);
+  }
+
   /// Fails or repeats what has waited too long.
   public void onTime(long nowNanos) {
     writes.onTime(nowNanos);
@@ -237,7 +242,7 @@ public final class RequestRouter {
 
     @Override
     public Optional<RequestRefused> refusal() {
-      return route.refusal();
+      return route.applyRefusal().or(route::refusal);
     }
 
     @Override

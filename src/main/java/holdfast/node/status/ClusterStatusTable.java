@@ -161,6 +161,20 @@ public final class ClusterStatusTable {
             .orElse(0L);
   }
 
+  /// Whether another member that is up has applied an entry after `index`, as far as this server
+  /// knows.
+  public boolean isAnotherPast(long index, Replica replica) {
+    return replica.membership().members().stream()
+        .filter(member -> !member.id().equals(self))
+        .filter(member ->
+            replica.role() == Role.PRIMARY ? replica.isUp(member.id()) : wasReportedUp(member.id()))
+        .anyMatch(member -> appliedBy(member.id(), replica.role()) > index);
+  }
+
+  private boolean wasReportedUp(ServerId server) {
+    return Optional.ofNullable(reported.get(server.toString())).map(ServerStatus::up).orElse(false);
+  }
+
   /// The last entry that every other voter holds which answers and can continue from this server's
   /// log. A backup goes by the primary's report, because it may be the next primary. 0 while it has
   /// no report of the present term.

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /// @param failuresAwaitingFiles how many of these failures could lose a file
 /// @param solo this server continues alone: acknowledged writes are on its disk only
 /// @param why the reason for having no primary
+/// @param fault why this server cannot serve clients, whether or not another one can
 /// @param avoided clients should use another server
 /// @param warnings conditions that need an operator
 /// @param web where browsers reach the servers, also those that are down
@@ -40,6 +41,7 @@ public record ClusterView(
     int failuresAwaitingFiles,
     boolean solo,
     Optional<String> why,
+    Optional<String> fault,
     boolean avoided,
     List<String> warnings,
     Map<ServerId, String> web) {
@@ -72,6 +74,7 @@ public record ClusterView(
         Optional.of(
             "the replica thread of this server has been blocked for %d s; check its disk"
                 .formatted(TimeUnit.NANOSECONDS.toSeconds(ageNanos))),
+        fault,
         true,
         warnings,
         web);
@@ -92,7 +95,8 @@ public record ClusterView(
         why,
         WarningText.of(all),
         avoided,
-        failuresAwaitingFiles);
+        failuresAwaitingFiles,
+        fault);
   }
 
   /// Free bytes on the fullest disk of a server; 0: not known.

@@ -93,6 +93,7 @@ public final class ClusterViews {
             0,
             false,
             Optional.empty(),
+            Optional.empty(),
             false,
             List.of(),
             web(Map.of(), replica.membership(), List.of()));
@@ -194,6 +195,7 @@ public final class ClusterViews {
   /// @param rescue counts of writes of lost timelines that this server has to log again
   /// @param waiting why this server has no cluster yet
   /// @param advice addition to the reason for having no primary
+  /// @param fault see `ClusterView`
   /// @param avoided see `ClusterView`
   /// @return the warnings of this server, for the others
   public List<String> publish(
@@ -203,6 +205,7 @@ public final class ClusterViews {
       PeerFrame.Rescue rescue,
       Optional<Condition> waiting,
       Optional<Condition> advice,
+      Optional<Condition> fault,
       boolean avoided,
       List<Condition> warnings) {
     ClusterStatusTable.Own own =
@@ -245,6 +248,7 @@ public final class ClusterViews {
             awaitingFiles,
             replica.solo(),
             why.map(Condition::text),
+            fault.map(Condition::text),
             avoided,
             Stream.concat(
                     texts.stream(),
@@ -334,7 +338,7 @@ public final class ClusterViews {
                 applier.appliedIndex()
                     >= Math.max(replica.commitIndex(), statusTable.reportedCommitIndex(primary)))
             .orElse(false);
-    if (caughtUp || replica.role() == Role.PRIMARY) {
+    if (caughtUp || (replica.role() == Role.PRIMARY && applier.stopped().isEmpty())) {
       caughtUpNanos = now;
       return 0;
     }

@@ -2,6 +2,7 @@ package holdfast.node.status;
 
 import holdfast.config.ConfigParsers;
 import holdfast.config.MemberReader;
+import holdfast.node.log.Applier;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
@@ -109,10 +110,16 @@ public sealed interface Condition {
   }
 
   /// The server has stopped applying its log.
-  record LogUnreadable(ServerId server, String reason) implements Condition {
+  record LogUnreadable(ServerId server, Applier.UnreadableEntry entry) implements Condition {
     @Override
     public String text() {
-      return reason;
+      return "server %s has stopped applying its log, because %s. %s"
+          .formatted(
+              server,
+              entry.text(),
+              entry.isNewer()
+                  ? "Install the newer version on this server"
+                  : "A restart does not help. If other servers have applied the entry, check this machine's memory and disk, and replace the server. Otherwise report the bug, and restore a backup");
     }
   }
 

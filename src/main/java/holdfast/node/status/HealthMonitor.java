@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Finds what an operator should know of this server: a disk that is full, slow or has little
@@ -48,19 +47,12 @@ public final class HealthMonitor {
   /// Returns the warnings about this server and its cluster.
   ///
   /// @param syncMs the duration of a sync of this server's disk
-  /// @param stopped why this server has stopped to apply its log, if it has
   public List<Condition> warnings(
-      Replica replica,
-      ServerStats stats,
-      long syncMs,
-      boolean diskFull,
-      Optional<String> stopped,
-      long nowNanos) {
+      Replica replica, ServerStats stats, long syncMs, boolean diskFull, long nowNanos) {
     List<Condition> warnings = new ArrayList<>();
     if (diskFull) {
       warnings.add(new Condition.DiskFull(self));
     }
-    stopped.ifPresent(reason -> warnings.add(new Condition.LogUnreadable(self, reason)));
     // Nothing is used if the disk could not be looked at.
     if (!diskFull && stats.diskUsed() > 0 && stats.diskFree() < DISK_FREE_MIN) {
       warnings.add(new Condition.DiskLow(self, stats.diskFree()));

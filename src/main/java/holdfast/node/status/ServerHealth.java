@@ -16,7 +16,8 @@ public record ServerHealth(boolean serves, String sentence) {
 
   /// Judges a server by its own STATUS; empty if it does not answer.
   ///
-  /// @param answersOnly only check that it answers
+  /// @param answersOnly only check that it answers: a restart repairs none of the faults that it
+  ///   can report
   public static ServerHealth of(
       Member member, Optional<OkPayload.Status> status, boolean answersOnly) {
     Optional<ServerStatus> own = status.flatMap(answer -> answer.row(member.id()));
@@ -29,6 +30,9 @@ public record ServerHealth(boolean serves, String sentence) {
     String role = own.get().role().toLowerCase(Locale.ROOT);
     if (answersOnly) {
       return new ServerHealth(true, "server %s answers, as %s".formatted(member.id(), role));
+    }
+    if (status.get().fault().isPresent()) {
+      return new ServerHealth(false, status.get().fault().get());
     }
     if (status.get().avoided()) {
       return new ServerHealth(

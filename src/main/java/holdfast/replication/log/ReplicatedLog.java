@@ -41,6 +41,9 @@ public final class ReplicatedLog {
   /// damage.
   private long doubtTerm;
 
+  /// See `Event.ApplyStopped`.
+  private boolean isApplyStopped;
+
   /// The end of the range already counted in `windowBytesBehind`: applied and synced.
   private long cachedIndex;
 
@@ -258,6 +261,16 @@ public final class ReplicatedLog {
     trim();
   }
 
+  /// Records that nothing more is applied. Committed entries then leave memory as applied ones do.
+  public void stopApplying() {
+    isApplyStopped = true;
+  }
+
+  /// Whether `stopApplying` was called.
+  public boolean isApplyStopped() {
+    return isApplyStopped;
+  }
+
   /// How much of a match up to `index` may be acknowledged in this step's `sendAfterSync`: what
   /// this step's sync, or an earlier one, makes durable.
   public long acknowledgeable(long index) {
@@ -341,7 +354,7 @@ public final class ReplicatedLog {
   }
 
   private void trim() {
-    long behind = Math.min(appliedIndex, syncedIndex);
+    long behind = Math.min(isApplyStopped ? commitIndex : appliedIndex, syncedIndex);
     for (; cachedIndex < behind; cachedIndex++) {
       if (window.holds(cachedIndex + 1)) {
         cachedBytes += window.at(cachedIndex + 1).command().length;

@@ -76,8 +76,7 @@ final class TimelineMove {
           count);
     } catch (IllegalStateException e) {
       throw StoreException.refused(
-          "this server's log has a command that this version cannot read (%s): start the newer version on it"
-              .formatted(e.getMessage()));
+          "cannot read an entry of this server's log: %s".formatted(e.getMessage()));
     }
   }
 

@@ -67,6 +67,7 @@ final class ReplicaHeartbeatTest {
             0,
             false,
             Optional.empty(),
+            Optional.empty(),
             false,
             List.of(),
             Map.of());

@@ -69,6 +69,17 @@ final class ReplicatedLogTest {
   }
 
   @Test
+  void committedEntriesLeaveMemoryOnceApplyingHasStopped() {
+    append(1, 20);
+    log.commit(10);
+    log.stopApplying();
+    sync();
+    assertFalse(log.inMemory(1));
+    assertTrue(log.inMemory(11), "not committed");
+    log.checkInvariants();
+  }
+
+  @Test
   void theCacheOfAppliedEntriesIsLimitedInBytes() {
     append(1, 20);
     sync();

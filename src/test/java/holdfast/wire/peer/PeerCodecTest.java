@@ -191,7 +191,7 @@ public class PeerCodecTest {
         new PeerFrame.FileReport(77, 2),
         new PeerFrame.ScrubResult(7, 77, List.of(), 3),
         new PeerFrame.HeartbeatAck(
-            new PeerMessage.HeartbeatAck(7, 100, 43, 42, false),
+            new PeerMessage.HeartbeatAck(7, 100, 43, 42),
             new PeerFrame.Report(
                 0,
                 0,
