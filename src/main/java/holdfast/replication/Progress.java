@@ -47,6 +47,9 @@ final class Progress {
 
   private long ackedTick = NOTHING;
 
+  /// When `match` last rose.
+  private long advancedTick = NOTHING;
+
   /// Whether the last evidence says that the member's process died.
   private boolean dead;
 
@@ -101,7 +104,13 @@ final class Progress {
     return ackedTick != NOTHING && ackedTick >= tick;
   }
 
-  /// Returns whether such a round was acknowledged and the member is not known to have died since.
+  /// Returns whether an acknowledgement of new entries arrived at `tick` or later.
+  boolean advancedSince(long tick) {
+    return advancedTick != NOTHING && advancedTick >= tick;
+  }
+
+  /// Returns whether a round sent at `tick` or later was acknowledged and the member is not known
+  /// to have died since.
   boolean answersSince(long tick) {
     return !dead && ackedRoundOf(tick);
   }
@@ -185,6 +194,9 @@ final class Progress {
   void onAck(long index, long tick) {
     if (index < match) {
       return;
+    }
+    if (index > match) {
+      advancedTick = tick;
     }
     match = index;
     inFlight.onAcknowledged(match, tick);

@@ -107,6 +107,10 @@ final class ProgressTracker {
   /// Check quorum (thesis §6.2): returns whether a quorum has acknowledged a heartbeat round that
   /// was *sent* within the last election time-out. A voter that acknowledged it grants no other
   /// vote for that long, so this primary steps down before a new one can be elected.
+  ///
+  /// A voter also counts if it has acknowledged new entries within that time, however long ago they
+  /// were sent. On a congested link heartbeats wait behind entries, and each REPLICATE restarts the
+  /// voter's election timer as a heartbeat does.
   boolean hearsQuorum(long tick) {
     long since = tick - timeout.min() + 1;
     return Quorum.reached(
@@ -114,7 +118,9 @@ final class ProgressTracker {
         voter ->
             voter.equals(self)
                 || startTick >= since
-                || progress(voter).map(p -> p.ackedRoundOf(since)).orElse(false));
+                || progress(voter)
+                    .map(p -> p.ackedRoundOf(since) || p.advancedSince(since))
+                    .orElse(false));
   }
 
   // ---- the state of a member

@@ -93,6 +93,28 @@ final class NarrowLinesTest {
     demandNoElection(2 * MEGABIT, 160 * Agenda.MS, false, 350);
   }
 
+  /// After packet loss TCP sends more slowly for a while, and heartbeats wait behind a send window
+  /// that was measured before.
+  @Test
+  void bandwidthThatDropsUnderLoadCausesNoElection() {
+    long roundTripUs = 160 * Agenda.MS;
+    World world = world(10 * MEGABIT, roundTripUs, ALL_BYTES, new Trace(false));
+    world.servers().forEach(world::start);
+    Client client = world.newClient();
+    await(world, "a user signs up", client::registered);
+    client.stop();
+    world.agenda().runUntil(world.agenda().now() + 2 * Agenda.SECOND);
+    ServerProcess primary = world.primary().orElseThrow();
+    long term = primary.replica().term();
+    LongTexts texts = new LongTexts(world, primary, CHARACTERS);
+    texts.begin(UNDER_WAY);
+    world.agenda().runUntil(world.agenda().now() + 3 * Agenda.SECOND);
+    world.network().layLines(2 * MEGABIT, roundTripUs / 2);
+    world.agenda().runUntil(world.agenda().now() + 5 * Agenda.SECOND);
+    assertEquals(term, world.primary().orElseThrow().replica().term());
+    assertEquals(0, texts.refused());
+  }
+
   /// It lacks 6 MB, which takes 5 s.
   @Test
   void aServerThatCatchesUpFromTheLogCountsAsAliveAndStatusSaysHowFarItIs() {
