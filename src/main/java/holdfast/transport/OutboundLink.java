@@ -31,11 +31,17 @@ final class OutboundLink {
   private final AtomicReference<Optional<String>> endReason =
       new AtomicReference<>(Optional.empty());
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final long backOffNanos;
   private volatile long heardNanos = System.nanoTime();
+
+  /// When the last silence of at least `backOffNanos` ended.
+  private volatile long resumedNanos;
 
   /// @param socket its other end has proven to be `peer`
   OutboundLink(int peer, PeerIdentity other, SecuredSocket socket, PeerLinks.Settings settings) {
     this.socket = socket;
+    this.backOffNanos = settings.silenceBackedOff().toNanos();
+    this.resumedNanos = heardNanos - backOffNanos;
     this.keepalive =
         other.usesKeepalives() ? KEEPALIVE : PeerCodec.probe(new ServerId(settings.self()));
     this.probes =
@@ -79,6 +85,12 @@ final class OutboundLink {
     return heardNanos;
   }
 
+  /// Whether a long silence has just ended. That does not show that the link works: each direction
+  /// resumes at its own next retransmission, and the other one may wait for seconds more.
+  boolean mayBeBackedOff() {
+    return System.nanoTime() - resumedNanos < backOffNanos;
+  }
+
   /// Whether the peer gets probes and has not responded in time.
   ///
   /// @param respondedNanos see `InboundLink.respondedNanos`
@@ -114,7 +126,11 @@ final class OutboundLink {
         if (next != '\n') {
           return "it sent something back on a link for sending";
         }
-        heardNanos = System.nanoTime();
+        long now = System.nanoTime();
+        if (now - heardNanos >= backOffNanos) {
+          resumedNanos = now;
+        }
+        heardNanos = now;
         if (heardNanos - keepaliveNanos >= settings.keepaliveInterval().toNanos()) {
           keepaliveNanos = heardNanos;
           send(keepalive);

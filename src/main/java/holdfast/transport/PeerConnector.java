@@ -48,7 +48,7 @@ final class PeerConnector {
     address = next;
   }
 
-  /// How long the last connection took to be accepted.
+  /// How long the last connection of `connect` took to be accepted.
   Duration roundTrip() {
     return roundTrip;
   }
@@ -67,12 +67,32 @@ final class PeerConnector {
   /// @throws HandshakeException if one side does not want the other
   Optional<Proven> connect(Duration within, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
+    return establish(new Socket(Proxy.NO_PROXY), within, isWanted);
+  }
+
+  /// Like `connect`, but starts further attempts while `isWanted` and none has succeeded.
+  ///
+  /// @param mayRetry whether there is time for a further attempt
+  Optional<Proven> connectEagerly(
+      Duration within, BooleanSupplier mayRetry, BooleanSupplier isWanted)
+      throws IOException, HandshakeException, InterruptedException {
+    Socket connected =
+        ConnectRace.connect(
+            target(), within, () -> !stopped && mayRetry.getAsBoolean() && isWanted.getAsBoolean());
+    return establish(connected, within, isWanted);
+  }
+
+  private Optional<Proven> establish(Socket dialled, Duration within, BooleanSupplier isWanted)
+      throws IOException, HandshakeException {
     Optional<Proven> proven = Optional.empty();
-    Socket dialled = new Socket(Proxy.NO_PROXY);
     try {
       socket = Optional.of(dialled);
       if (!stopped) {
-        connect(dialled, within);
+        dialled.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        dialled.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        if (!dialled.isConnected()) {
+          connect(dialled, within);
+        }
         proven = prove(dialled, isWanted);
       }
       return proven;
@@ -84,12 +104,14 @@ final class PeerConnector {
   }
 
   private void connect(Socket dialled, Duration within) throws IOException {
-    dialled.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    dialled.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-    InetSocketAddress target = new InetSocketAddress(address.host(), address.port());
+    InetSocketAddress target = target();
     long begun = System.nanoTime();
     dialled.connect(target, (int) within.toMillis());
     roundTrip = Duration.ofNanos(System.nanoTime() - begun);
+  }
+
+  private InetSocketAddress target() {
+    return new InetSocketAddress(address.host(), address.port());
   }
 
   private Optional<Proven> prove(Socket dialled, BooleanSupplier isWanted)

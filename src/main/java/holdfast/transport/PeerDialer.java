@@ -32,7 +32,7 @@ final class PeerDialer {
   /// A server that starts has opened its peer port properly within this time.
   private static final Duration START_MAX = Duration.ofSeconds(30);
 
-  /// The time for such an attempt to connect, in round trips: soon there may be a line again.
+  /// The time for such an attempt to connect, in round trips: soon there may be a link again.
   private static final int CONNECT_ROUND_TRIPS = 3;
 
   /// A dead process's link ends at once; one that does not is no proof that it lives.
@@ -342,7 +342,7 @@ final class PeerDialer {
         return Optional.empty();
       }
       Optional<PeerConnector.Proven> next =
-          isDoubted(opened) || isUnanswered(opened) ? dialBeside(opened) : Optional.empty();
+          isDoubted(opened) || mayBeStalled(opened) ? dialBeside(opened) : Optional.empty();
       if (next.isPresent()) {
         return next;
       }
@@ -353,23 +353,30 @@ final class PeerDialer {
     return silentNanos(open) >= settings.silenceDoubted().toNanos();
   }
 
-  /// Whether a peer that gets probes does not respond. Without a link of its own it cannot.
-  private boolean isUnanswered(OutboundLink open) {
-    return open.isUnanswered(
-        inbound.from(address.id()).map(InboundLink::respondedNanos).orElseGet(System::nanoTime));
+  /// Whether the link may deliver nothing although signs of life come back. A peer without a link
+  /// of its own cannot respond to probes.
+  private boolean mayBeStalled(OutboundLink open) {
+    return open.mayBeBackedOff()
+        || open.isUnanswered(
+            inbound
+                .from(address.id())
+                .map(InboundLink::respondedNanos)
+                .orElseGet(System::nanoTime));
   }
 
   private static long silentNanos(OutboundLink open) {
     return System.nanoTime() - open.heardNanos();
   }
 
-  private Optional<PeerConnector.Proven> dialBeside(OutboundLink silent) {
+  private Optional<PeerConnector.Proven> dialBeside(OutboundLink silent)
+      throws InterruptedException {
     long begun = System.nanoTime();
     Duration within = connector.roundTrip().multipliedBy(CONNECT_ROUND_TRIPS).plus(REDIAL);
     try {
-      return connector.connect(
+      return connector.connectEagerly(
           within.compareTo(settings.connectTimeout()) < 0 ? within : settings.connectTimeout(),
-          () -> silent.heardNanos() - begun < 0 || isUnanswered(silent));
+          () -> silent.endReason().isEmpty() && places.elsewhere(address.id(), true).equals(tried),
+          () -> silent.heardNanos() - begun < 0 || mayBeStalled(silent));
     } catch (ConnectException e) {
       // Its process has ended, and its machine could not say so at the time.
       silent.close("nothing is heard, and connections are refused");

@@ -59,6 +59,7 @@ public final class PeerLinks implements AutoCloseable {
       Duration retryMax) {
     private static final int DOUBTED_PERCENT = 12;
     private static final int KEEPALIVE_PERCENT = 20;
+    private static final int BACKED_OFF_PERCENT = 40;
     private static final int STALL_PERCENT = 60;
 
     /// The protocol's times.
@@ -93,6 +94,12 @@ public final class PeerLinks implements AutoCloseable {
     /// The interval between two keepalives of the dialler. With the protocol's times 1 s.
     Duration keepaliveInterval() {
       return percentOfSilenceMax(KEEPALIVE_PERCENT);
+    }
+
+    /// The silence after which a new connection is faster than TCP's next retransmission. With the
+    /// protocol's times 2 s.
+    Duration silenceBackedOff() {
+      return percentOfSilenceMax(BACKED_OFF_PERCENT);
     }
 
     /// A link that delivers no byte for this long is stalled. With the protocol's times 3 s.
