@@ -109,7 +109,7 @@ final class LastBackupTest {
   @Test
   @Tag("slow")
   void writeBehindAnUncommittedOrderToStopWritesIsNotAccepted() throws Exception {
-    try (TestServers servers = TestServers.start(folder, 3, "request.timeout=3s")) {
+    try (TestServers servers = TestServers.start(folder, 3)) {
       Person alice = servers.person("alice");
       int primary = servers.primary();
       try (RawClient client = servers.as(alice, primary);
