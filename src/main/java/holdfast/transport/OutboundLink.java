@@ -1,6 +1,5 @@
 package holdfast.transport;
 
-import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerCodec;
@@ -42,8 +41,7 @@ final class OutboundLink {
     this.socket = socket;
     this.backOffNanos = settings.silenceBackedOff().toNanos();
     this.resumedNanos = heardNanos - backOffNanos;
-    this.keepalive =
-        other.usesKeepalives() ? KEEPALIVE : PeerCodec.probe(new ServerId(settings.self()));
+    this.keepalive = other.usesKeepalives() ? KEEPALIVE : PeerCodec.probe(settings.self());
     this.probes =
         other.usesKeepalives()
             ? Optional.empty()

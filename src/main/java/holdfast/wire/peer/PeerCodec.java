@@ -60,8 +60,8 @@ public final class PeerCodec {
 
   /// Encodes a request without effect that servers of every version and in every role respond to.
   /// No read has the id 0, so the response is ignored.
-  public static byte[] probe(ServerId self) {
-    return encode(self, new PeerFrame.ReadIndex(0, 0));
+  public static byte[] probe(int self) {
+    return encode(new ServerId(self), new PeerFrame.ReadIndex(0, 0));
   }
 
   /// Whether a line shows that its sender receives this server's frames. Reads only its type.
