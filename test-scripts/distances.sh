@@ -6,7 +6,7 @@
 #   narrow    64 outstanding messages of 4,000 characters cause no election
 #   outage    after a backup's link was down for 4 s, its clients wait at most 1 s plus four round trips
 # They need root, and Debian's iproute2, vde-switch and vde-wirefilter. These variables change them: ROUND_TRIP_MS, MBITS,
-# QUEUE_MS (the routers' buffers), CONGESTION (cubic or bbr), and LAUNCHER (setup_distributed.sh of another version).
+# QUEUE_MS (the routers' buffers), CONGESTION (bbr or cubic), and LAUNCHER (setup_distributed.sh of another version).
 set -euo pipefail
 unset CDPATH
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -73,7 +73,7 @@ for site in $sites; do
   on network ip link set "far$site" master internet up
   for device in "port$site" "near$site"; do
     on network ip link set "$device" master "site$site" up
-    on network tc qdisc add dev "$device" root tbf rate "${MBITS:-10}mbit" burst 16k latency "${QUEUE_MS:-50}ms"
+    on network tc qdisc add dev "$device" root tbf rate "${MBITS:-10}mbit" burst 16k latency "${QUEUE_MS:-20}ms"
   done
   start network filters.log vde_switch --hub --tap "near$site" --sock "$folder/switch-$site"
   until [ -S "$folder/switch-$site/ctl" ]; do
@@ -85,7 +85,7 @@ for site in $sites; do
   on "$site" ip link set lo up
   on "$site" ip address add "$net.$site/32" dev eth0
   on "$site" ip link set eth0 up
-  on "$site" ip route add "$net.0/24" dev eth0 congctl "${CONGESTION:-cubic}"
+  on "$site" ip route add "$net.0/24" dev eth0 congctl "${CONGESTION:-bbr}"
   for other in $sites; do
     on "$site" ip neigh add "$net.$other" lladdr "02:00:00:00:00:0$other" dev eth0
   done
