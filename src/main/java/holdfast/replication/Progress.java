@@ -47,6 +47,9 @@ final class Progress {
 
   private long ackedTick = NOTHING;
 
+  /// When `match` last rose.
+  private long advancedTick = NOTHING;
+
   /// Whether the last evidence says that the member's process died.
   private boolean dead;
 
@@ -70,6 +73,9 @@ final class Progress {
 
   /// The member reported last that it has lost its database.
   private boolean lacksState;
+
+  /// The member reported last that it cannot apply the entry after `appliedIndex`.
+  private boolean applyStopped;
 
   /// @param next the first index to send
   Progress(long next, ReplicaSettings settings) {
@@ -98,7 +104,13 @@ final class Progress {
     return ackedTick != NOTHING && ackedTick >= tick;
   }
 
-  /// Returns whether such a round was acknowledged and the member is not known to have died since.
+  /// Returns whether an acknowledgement of new entries arrived at `tick` or later.
+  boolean advancedSince(long tick) {
+    return advancedTick != NOTHING && advancedTick >= tick;
+  }
+
+  /// Returns whether a round sent at `tick` or later was acknowledged and the member is not known
+  /// to have died since.
   boolean answersSince(long tick) {
     return !dead && ackedRoundOf(tick);
   }
@@ -182,6 +194,9 @@ final class Progress {
   void onAck(long index, long tick) {
     if (index < match) {
       return;
+    }
+    if (index > match) {
+      advancedTick = tick;
     }
     match = index;
     inFlight.onAcknowledged(match, tick);
@@ -301,9 +316,15 @@ final class Progress {
     return lacksState;
   }
 
-  void onApplied(long index, boolean withoutState) {
-    lacksState = withoutState;
-    appliedIndex = Math.max(appliedIndex, index);
+  /// Returns whether the member cannot apply an entry up to `index`.
+  boolean isStoppedBefore(long index) {
+    return applyStopped && appliedIndex < index;
+  }
+
+  void onApplied(PeerMessage.HeartbeatAck ack) {
+    lacksState = ack.lacksState();
+    applyStopped = ack.applyStopped();
+    appliedIndex = Math.max(appliedIndex, ack.appliedIndex());
   }
 
   private void become(State newState, long newNext) {

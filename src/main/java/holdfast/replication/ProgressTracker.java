@@ -107,6 +107,10 @@ final class ProgressTracker {
   /// Check quorum (thesis §6.2): returns whether a quorum has acknowledged a heartbeat round that
   /// was *sent* within the last election time-out. A voter that acknowledged it grants no other
   /// vote for that long, so this primary steps down before a new one can be elected.
+  ///
+  /// A voter also counts if it has acknowledged new entries within that time, however long ago they
+  /// were sent. On a congested link heartbeats wait behind entries, and each REPLICATE restarts the
+  /// voter's election timer as a heartbeat does.
   boolean hearsQuorum(long tick) {
     long since = tick - timeout.min() + 1;
     return Quorum.reached(
@@ -114,7 +118,9 @@ final class ProgressTracker {
         voter ->
             voter.equals(self)
                 || startTick >= since
-                || progress(voter).map(p -> p.ackedRoundOf(since)).orElse(false));
+                || progress(voter)
+                    .map(p -> p.ackedRoundOf(since) || p.advancedSince(since))
+                    .orElse(false));
   }
 
   // ---- the state of a member
@@ -138,7 +144,8 @@ final class ProgressTracker {
 
   /// Returns whether `peer` is in sync, so that it can acknowledge new entries within an election
   /// time-out: it answers, needs no snapshot, and has on disk what this log had so long ago. Thesis
-  /// §4.2.1 demands the same of a server before it gets a vote.
+  /// §4.2.1 demands the same of a server before it gets a vote. A member that cannot apply an entry
+  /// which this primary has applied is not in sync either.
   ///
   /// Only voters in sync count wherever the question is whether the cluster can do without another
   /// one: in membership changes, hand-overs, `failuresTolerated` and for writes with ack=all. A
@@ -149,7 +156,10 @@ final class ProgressTracker {
     return answers(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
         && progress(peer)
-            .map(p -> p.state() != Progress.State.SNAPSHOT && !p.lacksState())
+            .map(p ->
+                p.state() != Progress.State.SNAPSHOT
+                    && !p.lacksState()
+                    && !p.isStoppedBefore(log.appliedIndex()))
             .orElse(peer.equals(self));
   }
 
@@ -247,9 +257,13 @@ final class ProgressTracker {
   }
 
   /// Returns whether `peer` can take over the primary role. Proposals are refused meanwhile, so it
-  /// must be in sync.
+  /// must be in sync. If this primary cannot apply an entry, its successor must have applied that
+  /// entry: the role then cannot circle among servers that share the fault.
   boolean maySucceed(ServerId peer) {
-    return !peer.equals(self) && membership().counts(peer) && isInSync(peer);
+    return !peer.equals(self)
+        && membership().counts(peer)
+        && isInSync(peer)
+        && (!log.isApplyStopped() || appliedIndex(peer) > log.appliedIndex());
   }
 
   /// The member to hand over to if none is named: the one with the highest match index.
