@@ -23,14 +23,18 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.eclipse.jetty.websocket.core.FrameHandler;
 import org.eclipse.jetty.websocket.core.server.Handshaker;
 
 /// One request and its response. A handler ends it with `respond`, `respondText`, `refuse` or
-/// `upgrade`, none of which blocks, or streams a body with `write` and `end`.
+/// `upgrade`, none of which blocks, or streams a body with `write` and `end`. If the handler fails,
+/// or does not begin its response in time, the exchange sends an error response itself.
 public final class Exchange {
   /// The memory of an open request beyond its head: Jetty's objects and a virtual thread.
   private static final int REQUEST_BYTES = 4 << 10;
+
+  private static final String TEXT = "text/plain; charset=utf-8";
 
   private static final Handshaker HANDSHAKER = Handshaker.newInstance();
 
@@ -43,8 +47,20 @@ public final class Exchange {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean hasFailed;
 
-  /// Guarded by `this`.
+  private final Scheduler.Task timeout;
+
+  // Guarded by `this`.
+  private Sender sender = Sender.NONE;
   private boolean isEnded;
+
+  /// Who writes the response. Leaves `NONE` once, before the first write.
+  private enum Sender {
+    NONE,
+    HANDLER,
+
+    /// The exchange has sent an error response; the handler's calls have no effect.
+    EXCHANGE
+  }
 
   /// A request's body is refused with this status and sentence.
   public static final class BodyException extends Exception {
@@ -71,8 +87,20 @@ public final class Exchange {
     isHttp2 = connection.isHttp2();
     connection.beginRequest(REQUEST_BYTES);
     request.addFailureListener(_ -> hasFailed = true);
+    putSecurityHeaders();
+    // The timer waits for this lock, so it sees the exchange fully constructed.
+    synchronized (this) {
+      timeout = connection.connector().getScheduler().schedule(this::onTimeout, timeMax());
+    }
+  }
+
+  private void putSecurityHeaders() {
     response.getHeaders().put("X-Content-Type-Options", "nosniff");
     response.getHeaders().put("Referrer-Policy", "no-referrer");
+  }
+
+  private Duration timeMax() {
+    return connection.connector().settings().idleMax();
   }
 
   // ---- the request
@@ -198,8 +226,10 @@ public final class Exchange {
   // ---- the response
 
   /// Sets a header of the response.
-  public Exchange with(String name, String value) {
-    response.getHeaders().put(name, value);
+  public synchronized Exchange with(String name, String value) {
+    if (sender == Sender.NONE) {
+      response.getHeaders().put(name, value);
+    }
     return this;
   }
 
@@ -216,15 +246,14 @@ public final class Exchange {
   /// Sends the response. Jetty leaves out the body for HEAD.
   public void respond(int status, byte[] body) {
     begin(status, body.length);
-    Duration limit = connection.connector().settings().idleMax();
-    CompletableFuture<Void> _ =
-        send(true, ByteBuffer.wrap(body), limit)
-            .whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
+    if (claimForHandler()) {
+      sendLast(ByteBuffer.wrap(body));
+    }
   }
 
   /// Responds with a sentence for people.
   public void respondText(int status, String sentence) {
-    with("Content-Type", "text/plain; charset=utf-8")
+    with("Content-Type", TEXT)
         .with("Cache-Control", "no-store")
         .respond(status, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
   }
@@ -249,15 +278,20 @@ public final class Exchange {
   }
 
   /// Sets the status and the length of a body that follows by `write`.
-  public void begin(int status, long length) {
-    response.setStatus(status);
-    response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
+  public synchronized void begin(int status, long length) {
+    if (sender == Sender.NONE) {
+      response.setStatus(status);
+      response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
+    }
   }
 
   /// Writes a part of the body, and waits until the client has taken it.
   ///
   /// @throws IOException if the client is gone, or needs more than `limit`
   public void write(ByteBuffer part, Duration limit) throws IOException, InterruptedException {
+    if (!claimForHandler()) {
+      throw new IOException("the request has timed out");
+    }
     try {
       send(false, part, limit).get();
     } catch (ExecutionException e) {
@@ -267,7 +301,26 @@ public final class Exchange {
 
   /// Ends a response that was begun with `begin`.
   public void end() {
-    finish(Optional.empty());
+    if (claimForHandler()) {
+      sendLast(BufferUtil.EMPTY_BUFFER);
+    }
+  }
+
+  /// Returns false if the exchange has responded in the handler's place.
+  private synchronized boolean claimForHandler() {
+    if (sender == Sender.NONE) {
+      sender = Sender.HANDLER;
+    }
+    return sender == Sender.HANDLER;
+  }
+
+  /// Completes the response with an explicit last write, even an empty one. Jetty 12.1 would add a
+  /// missing one itself, but that races with the thread that returns from `Handler.handle`: both
+  /// complete the stream, and the second completion discards the connection's next request.
+  private void sendLast(ByteBuffer bytes) {
+    CompletableFuture<Void> _ =
+        send(true, bytes, timeMax())
+            .whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
   }
 
   private CompletableFuture<Void> send(boolean isLast, ByteBuffer bytes, Duration limit) {
@@ -279,6 +332,9 @@ public final class Exchange {
 
   /// Turns the connection into a WebSocket without extensions. The caller has checked the headers.
   public void upgrade(FrameHandler handler) {
+    if (!claimForHandler()) {
+      return;
+    }
     // The session would parse and keep what is removed here.
     HttpFields headers =
         HttpFields.build(request.getHeaders())
@@ -305,11 +361,11 @@ public final class Exchange {
                     (_, _, _) -> handler,
                     reduced,
                     response,
-                    Callback.from(this::end, this::abort),
+                    Callback.from(() -> finish(Optional.empty()), this::fail),
                     connection.connector().webSockets(),
                     session -> session.setIdleTimeout(Duration.ZERO)));
     if (!isUpgraded) {
-      refuse(400, "this is not a valid WebSocket handshake");
+      sendError(400, "this is not a valid WebSocket handshake");
     }
   }
 
@@ -318,9 +374,41 @@ public final class Exchange {
     ended.await();
   }
 
-  /// Ends the exchange without a complete response.
-  void abort(Throwable cause) {
-    finish(Optional.of(cause));
+  /// Responds with status 500, or aborts the handler's response if a part of it has been sent.
+  void fail(Throwable cause) {
+    if (claimForExchange()) {
+      sendError(500, "internal error; see the server log");
+    } else if (claimForHandler()) {
+      finish(Optional.of(cause));
+    }
+  }
+
+  private void onTimeout() {
+    if (claimForExchange()) {
+      sendError(503, "timed out; try again, or use another server");
+    }
+  }
+
+  /// Returns false if a response has begun.
+  private synchronized boolean claimForExchange() {
+    if (sender != Sender.NONE) {
+      return false;
+    }
+    sender = Sender.EXCHANGE;
+    return true;
+  }
+
+  /// Replaces the status and headers that the handler has set. The caller has claimed the response.
+  private void sendError(int status, String sentence) {
+    response.reset();
+    response.setStatus(status);
+    putSecurityHeaders();
+    response.getHeaders().put(HttpHeader.CONTENT_TYPE, TEXT);
+    response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
+    if (!isHttp2) {
+      response.getHeaders().put(HttpHeader.CONNECTION, "close");
+    }
+    sendLast(StandardCharsets.UTF_8.encode(sentence + "\n"));
   }
 
   private void finish(Optional<Throwable> failure) {
@@ -330,6 +418,7 @@ public final class Exchange {
       }
       isEnded = true;
     }
+    timeout.cancel();
     connection.endRequest(REQUEST_BYTES);
     ended.countDown();
     if (failure.isEmpty()) {

@@ -31,7 +31,7 @@ public final class HttpServer implements AutoCloseable {
 
   /// Answers requests whose `Host` and encryption have been checked.
   public interface Handler {
-    /// Sends one response. An exception aborts it.
+    /// Sends one response. An exception causes status 500, or aborts a response that has begun.
     void handle(Exchange exchange) throws IOException, InterruptedException;
   }
 
@@ -50,7 +50,8 @@ public final class HttpServer implements AutoCloseable {
   /// @param name the prefix of its threads' names
   /// @param onRejected records a connection beyond the limit, and returns the reason to give it
   /// @param connectionBytesMin the least that a connection counts in the budget
-  /// @param idleMax the time for a request's head to arrive, and for a response to leave
+  /// @param idleMax the time for a request's head to arrive, for its response to begin, and for the
+  ///   response to leave
   /// @param tls empty: connections are not encrypted
   public record Settings(
       String name,

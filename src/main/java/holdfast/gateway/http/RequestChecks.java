@@ -40,12 +40,12 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
       checkAndHandle(exchange);
     } catch (IOException | InterruptedException e) {
       log.debug("a request of {} was aborted: {}", exchange.connection().remote(), e.getClass());
-      exchange.abort(e);
-    } catch (RuntimeException e) {
+      exchange.fail(e);
+    } catch (RuntimeException | Error e) {
       if (exchange.connection().isOpen()) {
         log.error("a request of {} ended by a bug", exchange.connection().remote(), e);
       }
-      exchange.abort(e);
+      exchange.fail(e);
     }
   }
 

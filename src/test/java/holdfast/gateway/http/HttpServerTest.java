@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.gateway.http.TestHttpServer.Limits;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -20,11 +22,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -326,5 +333,76 @@ final class HttpServerTest {
     socket.close();
     await().until(exchange::isAbandoned);
     exchange.refuse(503, "too late");
+  }
+
+  /// Reads the head of a response.
+  private static String head(InputStream in) throws IOException {
+    StringBuilder head = new StringBuilder();
+    while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+      int next = in.read();
+      assertTrue(next >= 0, () -> "the server closed after: " + head);
+      head.append((char) next);
+    }
+    return head.toString();
+  }
+
+  /// Without a last write, a race in Jetty lost one request in several thousand.
+  @Test
+  @Tag("slow")
+  void everyRequestAfterAResponseWithoutABodyIsAnswered() throws Exception {
+    HttpServer.Handler notModified =
+        exchange -> {
+          exchange.begin(304, 100);
+          exchange.end();
+        };
+    server = new TestHttpServer(notModified, Limits.AMPLE, true);
+    List<Callable<Void>> browsers = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      Socket socket = connect(false);
+      browsers.add(() -> {
+        InputStream in = new BufferedInputStream(socket.getInputStream());
+        for (int request = 0; request < 10_000; request++) {
+          send(socket, "GET / HTTP/1.1\nHost: localhost\n\n");
+          assertStatus(304, head(in));
+        }
+        return null;
+      });
+    }
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<Void> browser : threads.invokeAll(browsers)) {
+        browser.get();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/io", "/bug", "/error"})
+  void aFailedHandlerCausesStatus500WithoutItsHeaders(String path) throws Exception {
+    HttpServer.Handler failing =
+        exchange -> {
+          exchange.with("ETag", "1").begin(200, 1_000);
+          switch (exchange.path()) {
+            case "/io" -> throw new IOException("on purpose");
+            case "/bug" -> throw new IllegalStateException("on purpose");
+            default -> throw new NoClassDefFoundError("on purpose");
+          }
+        };
+    server = new TestHttpServer(failing, Limits.AMPLE, true);
+    String response = ask(connect(false), GET.replace(" / ", " " + path + " "));
+    assertStatus(500, response);
+    assertFalse(response.contains("ETag"), response);
+    assertTrue(response.contains("nosniff"), response);
+  }
+
+  @Test
+  void aHandlerThatDoesNotRespondInTimeCausesStatus503() throws Exception {
+    CompletableFuture<Exchange> stuck = new CompletableFuture<>();
+    Limits brief = new Limits(10, Limits.AMPLE.bytes(), Duration.ofMillis(300));
+    server = new TestHttpServer(stuck::complete, brief, true);
+    // On a busy machine the same limit may close a connection before its request is read.
+    await()
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> assertStatus(503, ask(connect(false), GET)));
+    stuck.get().respondText(200, "has no effect");
   }
 }
