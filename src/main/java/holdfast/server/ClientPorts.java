@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Opens the ports for protocols of lines, on which each connection has a virtual thread. Owns the
 /// budget and the limit that all client connections share, including those of the web port.
 final class ClientPorts implements AutoCloseable {
-  /// Bytes queued for one client; beyond: SLOW_CONSUMER.
+  /// Bytes that one client may leave unread; beyond: SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
   /// All connections together may use 3/8 of the heap, those that have not signed in 2/8.

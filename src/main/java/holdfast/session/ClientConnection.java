@@ -422,9 +422,15 @@ public final class ClientConnection {
     push(encodeSafely(event, eventEncoder));
   }
 
-  /// Queues an event. Returns false if the queue is full.
+  /// Queues an event that the caller can drop or send later. Returns false if the queue is full, or
+  /// memory is short.
   public boolean offer(SharedEvent event) {
-    return offer(encodeSafely(event, eventEncoder));
+    byte[] frame = encodeSafely(event, eventEncoder);
+    boolean isQueued = frame.length == 0 || channel.offer(frame);
+    if (isQueued) {
+      flushQueue.queued(this);
+    }
+    return isQueued;
   }
 
   /// Sends an ERROR that belongs to no request.
@@ -437,18 +443,12 @@ public final class ClientConnection {
   /// Queues a frame. If the queue is full, sends SLOW_CONSUMER and disconnects the client. Never
   /// blocks.
   private void push(byte[] frame) {
-    if (!offer(frame)) {
+    // Also without bytes `flush` must follow: it says what the protocol knows by now.
+    if (frame.length == 0 || channel.send(frame)) {
+      flushQueue.queued(this);
+    } else {
       closeSlow("the client reads too slowly; reconnect and resume with the cursor");
     }
-  }
-
-  private boolean offer(byte[] frame) {
-    // Also without bytes `flush` must follow: it says what the protocol knows by now.
-    boolean isQueued = frame.length == 0 || channel.send(frame);
-    if (isQueued) {
-      flushQueue.queued(this);
-    }
-    return isQueued;
   }
 
   /// Replica thread: marks the connection as waiting for `FlushQueue.flush`. Returns false if it

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /// The writing side of one connection. Frames wait in a queue that is bounded in bytes. `flush`
@@ -19,7 +22,11 @@ public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
+  /// A client's queue may be this many times its bound while the delay is this server's.
+  private static final int BURST_FACTOR = 8;
+
   private final Sink sink;
+  private final long unreadBytesMax;
   private final long queueBytesMax;
   private final Executor executor;
   private final LongConsumer memory;
@@ -30,7 +37,15 @@ public final class FrameWriter implements AutoCloseable {
   /// The bytes in `queue`, and those being written.
   private long bytes;
 
+  /// The part of `bytes` that is due to the receiver: the bytes queued during a write, less those
+  /// written since. Frames that are queued while the task waits for a processor do not count.
+  private long unreadBytes;
+
+  /// Whether the writing task exists.
   private boolean isWriting;
+
+  /// When the write in progress began; empty between two writes. Written under the lock.
+  private volatile OptionalLong writeBegunNanos = OptionalLong.empty();
 
   /// Present once the last frame is queued; runs when it is written.
   private Optional<Runnable> afterLast = Optional.empty();
@@ -58,33 +73,72 @@ public final class FrameWriter implements AutoCloseable {
   }
 
   /// Creates a writer for a socket whose memory is not counted.
-  public FrameWriter(SecuredSocket socket, long queueBytesMax, Executor executor) {
-    this(Sink.of(socket), queueBytesMax, executor, _ -> {});
-  }
-
+  ///
   /// @param queueBytesMax bytes that may wait, including those being written; at least the largest
   ///   frame
   /// @param executor runs the writing task
-  /// @param memory told each change of the queued bytes
-  public FrameWriter(Sink sink, long queueBytesMax, Executor executor, LongConsumer memory) {
+  public FrameWriter(SecuredSocket socket, long queueBytesMax, Executor executor) {
+    this(Sink.of(socket), queueBytesMax, queueBytesMax, executor, _ -> {});
+  }
+
+  private FrameWriter(
+      Sink sink, long unreadBytesMax, long queueBytesMax, Executor executor, LongConsumer memory) {
     this.sink = sink;
+    this.unreadBytesMax = unreadBytesMax;
     this.queueBytesMax = queueBytesMax;
     this.executor = executor;
     this.memory = memory;
+  }
+
+  /// Creates a writer for a client, whose queue counts in `account`.
+  ///
+  /// @param unreadBytesMax bytes that may wait because the client reads too slowly; at least the
+  ///   largest frame
+  /// @param executor runs the writing task
+  public static FrameWriter forClient(
+      Sink sink, long unreadBytesMax, Executor executor, ConnectionBudget.Account account) {
+    FrameWriter writer =
+        new FrameWriter(
+            sink, unreadBytesMax, BURST_FACTOR * unreadBytesMax, executor, account::add);
+    account.watchWrites(writer::writeNanos);
+    return writer;
   }
 
   /// Queues a whole frame for the next `flush`. Returns false if the queue would exceed its bound,
   /// or after `finish` or `close`: then nothing of the frame is sent.
   public boolean send(byte[] frame) {
     synchronized (this) {
-      if (isFinishing || bytes + frame.length > queueBytesMax) {
+      if (isFinishing || !hasRoom(frame.length)) {
         return false;
       }
       queue.add(frame);
       bytes += frame.length;
+      if (writeBegunNanos.isPresent()) {
+        unreadBytes += frame.length;
+      }
     }
     memory.accept(frame.length);
     return true;
+  }
+
+  private boolean hasRoom(int length) {
+    if (bytes + length <= unreadBytesMax) {
+      return true;
+    }
+    return bytes + length <= queueBytesMax
+        && unreadBytes + length <= unreadBytesMax
+        && writeNanos() < ConnectionBudget.STALLED_WRITE_NANOS;
+  }
+
+  /// Like `send`, but never exceeds the smaller bound.
+  public boolean offer(byte[] frame) {
+    return queuedBytes() + frame.length <= unreadBytesMax && send(frame);
+  }
+
+  /// The duration of the write in progress; 0 if there is none.
+  private long writeNanos() {
+    OptionalLong begun = writeBegunNanos;
+    return begun.isPresent() ? System.nanoTime() - begun.getAsLong() : 0;
   }
 
   /// Starts writing the queued frames. Never blocks.
@@ -190,6 +244,8 @@ public final class FrameWriter implements AutoCloseable {
       isWriting = false;
       // A deque keeps the capacity of its busiest moment.
       queue = new ArrayDeque<>(0);
+    } else {
+      writeBegunNanos = OptionalLong.of(System.nanoTime());
     }
     return batch;
   }
@@ -212,8 +268,14 @@ public final class FrameWriter implements AutoCloseable {
       memory.accept(-size);
       synchronized (this) {
         bytes -= size;
+        unreadBytes = Math.max(0, unreadBytes - size);
+        writeBegunNanos = OptionalLong.empty();
         notifyAll();
       }
+    }
+    if (size >= WRITE_BYTES && Thread.currentThread().isVirtual()) {
+      // Lets other connections run: a socket's buffer takes megabytes before a write blocks.
+      LockSupport.parkNanos(1);
     }
   }
 

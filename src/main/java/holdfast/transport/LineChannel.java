@@ -61,11 +61,11 @@ final class LineChannel implements ClientChannel {
     this.account = account;
     this.input = new MeteredInput(socket, account, lineBytesMax, settings.idleMax());
     this.writer =
-        new FrameWriter(
+        FrameWriter.forClient(
             FrameWriter.Sink.of(socket),
             settings.queueBytesMax(),
             task -> WRITERS.newThread(task).start(),
-            account::add);
+            account);
     this.pace = pacer.newPace();
     this.remote = Origin.address(socket.socket());
     this.origin = Origin.of(socket.socket());
@@ -152,7 +152,12 @@ final class LineChannel implements ClientChannel {
 
   @Override
   public boolean send(byte[] frame) {
-    return account.allows(writer.queuedBytes() + frame.length) && writer.send(frame);
+    return writer.send(frame);
+  }
+
+  @Override
+  public boolean offer(byte[] frame) {
+    return account.allows(writer.queuedBytes() + frame.length) && writer.offer(frame);
   }
 
   @Override

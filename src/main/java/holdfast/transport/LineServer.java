@@ -53,7 +53,7 @@ public final class LineServer implements AutoCloseable {
   /// The bounds of all connections.
   ///
   /// @param tls empty: connections are not encrypted
-  /// @param queueBytesMax bytes that may wait to be sent to one client; at least the largest frame
+  /// @param queueBytesMax bytes that one client may leave unread; at least the largest frame
   /// @param idleMax a connection on which nothing comes for this long is closed
   public record Settings(
       Optional<TlsPort> tls, ConnectionBudget budget, long queueBytesMax, Duration idleMax) {}

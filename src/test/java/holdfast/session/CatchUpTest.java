@@ -63,7 +63,7 @@ final class CatchUpTest {
     when(nameCache.accountName(1)).thenReturn("ann");
     when(reads.clusterId()).thenReturn("3fa9c0120123456789abcdef01234567");
     when(channel.awaitBelow(anyLong(), any())).thenReturn(true);
-    when(channel.send(any())).thenReturn(true);
+    when(channel.offer(any())).thenReturn(true);
   }
 
   private void start() {
@@ -91,7 +91,7 @@ final class CatchUpTest {
   void connectionIsLiveAfterItsMissedEventsAreSent() {
     start();
     awaitCaughtUp();
-    verify(channel, times(1)).send(any());
+    verify(channel, times(1)).offer(any());
   }
 
   @Test
@@ -125,15 +125,15 @@ final class CatchUpTest {
     when(nameCache.accountName(1)).thenThrow(busy).thenThrow(busy).thenReturn("ann");
     start();
     awaitCaughtUp();
-    verify(channel, times(1)).send(any());
+    verify(channel, times(1)).offer(any());
   }
 
   @Test
   void refusedEventIsSentOnceTheQueueIsEmpty() {
-    when(channel.send(any())).thenReturn(false).thenReturn(true);
+    when(channel.offer(any())).thenReturn(false).thenReturn(true);
     start();
     awaitCaughtUp();
-    verify(channel, times(2)).send(any());
+    verify(channel, times(2)).offer(any());
   }
 
   @Test
@@ -147,11 +147,11 @@ final class CatchUpTest {
     when(reads.missed(2, 5, 0, 0, 256))
         .thenReturn(
             new MissedEvents.Page(events.subList(1, 2), 9, MissedEvents.WHOLE_COMMAND, false));
-    when(channel.send(any())).thenReturn(true).thenReturn(false).thenReturn(true);
+    when(channel.offer(any())).thenReturn(true).thenReturn(false).thenReturn(true);
     start();
     awaitCaughtUp();
-    verify(channel, times(1)).send(frameWith("\"seq\":7"));
-    verify(channel, times(2)).send(frameWith("\"seq\":8"));
+    verify(channel, times(1)).offer(frameWith("\"seq\":7"));
+    verify(channel, times(2)).offer(frameWith("\"seq\":8"));
   }
 
   private static byte[] frameWith(String part) {
@@ -160,7 +160,7 @@ final class CatchUpTest {
 
   @Test
   void clientThatTakesNoEventIsDisconnected() {
-    when(channel.send(any())).thenReturn(false);
+    when(channel.offer(any())).thenReturn(false);
     start();
     awaitClosedWith("SLOW_CONSUMER");
   }

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 final class FrameWriterTest {
@@ -85,6 +88,45 @@ final class FrameWriterTest {
             return sockets.near().isClosed();
           });
       assertFalse(send(writer, frame(0, 10)));
+    }
+  }
+
+  private static FrameWriter forClient(Sockets sockets, long unreadBytesMax, Executor executor)
+      throws IOException {
+    return FrameWriter.forClient(
+        FrameWriter.Sink.of(SecuredSocket.plain(sockets.near(), sockets.near().getInputStream())),
+        unreadBytesMax,
+        executor,
+        new ConnectionBudget(1 << 30, 1 << 30).open("client"));
+  }
+
+  @Test
+  void framesThatWaitForAProcessorDoNotCountAgainstTheClient() throws Exception {
+    byte[] frame = frame(0, 10_000);
+    CompletableFuture<Runnable> task = new CompletableFuture<>();
+    try (Sockets sockets = Sockets.pair();
+        FrameWriter writer = forClient(sockets, 10L * frame.length, task::complete)) {
+      int sent = 0;
+      while (send(writer, frame)) {
+        sent++;
+      }
+      assertEquals(80, sent, "the bound for bursts");
+      Thread.startVirtualThread(task.get());
+      InputStream in = sockets.far().getInputStream();
+      assertEquals(sent * frame.length, in.readNBytes(sent * frame.length).length);
+    }
+  }
+
+  @Test
+  void framesThatWaitForTheClientCountAgainstIt() throws Exception {
+    // More than the kernel's buffers take.
+    byte[] large = frame(0, 16 << 20);
+    try (Sockets sockets = Sockets.pair();
+        FrameWriter writer = forClient(sockets, large.length, Thread::startVirtualThread)) {
+      assertTrue(send(writer, large));
+      assertEquals('0', sockets.far().getInputStream().read());
+      boolean _ = send(writer, large);
+      assertFalse(send(writer, large));
     }
   }
 }

@@ -166,7 +166,7 @@ final class LineChannelTest {
   /// Sends until the queue takes no more; returns how many frames it took.
   private static int fill(ClientChannel channel, byte[] frame) {
     int sent = 0;
-    while (channel.send(frame)) {
+    while (channel.offer(frame)) {
       channel.flush();
       sent++;
     }
@@ -278,25 +278,27 @@ final class LineChannelTest {
   }
 
   @Test
-  void queuedOutputOfAllConnectionsIsBounded() throws Exception {
+  void aClientThatReadsGetsABurstBesideAStalledOne() throws Exception {
     byte[] frame = frame(0, 100_000);
-    ClientChannel first = open();
-    fill(first, frame);
-    Socket firstFar = far;
-    dial();
-    ClientChannel second = open();
-    fill(second, frame);
-    assertTrue(budget.used() > 2_600_000, "it is nearly used up");
-    assertTrue(budget.used() < 3_000_000, "and nobody is evicted");
-    assertFalse(second.send(frame));
-    firstFar.setSoLinger(true, 0);
-    firstFar.close();
-    // The kernel reports a reset once. If the writer gets it, the reader may see a clean end first.
-    String event = heard.next();
-    assertEquals("CLOSED", event.equals("END") ? heard.next() : event);
-    await("room for the second connection").until(() -> second.send(frame));
-    second.close();
-    assertEquals("CLOSED", heard.next());
+    ClientChannel stalled = open();
+    stalled.memory().trust(1);
+    fill(stalled, frame);
+    // The kernel's buffers are full once the queue stays as it is.
+    while (stalled.awaitBelow(QUEUE_MAX - 2L * frame.length, Duration.ofMillis(200))) {
+      fill(stalled, frame);
+    }
+    try (Socket _ = far) {
+      dial();
+      ClientChannel healthy = open();
+      healthy.memory().trust(2);
+      for (int i = 0; i < 14; i++) {
+        assertTrue(healthy.send(frame), "frame " + i);
+      }
+      healthy.closeAfterFlush(NOTHING, LONG);
+      assertEquals(14 * frame.length, readAll(far).length);
+      await().until(stalled::isClosed);
+    }
+    far.close();
     await().until(() -> budget.used() == 0);
   }
 
@@ -354,8 +356,9 @@ final class LineChannelTest {
   void aLittleMayAlwaysWait() throws Exception {
     budget.open("another").add(2_900_000);
     ClientChannel channel = open();
-    assertTrue(channel.send(new byte[60_000]));
-    assertFalse(channel.send(new byte[60_000]));
+    assertTrue(channel.offer(new byte[60_000]));
+    assertFalse(channel.offer(new byte[60_000]));
+    assertTrue(channel.send(new byte[60_000]), "a frame that cannot wait");
   }
 
   @Test

@@ -18,6 +18,12 @@ public interface ClientChannel {
   /// or the connection is closing: then nothing of the frame is sent.
   boolean send(byte[] frame);
 
+  /// Like `send`, for a frame that the caller can drop or send later. Also returns false while
+  /// memory is short and the connection has its share.
+  default boolean offer(byte[] frame) {
+    return send(frame);
+  }
+
   /// Starts writing the queued frames, on another thread.
   void flush();
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class WebSocketChannel implements ClientChannel, FrameHandler {
   private static final Logger log = LoggerFactory.getLogger(WebSocketChannel.class);
 
-  /// Bytes queued for one client; beyond: SLOW_CONSUMER.
+  /// Bytes that one client may leave unread; beyond: SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
   /// Time for a stranger to complete a message.
@@ -87,11 +87,11 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     this.idleMax = idleMax;
     this.silenceMax = idleMax;
     this.writer =
-        new FrameWriter(
+        FrameWriter.forClient(
             new Messages(),
             QUEUE_BYTES_MAX,
             task -> WRITERS.newThread(task).start(),
-            connection.memory()::add);
+            connection.memory());
   }
 
   @Override
@@ -252,7 +252,12 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   @Override
   public boolean send(byte[] line) {
-    return !isClosed() && memory().allows(writer.queuedBytes() + line.length) && writer.send(line);
+    return !isClosed() && writer.send(line);
+  }
+
+  @Override
+  public boolean offer(byte[] line) {
+    return !isClosed() && memory().allows(writer.queuedBytes() + line.length) && writer.offer(line);
   }
 
   @Override

@@ -12,16 +12,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// One budget for the memory that all connections of a port hold: begun lines, requests without a
 /// reply, TLS state, frames that wait to be sent. Each connection has an account in it, whatever
-/// its protocol. When the budget is used up, strangers are closed first: connections that have
-/// neither signed in nor proved a secret. For any number of threads.
+/// its protocol. When the budget is used up, slow readers are evicted first, then unauthenticated
+/// clients, then the connections of the user who holds most. Thread-safe.
 public final class ConnectionBudget {
   /// What each connection may hold, however short memory is.
   public static final int SHARE_BYTES = 64 << 10;
+
+  /// A client is stalled if one write to it takes this long.
+  public static final long STALLED_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// When the budget is used up, a client is a slow reader if one write to it takes this long.
+  static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// What a connection may hold without being counted, so that most requests change nothing here.
   static final int FREE_BYTES = 2 << 10;
@@ -130,6 +137,9 @@ public final class ConnectionBudget {
       return;
     }
     try {
+      if (used.get() > bytesMax) {
+        evictWhileShort(slowReaders());
+      }
       long strangersGoal = strangersBytesMax - strangersBytesMax / FREED;
       for (Candidate one : strangers()) {
         if (!isShort() && usedByStrangers.get() <= strangersGoal) {
@@ -137,14 +147,20 @@ public final class ConnectionBudget {
         }
         one.account.evict();
       }
-      for (Candidate one : members()) {
-        if (used.get() <= bytesMax) {
-          return;
-        }
-        one.account.evict();
+      if (used.get() > bytesMax) {
+        evictWhileShort(members());
       }
     } finally {
       evicting.unlock();
+    }
+  }
+
+  private void evictWhileShort(List<Candidate> candidates) {
+    for (Candidate one : candidates) {
+      if (!isShort()) {
+        return;
+      }
+      one.account.evict();
     }
   }
 
@@ -161,6 +177,11 @@ public final class ConnectionBudget {
     boolean isOf(String origin) {
       return account.origin.equals(origin);
     }
+  }
+
+  /// Returns the connections that hold memory because their clients do not read, largest first.
+  private List<Candidate> slowReaders() {
+    return candidates(account -> account.hasBacklog(SLOW_WRITE_NANOS), account -> account);
   }
 
   /// Those of the address that holds most come first, and of these the largest, then the oldest.
@@ -205,6 +226,7 @@ public final class ConnectionBudget {
     private volatile boolean isClosed;
     private boolean isEvicted;
     private volatile Runnable evict = () -> {};
+    private volatile LongSupplier writeNanos = () -> 0;
 
     private Account(String origin) {
       this.origin = origin;
@@ -215,6 +237,18 @@ public final class ConnectionBudget {
     public void onEvict(Runnable close) {
       evict = close;
       accounts.add(this);
+    }
+
+    /// Lets the budget recognize a slow reader.
+    ///
+    /// @param writeNanos returns the duration of the write in progress, or 0; must not block
+    public void watchWrites(LongSupplier writeNanos) {
+      this.writeNanos = writeNanos;
+    }
+
+    /// Whether the connection holds more than its share, and a write has taken `nanos` or longer.
+    private boolean hasBacklog(long nanos) {
+      return held.get() > SHARE_BYTES && writeNanos.getAsLong() >= nanos;
     }
 
     /// What is not counted any more is seen at `settle`.
@@ -269,10 +303,14 @@ public final class ConnectionBudget {
           : bytes <= STRANGER_LINE_BYTES || usedByStrangers.get() < strangersBytesMax / 2;
     }
 
-    /// Counts what has become free. To be called about once a second.
+    /// Counts what has become free. While memory is short, evicts the connection if it is stalled:
+    /// the others are limited to their share meanwhile. To be called about once a second.
     public void settle() {
       if (held.get() < steps) {
         count();
+      }
+      if (isShort() && hasBacklog(STALLED_WRITE_NANOS)) {
+        evict();
       }
     }
 

@@ -148,4 +148,31 @@ final class ConnectionBudgetTest {
     }
     assertEquals(Set.of("attack"), Set.copyOf(closed));
   }
+
+  @Test
+  void slowReadersAreEvictedBeforeLargerConnectionsAndUnauthenticatedOnes() {
+    open("a", "signing in");
+    for (int i = 0; i < 4; i++) {
+      ConnectionBudget.Account slow = member("a", "slow");
+      slow.watchWrites(() -> ConnectionBudget.SLOW_WRITE_NANOS);
+      slow.add(MB);
+    }
+    member("a", "healthy").add(4 * MB);
+    assertEquals(List.of("slow", "slow"), closed);
+  }
+
+  @Test
+  void aStalledConnectionIsEvictedOnlyWhileMemoryIsShort() {
+    ConnectionBudget.Account stalled = member("a", "stalled");
+    stalled.watchWrites(() -> ConnectionBudget.STALLED_WRITE_NANOS);
+    stalled.add(3 * MB);
+    stalled.settle();
+    assertEquals(List.of(), closed);
+    ConnectionBudget.Account healthy = member("a", "healthy");
+    healthy.add(4 * MB + MB / 2);
+    healthy.settle();
+    stalled.settle();
+    assertEquals(List.of("stalled"), closed);
+    assertTrue(healthy.allows(MB));
+  }
 }
