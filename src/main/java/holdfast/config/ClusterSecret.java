@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.crypto.KDF;
@@ -168,12 +169,26 @@ public final class ClusterSecret {
                 .extractOnly());
   }
 
-  private SecretKey stretched(byte[] salt) throws GeneralSecurityException {
+  /// Runs PBKDF2 on a platform thread, because the caller may be a virtual one.
+  private SecretKey stretched(byte[] salt) {
+    return CompletableFuture.supplyAsync(
+            () -> pbkdf2(salt),
+            task -> Thread.ofPlatform().name("key-stretching").daemon().start(task))
+        .join();
+  }
+
+  private SecretKey pbkdf2(byte[] salt) {
     PBEKeySpec password =
         new PBEKeySpec(text.toCharArray(), salt, STRETCHING_ROUNDS, STRETCHED_BITS);
-    return new SecretKeySpec(
-        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(password).getEncoded(),
-        "Generic");
+    try {
+      return new SecretKeySpec(
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+              .generateSecret(password)
+              .getEncoded(),
+          "Generic");
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has PBKDF2", e);
+    }
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,12 +90,13 @@ final class Gateways {
       String version,
       Supplier<OkPayload.Status> status,
       BooleanSupplier isBusy,
+      LongSupplier diskBytes,
       Optional<ServerCertificates> certificates) {
     ServerMetrics.Sources sources =
         new ServerMetrics.Sources(
             own.id(),
             version,
-            config.directory(own.id()),
+            diskBytes,
             status,
             node.metrics(),
             connections.answers(),

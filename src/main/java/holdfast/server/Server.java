@@ -81,6 +81,7 @@ public final class Server implements AutoCloseable {
   private final Gateways gateways;
   private final LinkedPeers peers;
   private final ScheduledBackups backups;
+  private final ServerStatsProbe stats;
   private final ProcessHost host;
   private final Node node;
   private final ServerEncryption encryption;
@@ -130,8 +131,7 @@ public final class Server implements AutoCloseable {
     gateways = new Gateways(config, own, clients.connections());
     peers = new LinkedPeers(config, own);
     backups = new ScheduledBackups(self, config.backups(), config.clusterName(), clock);
-    ServerStatsProbe stats =
-        new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
+    stats = new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
     host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
 
     NodeSettings settings = NodeSettings.of(config, self, configured, limits, VERSION, putAside);
@@ -309,7 +309,13 @@ public final class Server implements AutoCloseable {
       acme = acmeOrders.map(orders -> WorkerThread.start("acme", orders));
     }
     gateways.openMetrics(
-        services, node, VERSION, this::status, watchdog::isBusy, encryption.certificates());
+        services,
+        node,
+        VERSION,
+        this::status,
+        watchdog::isBusy,
+        stats::diskBytes,
+        encryption.certificates());
   }
 
   /// Opens a port for a further protocol on this server's address, and returns its number.

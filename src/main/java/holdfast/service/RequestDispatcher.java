@@ -128,7 +128,8 @@ final class RequestDispatcher implements ChatService {
   }
 
   /// Runs a request after the earlier ones of its connection. Those that need no state of the chat
-  /// are answered at once.
+  /// are answered at once. Whatever may wait for a pool runs in the background, so that the
+  /// connection's thread goes on to read PING and STATUS.
   private void dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
@@ -159,14 +160,13 @@ final class RequestDispatcher implements ChatService {
           connection.runInBackground(() -> answerSso(responder, step));
       case ClientRequest.Operator operator ->
           connection.runInBackground(() -> answerOperator(responder, operator));
-      case ClientRequest.Typing typing -> connection.run(() -> typing(responder, typing));
+      case ClientRequest.Typing typing ->
+          connection.runInBackground(() -> typing(responder, typing));
       case ClientRequest.Upload upload ->
           connection.runInBackground(() -> upload(responder, upload));
       case ClientRequest.Links links -> connection.run(() -> links(responder, links));
       case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read));
-      case ClientRequest.AccountWrite write ->
-          connection.runInBackground(() -> write(responder, write));
-      case ClientRequest.PlainWrite write -> connection.run(() -> write(responder, write));
+      case ClientRequest.Write write -> connection.runInBackground(() -> write(responder, write));
     }
   }
 

@@ -254,8 +254,8 @@ public final class ClientConnection {
     executor.run(task);
   }
 
-  /// Like `run`, on another thread, for a task that takes long. Meanwhile the connection is read,
-  /// and PING is answered.
+  /// Like `run`, on another thread, for a task that may wait. Meanwhile the connection is read, and
+  /// PING is answered.
   public void runInBackground(Runnable task) {
     executor.runInBackground(task);
   }

@@ -1,14 +1,17 @@
 package holdfast.session;
 
+import holdfast.transport.budget.LinePacer;
 import java.util.ArrayDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the requests of one connection one at a time, in order. Its own thread runs them, except
-/// for long ones such as a login: those, and the requests behind them, run on a virtual thread that
+/// for those that may wait: those, and the requests behind them, run on a virtual thread that
 /// exists only while there is work. Tasks are submitted by one thread at a time.
 final class SerialExecutor {
   private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
+
+  private static final LinePacer PACER = new LinePacer();
 
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
   private final String name;
@@ -52,6 +55,7 @@ final class SerialExecutor {
   }
 
   private void runWaiting() {
+    LinePacer.Pace pace = PACER.newPace();
     while (true) {
       Runnable step;
       synchronized (waiting) {
@@ -61,12 +65,14 @@ final class SerialExecutor {
         }
         step = waiting.removeFirst();
       }
+      long begunNanos = System.nanoTime();
       try {
         step.run();
       } catch (RuntimeException | Error e) {
         log.error("task of {} failed", name, e);
         onFailure.run();
       }
+      pace.onWork(System.nanoTime() - begunNanos);
     }
   }
 }

@@ -3,6 +3,7 @@ package holdfast.storage;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.StoredFile;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.Check;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -26,7 +27,8 @@ import java.util.stream.Stream;
 /// A directory of uploaded files, in a data directory or beside a backup. A file is `ab/KEY`, where
 /// the *shard* `ab` is the beginning of its id. The key contains size and SHA-256, so a copy can be
 /// verified without a database. A file gets its name only when it is complete and synced, and never
-/// changes. The directory is created with the first file. Thread-safe.
+/// changes. The directory is created with the first file. Thread-safe. Not for virtual threads: a
+/// disk that hangs would block their carriers.
 public final class FileDirectory {
   /// Its name in a data directory, and in the folder of the daily backups.
   public static final String NAME = "files";
@@ -72,21 +74,29 @@ public final class FileDirectory {
     return DataDirectory.besides(path(file), DAMAGED);
   }
 
+  private static void checkThread() {
+    Check.that(!Thread.currentThread().isVirtual(), "file I/O on a virtual thread");
+  }
+
+  /// Opens a copy. The caller closes the stream.
+  public InputStream open(StoredFile file) throws IOException {
+    checkThread();
+    return Files.newInputStream(path(file));
+  }
+
   /// Whether there is a copy of the right size.
   public boolean has(StoredFile file) {
+    checkThread();
     return path(file).toFile().length() == file.size();
   }
 
   /// Whether there is a copy with the right SHA-256. Reads all of it.
-  @SuppressWarnings("ThreadPriorityCheck") // the yield affects only latency
   public boolean isIntact(StoredFile file) throws IOException {
     MessageDigest sha = Digest.sha256();
-    try (InputStream in = Files.newInputStream(path(file))) {
+    try (InputStream in = open(file)) {
       byte[] chunk = new byte[(int) Math.min(file.size(), COPY_BYTES)];
       for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
         sha.update(chunk, 0, length);
-        // Virtual threads are not preempted, and those of clients share this one's carrier.
-        Thread.yield();
       }
     } catch (NoSuchFileException e) {
       return false;
@@ -102,7 +112,7 @@ public final class FileDirectory {
 
   /// Reads up to `length` bytes from the offset `at`.
   public byte[] read(StoredFile file, long at, int length) throws IOException {
-    try (InputStream in = Files.newInputStream(path(file))) {
+    try (InputStream in = open(file)) {
       in.skipNBytes(at);
       return in.readNBytes(length);
     }
@@ -110,11 +120,13 @@ public final class FileDirectory {
 
   /// When the copy was written.
   public Instant written(StoredFile file) {
+    checkThread();
     return Instant.ofEpochMilli(path(file).toFile().lastModified());
   }
 
   /// Makes the name of a copy durable, with the directories that lead to it.
   public void sync(StoredFile file) throws IOException {
+    checkThread();
     DataDirectory.sync(path(file).getParent());
     DataDirectory.sync(folder);
     DataDirectory.sync(folder.getParent());
@@ -143,6 +155,7 @@ public final class FileDirectory {
   }
 
   private static List<String> names(Path directory, String prefix) throws IOException {
+    checkThread();
     try (Stream<Path> entries = Files.list(directory)) {
       return entries
           .map(entry -> entry.getFileName().toString())
@@ -155,6 +168,7 @@ public final class FileDirectory {
   }
 
   public void delete(StoredFile file) throws IOException {
+    checkThread();
     Files.deleteIfExists(path(file));
     Files.deleteIfExists(damagedPath(file));
   }
@@ -208,6 +222,7 @@ public final class FileDirectory {
 
   /// Begins a file.
   public Draft draft() throws IOException {
+    checkThread();
     Path drafts = OwnerOnly.createDirectories(folder.resolve(DRAFTS));
     return new Draft(Files.createTempFile(drafts, "", "", OwnerOnly.ofFile(drafts)));
   }
@@ -236,6 +251,7 @@ public final class FileDirectory {
     }
 
     public void append(byte[] bytes) throws IOException {
+      checkThread();
       try (FileChannel channel = FileChannel.open(path, StandardOpenOption.APPEND)) {
         ByteBuffer rest = ByteBuffer.wrap(bytes);
         while (rest.hasRemaining()) {

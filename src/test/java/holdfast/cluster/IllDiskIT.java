@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.protocol.FileClient;
 import holdfast.protocol.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -107,6 +109,41 @@ final class IllDiskIT {
           "the server serves again",
           () -> servers.hello(hanging).map(h -> !h.path("primary").isNull()).orElse(false));
       assertTrue(servers.isAlive(hanging));
+    });
+  }
+
+  /// Virtual threads share one carrier thread per processor, which file I/O would block.
+  @Test
+  void uploadsToABlockedDiskDelayNeitherPingNorStatus() throws Exception {
+    withThree((servers, shim) -> {
+      int hanging = servers.allBut(servers.awaitPrimary()).getFirst();
+      List<RawClient> uploaders = new ArrayList<>();
+      try (RawClient sender = signedIn(servers, hanging)) {
+        // An account may have 16 connections per server.
+        for (int i = 0; i < Math.min(12, Runtime.getRuntime().availableProcessors()); i++) {
+          uploaders.add(signedIn(servers, hanging));
+        }
+        String uploaded = FileClient.upload(sender, new byte[3]);
+        shim.set(hanging, "hang 1");
+        for (int i = 0; i < uploaders.size(); i++) {
+          uploaders
+              .get(i)
+              .send("UPLOAD", "{'file':'%032x','size':3,'at':0,'data':'AAAA'}".formatted(i));
+        }
+        // This syncs a directory. Requests behind it on the same connection are still read.
+        sender.send("SEND", FileClient.message("@alice", uploaded, "a.txt"));
+        sender.ok("PING", "{}");
+        sender.ok("STATUS", "{}");
+        signedIn(servers, servers.awaitPrimary(servers.allBut(hanging))).close();
+        ServerProcesses.await(
+            "the server sends its clients elsewhere",
+            () -> servers.hello(hanging).map(h -> h.path("primary").isNull()).orElse(false));
+      } finally {
+        shim.set(hanging, "");
+        for (RawClient uploader : uploaders) {
+          uploader.close();
+        }
+      }
     });
   }
 

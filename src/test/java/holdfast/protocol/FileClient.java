@@ -54,7 +54,7 @@ public final class FileClient {
   }
 
   /// Uploads `content`, and waits until a majority has it. Returns its id.
-  static String upload(RawClient client, byte[] content) throws IOException {
+  public static String upload(RawClient client, byte[] content) throws IOException {
     String id = newId();
     for (int held = 0; held < content.length; ) {
       held = client.ok("UPLOAD", piece(id, content, held)).path("held").asInt();
@@ -68,7 +68,7 @@ public final class FileClient {
   }
 
   /// The payload of a SEND with one file.
-  static String message(String to, String id, String name) {
+  public static String message(String to, String id, String name) {
     return "{'to':'%s','text':'look','files':[{'file':'%s','name':'%s'}]}".formatted(to, id, name);
   }
 

@@ -230,6 +230,31 @@ class TidyTest {
                 "java.io..", "java.net..", "java.nio.channels..", "java.sql..", "tools.jackson.."));
   }
 
+  /// Requests run on virtual threads, which must not use the disk (docs/DESIGN.md, Threads). The
+  /// classes named here use it only on platform threads. `FileDirectory` checks its callers itself.
+  @Test
+  void codeThatServesClientsDoesNoFileOrSqliteIo() {
+    check(
+        noClasses()
+            .that()
+            .resideInAnyPackage(
+                "holdfast.gateway..",
+                "holdfast.service..",
+                "holdfast.session..",
+                "holdfast.transport..")
+            .and()
+            .resideOutsideOfPackage("holdfast.service.backup")
+            .and()
+            .haveNameNotMatching(
+                ".*\\.(WebFiles|FileKeeper|VerifiedCopies|KnownAddresses|KnownClusters|PublicCertificate)")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                "java\\.nio\\.file\\.Files|java\\.nio\\.channels\\.FileChannel|java\\.sql\\..*"
+                    + "|java\\.io\\.(RandomAccess)?File(InputStream|OutputStream|Reader|Writer)?"
+                    + "|holdfast\\.storage\\.sqlite\\.Sqlite|holdfast\\.util\\.(TextFile|OwnerOnly)"));
+  }
+
   @Test
   void packagesHaveNoCycles() {
     slices().matching("holdfast.(*)..").should().beFreeOfCycles().check(classes);

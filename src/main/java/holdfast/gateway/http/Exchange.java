@@ -374,10 +374,15 @@ public final class Exchange {
     ended.await();
   }
 
-  /// Responds with status 500, or aborts the handler's response if a part of it has been sent.
+  /// Responds with status 500 for a bug and 503 for any other cause. Aborts the handler's response
+  /// instead if a part of it has been sent.
   void fail(Throwable cause) {
     if (claimForExchange()) {
-      sendError(500, "internal error; see the server log");
+      if (cause instanceof RuntimeException || cause instanceof Error) {
+        sendError(500, "internal error; see the server log");
+      } else {
+        sendError(503, "the request failed; try again, or use another server");
+      }
     } else if (claimForHandler()) {
       finish(Optional.of(cause));
     }

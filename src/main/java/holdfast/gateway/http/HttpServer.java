@@ -31,7 +31,8 @@ public final class HttpServer implements AutoCloseable {
 
   /// Answers requests whose `Host` and encryption have been checked.
   public interface Handler {
-    /// Sends one response. An exception causes status 500, or aborts a response that has begun.
+    /// Sends one response. An exception causes an error response, or aborts a response that has
+    /// begun.
     void handle(Exchange exchange) throws IOException, InterruptedException;
   }
 

@@ -16,11 +16,10 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The metrics of a server, in the text format of Prometheus. They are read from the parts of the
@@ -35,13 +34,13 @@ public final class ServerMetrics {
 
   /// The parts of the server that are measured.
   ///
-  /// @param directory on the disk that is measured
+  /// @param diskBytes the size of the disk, or 0 if unknown; must not use the disk
   /// @param status the payload of STATUS
   /// @param certificates empty: nothing is encrypted
   public record Sources(
       ServerId self,
       String version,
-      Path directory,
+      LongSupplier diskBytes,
       Supplier<OkPayload.Status> status,
       NodeMetrics node,
       ResultCounts replies,
@@ -249,10 +248,9 @@ public final class ServerMetrics {
   }
 
   private void diskSize(Values value) {
-    try {
-      value.add(Files.getFileStore(from.directory()).getTotalSpace());
-    } catch (IOException e) {
-      // Then the metric is missing.
+    long bytes = from.diskBytes().getAsLong();
+    if (bytes > 0) {
+      value.add(bytes);
     }
   }
 

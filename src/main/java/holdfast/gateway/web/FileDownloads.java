@@ -2,18 +2,16 @@ package holdfast.gateway.web;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.chat.model.StoredFile;
 import holdfast.gateway.http.Exchange;
 import holdfast.service.files.FileService;
 import holdfast.service.files.MediaType;
 import holdfast.service.token.FileLinks;
 import holdfast.storage.RejectedReadException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -89,13 +87,12 @@ public final class FileDownloads {
         }
       }
       FileLinks.Granted granted = links.authorize(claims);
-      Optional<Path> copy = files.verified(granted.file());
-      if (copy.isEmpty()) {
+      if (!files.awaitVerified(claims.account(), granted.file())) {
         unavailable(exchange);
         return;
       }
       exchange.connection().memory().trust(claims.account());
-      send(exchange, granted, copy.get());
+      send(exchange, claims.account(), granted);
     } catch (RequestRefused e) {
       if (e.code() == ErrorCode.NO_SUCH_MESSAGE) {
         notFound(exchange);
@@ -113,9 +110,9 @@ public final class FileDownloads {
 
   /// Sends one range, or the whole file if the request names none or several (RFC 9110, section
   /// 14).
-  private void send(Exchange exchange, FileLinks.Granted granted, Path copy)
-      throws IOException, InterruptedException {
-    MediaType type = files.typeOf(granted.file());
+  private void send(Exchange exchange, long account, FileLinks.Granted granted)
+      throws IOException, RequestRefused, InterruptedException {
+    MediaType type = files.typeOf(account, granted.file());
     // Release 1.0 called a file a picture whatever its size, and browsers ignore an image's type.
     if (!type.isPicture() && exchange.header("Accept").orElse("").startsWith("image/")) {
       exchange.respondText(406, "this file is not a picture, or is too large to display");
@@ -147,7 +144,7 @@ public final class FileDownloads {
     describe(exchange.with("Last-Modified", modified), granted, type);
     exchange.begin(asked.isPresent() ? 206 : 200, range.getLength());
     if (!exchange.method().equals("HEAD")) {
-      stream(copy, range, exchange);
+      stream(exchange, account, granted.file(), range);
     }
     exchange.end();
   }
@@ -168,21 +165,22 @@ public final class FileDownloads {
         .with("Accept-Ranges", "bytes");
   }
 
-  private static void stream(Path copy, ByteRange range, Exchange exchange)
+  private void stream(Exchange exchange, long account, StoredFile file, ByteRange range)
       throws IOException, InterruptedException {
     long deadline =
         System.nanoTime()
             + DOWNLOAD_MAX.plusSeconds(range.getLength() / BYTES_PER_SECOND_MIN).toNanos();
     exchange.connection().memory().add(CHUNK_BYTES);
-    try (InputStream in = Files.newInputStream(copy)) {
-      in.skipNBytes(range.first());
-      for (long left = range.getLength(); left > 0; left -= CHUNK_BYTES) {
+    try {
+      for (long at = range.first(); at <= range.last(); at += CHUNK_BYTES) {
         if (System.nanoTime() - deadline > 0) {
           throw new IOException("the receiver is too slow");
         }
-        byte[] chunk = in.readNBytes((int) Math.min(left, CHUNK_BYTES));
-        exchange.write(ByteBuffer.wrap(chunk), STALLED_MAX);
+        int length = (int) Math.min(range.last() + 1 - at, CHUNK_BYTES);
+        exchange.write(ByteBuffer.wrap(files.read(account, file, at, length)), STALLED_MAX);
       }
+    } catch (RequestRefused e) {
+      throw new IOException("the file cannot be read now", e);
     } finally {
       exchange.connection().memory().add(-CHUNK_BYTES);
     }

@@ -1,5 +1,7 @@
 package holdfast.gateway.web;
 
+import holdfast.api.service.RequestRefused;
+import holdfast.session.limits.WorkerPool;
 import holdfast.util.PageLibraries;
 import holdfast.util.ProgramLocation;
 import java.io.ByteArrayOutputStream;
@@ -12,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,7 +36,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
 /// The page's files, by their paths. Each is read from the program's jar and compressed when it is
-/// first requested. Thread-safe.
+/// first requested, in a pool. Thread-safe.
 final class WebFiles implements AutoCloseable {
   private static final String FOLDER = "holdfast/web/";
 
@@ -65,6 +69,17 @@ final class WebFiles implements AutoCloseable {
   /// Hex digits of a content's digest.
   private static final int TAG_LENGTH = 16;
 
+  /// Two, so that the emoji list, which takes a second, does not delay the other files.
+  private static final int THREADS = 2;
+
+  /// Requests that may wait for a file's first use. A browser asks for about a hundred at once.
+  private static final int WAITING_REQUESTS_MAX = 8_192;
+
+  private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String FILE_LIST = "/files.json";
+  private static final String EMOJI_LIST = "/emoji.json";
+
   /// One file.
   ///
   /// @param tag changes with the content
@@ -79,9 +94,11 @@ final class WebFiles implements AutoCloseable {
 
   private final Map<String, WebFile> loaded = new ConcurrentHashMap<>();
 
-  /// The paths of all files but the generated ones; empty until the first request. Guarded by
-  /// `this`.
-  private final SortedSet<String> paths = new TreeSet<>();
+  private final WorkerPool loaders =
+      new WorkerPool("web-files", THREADS, WAITING_REQUESTS_MAX, LOAD_TIMEOUT);
+
+  /// The paths of all files but the generated ones; empty until the first request. Written once.
+  private volatile SortedSet<String> paths = Collections.emptySortedSet();
 
   /// @throws IOException if the program's own file cannot be opened
   WebFiles() throws IOException {
@@ -91,7 +108,22 @@ final class WebFiles implements AutoCloseable {
   }
 
   /// Returns the file at a path such as `/main.js`, or empty if there is none.
-  Optional<WebFile> find(String path) throws IOException {
+  ///
+  /// @param origin the client's address
+  /// @throws RequestRefused BUSY if the file cannot be loaded in time
+  Optional<WebFile> find(String origin, String path)
+      throws IOException, RequestRefused, InterruptedException {
+    boolean mayExist =
+        paths.isEmpty()
+            || paths.contains(path)
+            || path.equals(FILE_LIST)
+            || path.equals(EMOJI_LIST);
+    return mayExist && !loaded.containsKey(path)
+        ? loaders.call(origin, () -> load(path))
+        : Optional.ofNullable(loaded.get(path));
+  }
+
+  private Optional<WebFile> load(String path) throws IOException {
     if (!loaded.containsKey(path)) {
       Optional<byte[]> content = content(path);
       if (content.isPresent()) {
@@ -102,13 +134,13 @@ final class WebFiles implements AutoCloseable {
   }
 
   private WebFile require(String path) throws IOException {
-    return find(path).orElseThrow(() -> new IOException("the page has no file " + path));
+    return load(path).orElseThrow(() -> new IOException("the page has no file " + path));
   }
 
   private Optional<byte[]> content(String path) throws IOException {
     return switch (path) {
-      case "/files.json" -> Optional.of(list());
-      case "/emoji.json" -> Optional.of(EmojiList.json());
+      case FILE_LIST -> Optional.of(list());
+      case EMOJI_LIST -> Optional.of(EmojiList.json());
       default -> paths().contains(path) ? Optional.of(forBrowsers(path)) : Optional.empty();
     };
   }
@@ -156,11 +188,12 @@ final class WebFiles implements AutoCloseable {
 
   private synchronized SortedSet<String> paths() throws IOException {
     if (paths.isEmpty()) {
+      SortedSet<String> all = new TreeSet<>(PageLibraries.paths());
       for (String name : names()) {
         String path = "/" + name.substring(FOLDER.length());
-        paths.add(path.endsWith(".json") ? path + ".js" : path);
+        all.add(path.endsWith(".json") ? path + ".js" : path);
       }
-      paths.addAll(PageLibraries.paths());
+      paths = all;
     }
     return paths;
   }

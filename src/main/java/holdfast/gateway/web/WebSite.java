@@ -1,11 +1,13 @@
 package holdfast.gateway.web;
 
 import holdfast.api.service.ChatService;
+import holdfast.api.service.RequestRefused;
 import holdfast.gateway.http.Exchange;
 import holdfast.gateway.http.HttpServer;
 import holdfast.gateway.web.WebFiles.WebFile;
 import holdfast.node.status.ServerHealth;
 import holdfast.service.token.FileLinks;
+import holdfast.session.limits.WorkerPool;
 import holdfast.util.LogThrottle;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,6 +46,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private final Supplier<ServerHealth> ready;
   private final BooleanSupplier showsOwnCertificate;
   private final WebFiles files;
+  private final WorkerPool webhookParsers = WebhookPost.newParsers();
   private final LogThrottle refusalLog = new LogThrottle(REFUSAL_LOG_PAUSE);
 
   /// @param idleMax the time after which a silent WebSocket is closed
@@ -73,7 +76,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
     if (path.equals("/ws")) {
       upgrade(exchange);
     } else if (exchange.method().equals("POST") && path.startsWith(WebhookPost.PREFIX)) {
-      new WebhookPost(exchange).run(chat);
+      new WebhookPost(exchange, webhookParsers).run(chat);
     } else if (!exchange.refuseUnlessRead()) {
       get(exchange, path);
     }
@@ -106,11 +109,11 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
         .respondText(health.serves() ? 200 : 503, health.serves() ? "ready" : health.sentence());
   }
 
-  private void file(Exchange exchange, String path) {
+  private void file(Exchange exchange, String path) throws InterruptedException {
     Optional<WebFile> found;
     try {
-      found = files.find(path);
-    } catch (IOException e) {
+      found = files.find(exchange.connection().origin(), path);
+    } catch (IOException | RequestRefused e) {
       exchange.respondText(503, "the page cannot be read: " + e.getMessage());
       return;
     }

@@ -16,6 +16,7 @@ import holdfast.chat.model.Webhook;
 import holdfast.gateway.http.Exchange;
 import holdfast.service.webhook.format.WebhookBody;
 import holdfast.service.webhook.format.WebhookHeaders;
+import holdfast.session.limits.WorkerPool;
 import holdfast.wire.ErrorSentences;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,6 +37,15 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// Time for a body to arrive.
   private static final Duration BODY_TIME_MAX = Duration.ofSeconds(10);
 
+  /// Threads that parse bodies. They leave at least half of the processors to the chat.
+  private static final int PARSER_THREADS =
+      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+
+  /// Bodies that may wait to be parsed, and the time for that.
+  private static final int WAITING_BODIES_MAX = 256;
+
+  private static final Duration PARSE_TIMEOUT = Duration.ofSeconds(10);
+
   /// Headers with which senders name a delivery, the same in each repeat. The first one counts.
   private static final List<String> DELIVERY_IDS =
       List.of("idempotency-key", "webhook-id", "x-github-delivery", "x-gitlab-event-uuid");
@@ -49,6 +59,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private static final byte[] NOTHING = {};
 
   private final Exchange exchange;
+  private final WorkerPool parsers;
   private final String secret;
   private final RequestHeader header;
   private final CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -59,8 +70,14 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// The length of the body, once it has been read.
   private volatile int bodyBytes;
 
-  WebhookPost(Exchange exchange) {
+  /// Creates the pool that the posts to one server share.
+  static WorkerPool newParsers() {
+    return new WorkerPool("webhook-parser", PARSER_THREADS, WAITING_BODIES_MAX, PARSE_TIMEOUT);
+  }
+
+  WebhookPost(Exchange exchange, WorkerPool parsers) {
     this.exchange = exchange;
+    this.parsers = parsers;
     secret = exchange.path().substring(PREFIX.length());
     header =
         DELIVERY_IDS.stream()
@@ -101,10 +118,21 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
         throw new RequestRefused(ErrorCode.BAD_REQUEST, "the request has no body");
       }
       bodyBytes = body.length;
-      return WebhookBody.read(WebhookHeaders.of(exchange::header), body).toRequest(header, secret);
+      return parse(WebhookHeaders.of(exchange::header), body);
     } catch (Exchange.BodyException e) {
       badRequestStatus = e.status();
       throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
+    }
+  }
+
+  /// Parses a body in the pool, where webhooks take turns.
+  private ClientRequest.PostWebhook parse(WebhookHeaders headers, byte[] body)
+      throws RequestRefused, InterruptedException {
+    memory().add(body.length);
+    try {
+      return parsers.call(secret, () -> WebhookBody.read(headers, body).toRequest(header, secret));
+    } finally {
+      memory().add(-body.length);
     }
   }
 

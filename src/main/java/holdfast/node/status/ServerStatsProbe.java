@@ -3,6 +3,7 @@ package holdfast.node.status;
 import holdfast.api.ServerStats;
 import holdfast.storage.sqlite.DiskFailedException;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ public final class ServerStatsProbe {
   private final Optional<Object> lockFile;
   private final long upSince = System.currentTimeMillis();
   private ServerStats last;
+  private volatile long diskBytes;
   private long lookedNanos = System.nanoTime();
 
   /// @param lastBackup see `ServerStats`
@@ -63,6 +65,11 @@ public final class ServerStatsProbe {
     return last;
   }
 
+  /// Any thread: the size of the disk at the last measurement; 0 if unknown.
+  public long diskBytes() {
+    return diskBytes;
+  }
+
   private Optional<Object> lockFile() {
     try {
       return fileKey();
@@ -91,13 +98,10 @@ public final class ServerStatsProbe {
 
   private ServerStats look() {
     try {
+      FileStore disk = Files.getFileStore(directory);
+      diskBytes = disk.getTotalSpace();
       return new ServerStats(
-          upSince,
-          used(),
-          Files.getFileStore(directory).getUsableSpace(),
-          lastBackup.get(),
-          web.get(),
-          ircPort.get());
+          upSince, used(), disk.getUsableSpace(), lastBackup.get(), web.get(), ircPort.get());
     } catch (IOException e) {
       // Shown in STATUS only.
       log.debug("cannot read the disk usage: {}", e.toString());

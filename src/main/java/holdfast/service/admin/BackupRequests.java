@@ -11,6 +11,8 @@ import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,11 @@ final class BackupRequests {
   private final SqliteStore store;
   private final ClusterViews views;
   private final OperatorThread thread;
+
+  /// The open connections that have asked for a part. Only their end queues work for the thread,
+  /// which may be busy for minutes. For any thread.
+  private final Set<ClientConnection> requesters = ConcurrentHashMap.newKeySet();
+
   private Optional<Backup> current = Optional.empty();
 
   /// The part after the last one that was sent, read while that one was on its way.
@@ -41,6 +48,11 @@ final class BackupRequests {
     if (views.current().clusterId().isEmpty()) {
       throw new RequestRefused(
           ErrorCode.BEHIND, "no backup: this server has not joined its cluster yet");
+    }
+    requesters.add(connection);
+    if (connection.isClosed()) {
+      onClosed(connection);
+      throw RequestRefused.shuttingDown();
     }
     return thread.run(() -> {
       if (after.isEmpty()) {
@@ -92,6 +104,9 @@ final class BackupRequests {
 
   /// The connection is closed: ends its backup.
   void onClosed(ClientConnection connection) {
+    if (!requesters.remove(connection)) {
+      return;
+    }
     thread.later(() -> {
       if (isOf(connection)) {
         end();

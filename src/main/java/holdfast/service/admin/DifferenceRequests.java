@@ -66,8 +66,10 @@ final class DifferenceRequests {
           ErrorCode.BAD_REQUEST, "server %s is not a member of this cluster".formatted(chosen));
     }
     if (chosen.equals(node.self())) {
-      clearDamage();
-      return new OkPayload.DatabaseAccepted(false);
+      return operatorThread.run(() -> {
+        clearDamage();
+        return new OkPayload.DatabaseAccepted(false);
+      });
     }
     return new OkPayload.DatabaseAccepted(
         node.executor().call((driver, _) -> driver.yieldDatabaseTo(chosen)));

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,19 +20,28 @@ import org.slf4j.LoggerFactory;
 final class OperatorThread {
   private static final Logger log = LoggerFactory.getLogger(OperatorThread.class);
 
+  /// Requests that may run or wait. Beyond: BUSY.
+  private static final int REQUESTS_MAX = 16;
+
+  private final Semaphore slots = new Semaphore(REQUESTS_MAX);
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("operator").factory());
 
   /// Runs `work` on the thread, after what waits there, and returns its result.
   <T> T run(Callable<T> work) throws RequestRefused, InterruptedException {
-    Future<T> future = thread.submit(work);
+    if (!slots.tryAcquire()) {
+      throw new RequestRefused(
+          ErrorCode.BUSY, "busy with other backups and checks; try again later");
+    }
     try {
-      return future.get();
+      return thread.submit(work).get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RequestRefused refused) {
         throw refused;
       }
       throw failed(e.getCause());
+    } finally {
+      slots.release();
     }
   }
 

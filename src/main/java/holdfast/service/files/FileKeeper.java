@@ -35,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// Makes this server's file directory match its database, on a thread of its own: fetches what is
 /// offered or lacking, deletes the files of deleted messages and those that were never sent, and
 /// verifies every copy once a month. It polls the database, so the replica thread does no work for
-/// it. Methods are for any thread, unless they are private.
+/// it. Methods are for any platform thread, unless they are private.
 ///
 /// One rule covers a new server, one that was away and one with a damaged copy: a *shard* of the
 /// directory is compared with the database whenever either may have changed.
@@ -106,9 +105,6 @@ final class FileKeeper implements Workers.Work {
   private final ReentrantLock leases = new ReentrantLock();
 
   private final VerifiedCopies verified;
-
-  /// One large download is verified at a time, so that they leave the other processors to the chat.
-  private final Semaphore hashing = new Semaphore(1, true);
 
   /// The charge of the messages' files by shard, whether this server has them or not.
   private final Map<String, Long> sentBytes = new ConcurrentHashMap<>();
@@ -219,18 +215,9 @@ final class FileKeeper implements Workers.Work {
     return false;
   }
 
-  /// As `verify`, for a client's download. Large files are hashed in turn. Small ones and other
-  /// servers' fetches never wait behind them.
-  boolean verifyInTurn(StoredFile file) throws IOException {
-    if (file.size() <= SMALL_BYTES_MAX || verified.contains(file)) {
-      return verify(file);
-    }
-    hashing.acquireUninterruptibly();
-    try {
-      return verify(file);
-    } finally {
-      hashing.release();
-    }
+  /// Whether `verify` would hash a large file.
+  boolean isSlowToVerify(StoredFile file) throws IOException {
+    return file.size() > SMALL_BYTES_MAX && !verified.contains(file);
   }
 
   /// The files that are on disk and not sent.

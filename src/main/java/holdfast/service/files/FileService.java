@@ -12,6 +12,7 @@ import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.session.limits.WorkerPool;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.FileRows;
@@ -19,22 +20,20 @@ import holdfast.util.FileOwner;
 import holdfast.wire.peer.PeerFrame;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The files of one server: takes uploads, replicates them to a majority before their message is
-/// proposed, and answers the other servers. Thread-safe; most methods block the calling (virtual)
-/// thread.
+/// proposed, and answers the other servers. Thread-safe. Most methods block the calling (virtual)
+/// thread while a pool does the I/O, and throw BUSY if that pool is full or times out.
 public final class FileService {
   private static final Logger log = LoggerFactory.getLogger(FileService.class);
 
@@ -61,8 +60,23 @@ public final class FileService {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
-  /// Questions of other servers that are answered at a time. Further ones are dropped.
-  private static final int ANSWERS_MAX = 64;
+  /// Threads of each pool that mostly waits for the disk.
+  private static final int DISK_THREADS = 4;
+
+  /// Tasks that may wait in each pool for clients. More than there are downloads, so that none is
+  /// rejected after it has begun.
+  private static final int CLIENT_TASKS_MAX = 512;
+
+  /// Requests of other servers that may wait. Further ones are dropped, and their senders retry.
+  private static final int PEER_TASKS_MAX = 64;
+
+  /// Time for a write, and for a read, which may have to hash the whole file first.
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+  /// The owner of the tasks of backups and imports.
+  private static final String OPERATOR = "operator";
 
   private static final int NEARLY_FULL_PERCENT = 80;
 
@@ -74,7 +88,18 @@ public final class FileService {
   private final FilePeers peers;
   private final FileKeeper keeper;
   private final Uploads uploads;
-  private final Semaphore answerSlots = new Semaphore(ANSWERS_MAX);
+
+  // Separate pools, so that uploads, downloads and replication do not wait for each other.
+  private final WorkerPool writers =
+      new WorkerPool("file-write", DISK_THREADS, CLIENT_TASKS_MAX, WRITE_TIMEOUT);
+  private final WorkerPool readers =
+      new WorkerPool("file-read", DISK_THREADS, CLIENT_TASKS_MAX, READ_TIMEOUT);
+  private final WorkerPool copiers =
+      new WorkerPool("file-copy", DISK_THREADS, PEER_TASKS_MAX, READ_TIMEOUT);
+
+  /// Verifies one large download at a time, which leaves the other processors to the chat.
+  private final WorkerPool hasher = new WorkerPool("file-hash", 1, CLIENT_TASKS_MAX, READ_TIMEOUT);
+
   private volatile Optional<Workers.Worker> worker = Optional.empty();
 
   /// The settings of a server's files.
@@ -155,12 +180,14 @@ public final class FileService {
   // ---- clients
 
   /// Stores the piece of an UPLOAD.
-  public Receipt upload(long account, ClientRequest.Upload request) throws RequestRefused {
+  public Receipt upload(long account, ClientRequest.Upload request)
+      throws RequestRefused, InterruptedException {
     return upload(account, request, false);
   }
 
   /// Stores a piece of an imported file, which counts only against `files.limit` and the disk.
-  public Receipt uploadImported(long account, ClientRequest.Upload request) throws RequestRefused {
+  public Receipt uploadImported(long account, ClientRequest.Upload request)
+      throws RequestRefused, InterruptedException {
     return upload(account, request, true);
   }
 
@@ -170,17 +197,25 @@ public final class FileService {
   }
 
   /// The bytes that the disk can take and still leave what the log and a snapshot need.
-  public long bytesOnDisk() {
-    return Math.max(0, keeper.room());
+  public long bytesOnDisk() throws RequestRefused, InterruptedException {
+    return Math.max(0, readers.call(OPERATOR, keeper::room));
   }
 
   private Receipt upload(long account, ClientRequest.Upload request, boolean isImported)
-      throws RequestRefused {
+      throws RequestRefused, InterruptedException {
     Uploads.Progress progress;
     try {
       progress =
-          uploads.append(
-              account, request.file(), request.size(), request.at(), request.piece(), isImported);
+          writers.call(
+              owner(account),
+              () ->
+                  uploads.append(
+                      account,
+                      request.file(),
+                      request.size(),
+                      request.at(),
+                      request.piece(),
+                      isImported));
     } catch (IOException e) {
       throw diskFailure(e);
     }
@@ -202,7 +237,7 @@ public final class FileService {
       throws RequestRefused, InterruptedException {
     List<Attachment> attachments;
     try {
-      attachments = attachments(account, files);
+      attachments = writers.call(owner(account), () -> attachments(account, files));
     } catch (IOException e) {
       throw diskFailure(e);
     }
@@ -230,12 +265,12 @@ public final class FileService {
     long pixelsLeft = MESSAGE_PIXELS_MAX;
     for (ClientRequest.SentFile file : files) {
       StoredFile content = uploaded(account, file.file());
-      MediaType type = typeOf(content);
+      MediaType type = detectType(content);
       MediaType displayed = type;
       Optional<StoredFile> preview = Optional.empty();
       if (file.preview().isPresent()) {
         preview = Optional.of(uploaded(account, file.preview().get()));
-        displayed = typeOf(preview.get());
+        displayed = detectType(preview.get());
         if (!type.isPicture() || !displayed.isPicture()) {
           throw new RequestRefused(
               ErrorCode.BAD_REQUEST,
@@ -268,27 +303,47 @@ public final class FileService {
     return file.get();
   }
 
-  /// The media type of a file that this server has. Its first bytes decide, never the sender.
-  public MediaType typeOf(StoredFile file) throws IOException {
-    try (InputStream in = Files.newInputStream(directory.path(file))) {
+  private MediaType detectType(StoredFile file) throws IOException {
+    try (InputStream in = directory.open(file)) {
       return MediaType.of(in);
     }
   }
 
-  /// The verified copy of a message's file. Fetches it first if it is missing or damaged here.
-  /// Empty if that takes too long.
-  public Optional<Path> verified(StoredFile file) throws IOException, InterruptedException {
-    if (!keeper.verifyInTurn(file)) {
-      long deadline = deadline(FETCH_WAIT);
-      while (!directory.has(file)) {
-        if (System.nanoTime() - deadline >= 0) {
-          return Optional.empty();
-        }
-        hurry(file, Optional.empty());
-        Thread.sleep(POLL);
-      }
+  /// Returns the media type of a file that this server has. Its first bytes decide, never the
+  /// sender.
+  public MediaType typeOf(long account, StoredFile file)
+      throws IOException, RequestRefused, InterruptedException {
+    return readers.call(owner(account), () -> detectType(file));
+  }
+
+  /// Waits until this server has a verified copy of a message's file, for a download by `account`.
+  /// Fetches it first if it is missing or corrupt here. Returns false if that takes too long.
+  public boolean awaitVerified(long account, StoredFile file)
+      throws IOException, RequestRefused, InterruptedException {
+    String owner = owner(account);
+    WorkerPool pool = readers.call(owner, () -> keeper.isSlowToVerify(file)) ? hasher : readers;
+    if (pool.call(owner, () -> keeper.verify(file))) {
+      return true;
     }
-    return Optional.of(directory.path(file));
+    long deadline = deadline(FETCH_WAIT);
+    while (!readers.call(owner, () -> directory.has(file))) {
+      if (System.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      hurry(file, Optional.empty());
+      Thread.sleep(POLL);
+    }
+    return true;
+  }
+
+  /// Reads up to `length` bytes from the offset `at`, for a download by `account`.
+  public byte[] read(long account, StoredFile file, long at, int length)
+      throws IOException, RequestRefused, InterruptedException {
+    return readers.call(owner(account), () -> directory.read(file, at, length));
+  }
+
+  private static String owner(long account) {
+    return Long.toString(account);
   }
 
   private void hurry(StoredFile file, Optional<ServerId> offeredBy) {
@@ -312,8 +367,13 @@ public final class FileService {
     return settings.limitBytes();
   }
 
-  /// Reads a piece for a backup or another server. Empty if there is no copy, or it is damaged.
-  public byte[] piece(StoredFile file, long at, int length) {
+  /// Reads a piece for a backup. Empty if there is no copy, or it is corrupt.
+  public byte[] piece(StoredFile file, long at, int length)
+      throws RequestRefused, InterruptedException {
+    return copiers.call(OPERATOR, () -> readPiece(file, at, length));
+  }
+
+  private byte[] readPiece(StoredFile file, long at, int length) {
     try {
       boolean isThere = at == 0 ? keeper.verify(file) : directory.has(file);
       return isThere
@@ -382,31 +442,25 @@ public final class FileService {
 
   // ---- other servers
 
-  /// Handles a frame on the replica thread. What needs the disk runs on a virtual thread.
+  /// Handles a frame on the replica thread. What needs the disk runs in a pool.
   public void onFrame(ServerId from, PeerFrame.FileFrame frame) {
     switch (frame) {
-      case PeerFrame.FileOffer(StoredFile file) -> answer(() -> onOffer(from, file));
+      case PeerFrame.FileOffer(StoredFile file) -> answer(from, () -> onOffer(from, file));
       case PeerFrame.FileHeld(StoredFile file) -> peers.onHeld(from, file);
       case PeerFrame.FileAsk(StoredFile file, long at, int length) ->
           answer(
-              () -> peers.send(from, new PeerFrame.FilePiece(file, at, piece(file, at, length))));
+              from,
+              () ->
+                  peers.send(from, new PeerFrame.FilePiece(file, at, readPiece(file, at, length))));
       case PeerFrame.FilePiece piece -> peers.onPiece(from, piece);
-      case PeerFrame.FileQuery _ -> answer(() -> peers.send(from, keeper.report()));
+      case PeerFrame.FileQuery _ -> answer(from, () -> peers.send(from, keeper.report()));
       case PeerFrame.FileReport report -> peers.onReport(from, report);
     }
   }
 
-  private void answer(Runnable work) {
-    if (worker.isPresent() && answerSlots.tryAcquire()) {
-      Thread.ofVirtual()
-          .name("file-answer")
-          .start(() -> {
-            try {
-              work.run();
-            } finally {
-              answerSlots.release();
-            }
-          });
+  private void answer(ServerId from, Runnable work) {
+    if (worker.isPresent()) {
+      copiers.post(from.toString(), work);
     }
   }
 

@@ -51,7 +51,7 @@ public final class KnownAddresses {
 
   /// @param key of the hashes
   public KnownAddresses(Path file, Supplier<byte[]> key) {
-    this(file, key, save -> Thread.ofVirtual().name("known-addresses").start(save));
+    this(file, key, save -> Thread.ofPlatform().name("known-addresses").daemon().start(save));
   }
 
   /// @param saver runs what writes to the file

@@ -9,6 +9,7 @@
 /// | TLS handshakes | `HandshakeSlots` | addresses take turns |
 /// | password hashing | `HashingThread` | addresses take turns; the one with most is refused |
 /// | reads | `ReadHandler.Turns` | accounts take turns; the one with most is refused |
+/// | file I/O, webhook bodies | `WorkerPool` | owners take turns; the largest is rejected |
 /// | logins, missed events | `LoginHandler`, `CatchUp` | connections take turns, one step each |
 /// | the replica thread's input | `TaskQueue` | nobody first: `RequestWindow` bounds a connection |
 /// | uncommitted writes | `PendingWrites` | a connection holds at most what is free |
@@ -16,7 +17,7 @@
 /// | places for guests | `RateLimits` | a rate per address; when all are taken, newcomers |
 /// | space for files | `Uploads` | an account holds at most a tenth, and at most what is free |
 /// | copies between servers | `FileKeeper` | the file with most bytes left |
-/// | verifying files | `FileKeeper` | large files queue, once after a start; small ones do not |
+/// | verifying files | `FileService` | large files queue, once after a start; small ones do not |
 /// | downloads | `DownloadSlots` | an account holds at most an eighth of what is free |
 /// | push notifications | `PushQueue` | each account has its own queue and one delivery |
 package holdfast.session.limits;

@@ -38,12 +38,13 @@ public final class ServerCertificates {
   private final List<String> hosts;
   private final Optional<PublicCertificate> files;
 
-  // Guarded by `this`.
-  private ClusterAuthority authority;
-  private ClusterAuthority.Identity own;
-  private Optional<ClusterAuthority.Identity> shown = Optional.empty();
-  private Optional<PublicCertificate.Written> written = Optional.empty();
+  // Written under this object's lock. Readers do not take it: `refresh` holds it during file I/O.
+  private volatile ClusterAuthority authority;
+  private volatile ClusterAuthority.Identity own;
+  private volatile Optional<ClusterAuthority.Identity> shown = Optional.empty();
 
+  // Guarded by `this`.
+  private Optional<PublicCertificate.Written> written = Optional.empty();
   private Optional<ForBrowsers> forBrowsers = Optional.empty();
 
   private volatile SSLContext context;
@@ -126,7 +127,7 @@ public final class ServerCertificates {
   }
 
   /// The salt of the authority in use.
-  public synchronized KeySalt salt() {
+  public KeySalt salt() {
     return authority.salt();
   }
 
@@ -185,7 +186,7 @@ public final class ServerCertificates {
   }
 
   /// When this server's certificate ends, and the public one, if there is one.
-  public synchronized Ends ends() {
+  public Ends ends() {
     return new Ends(end(own), shown.map(ServerCertificates::end));
   }
 
@@ -197,7 +198,7 @@ public final class ServerCertificates {
   }
 
   /// What clients compare with `--fingerprint` or remember.
-  public synchronized String fingerprint() {
+  public String fingerprint() {
     return authority.fingerprint();
   }
 

@@ -376,8 +376,9 @@ final class HttpServerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/io", "/bug", "/error"})
-  void aFailedHandlerCausesStatus500WithoutItsHeaders(String path) throws Exception {
+  @CsvSource({"/io, 503", "/bug, 500", "/error, 500"})
+  void aFailedHandlerCausesAnErrorResponseWithoutItsHeaders(String path, int status)
+      throws Exception {
     HttpServer.Handler failing =
         exchange -> {
           exchange.with("ETag", "1").begin(200, 1_000);
@@ -389,7 +390,7 @@ final class HttpServerTest {
         };
     server = new TestHttpServer(failing, Limits.AMPLE, true);
     String response = ask(connect(false), GET.replace(" / ", " " + path + " "));
-    assertStatus(500, response);
+    assertStatus(status, response);
     assertFalse(response.contains("ETag"), response);
     assertTrue(response.contains("nosniff"), response);
   }

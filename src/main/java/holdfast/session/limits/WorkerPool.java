@@ -1,0 +1,148 @@
+package holdfast.session.limits;
+
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRefused;
+import holdfast.transport.budget.FairQueue;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A bounded pool of platform threads for file I/O and long computations, which must not run on a
+/// virtual thread (DESIGN, Threads). Owners take turns; a full queue rejects the newest task of the
+/// owner with the most. Threads end when idle, so a pool needs no closing. Thread-safe.
+public final class WorkerPool {
+  /// Time after which a thread without work ends.
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+
+  private static final Logger log = LoggerFactory.getLogger(WorkerPool.class);
+
+  private final String name;
+  private final int threadsMax;
+  private final Duration timeout;
+
+  // Guarded by `this`.
+  private final FairQueue<FutureTask<?>> queue;
+  private int threads;
+  private int idleThreads;
+
+  /// Work that returns a `T` or throws an `E`.
+  public interface Task<T, E extends Exception> {
+    T run() throws E, RequestRefused;
+  }
+
+  /// @param name the name of the threads
+  /// @param queuedTasksMax tasks that may wait for a thread
+  /// @param timeout the time that `call` waits, in the queue and for the result together
+  public WorkerPool(String name, int threadsMax, int queuedTasksMax, Duration timeout) {
+    this.name = name;
+    this.threadsMax = threadsMax;
+    this.queue = new FairQueue<>(queuedTasksMax);
+    this.timeout = timeout;
+  }
+
+  /// Runs `task` and returns its result, or throws its exception. A task that has begun continues
+  /// after a timeout, so it must be idempotent.
+  ///
+  /// @param owner the account, address or server for which the work is done
+  /// @throws RequestRefused BUSY if the queue is full, or after the timeout
+  public <T, E extends Exception> T call(String owner, Task<T, E> task)
+      throws E, RequestRefused, InterruptedException {
+    FutureTask<T> future = new FutureTask<>(task::run);
+    add(owner, future);
+    try {
+      return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (CancellationException e) {
+      throw busy("the %s queue is full".formatted(name));
+    } catch (TimeoutException e) {
+      throw busy("%s timed out after %d s".formatted(name, timeout.toSeconds()));
+    } catch (ExecutionException e) {
+      throw WorkerPool.<E>checked(e.getCause());
+    } finally {
+      remove(owner, future);
+    }
+  }
+
+  /// Runs `task` without waiting for it. Drops it if the queue is full. Never blocks.
+  public void post(String owner, Runnable task) {
+    add(
+        owner,
+        new FutureTask<Void>(() -> {
+          try {
+            task.run();
+          } catch (RuntimeException | Error e) {
+            log.error("a task of {} failed", name, e);
+          }
+          return null;
+        }));
+  }
+
+  private static RequestRefused busy(String why) {
+    return new RequestRefused(
+        ErrorCode.BUSY, "this server is busy: " + why + "; try again, or use another server");
+  }
+
+  /// Returns a task's failure if it is an `E`, and throws any other.
+  @SuppressWarnings("unchecked") // `Task.run` declares no other checked exception
+  private static <E extends Exception> E checked(Throwable failure) throws RequestRefused {
+    return switch (failure) {
+      case RequestRefused e -> throw e;
+      case RuntimeException e -> throw e;
+      case Error e -> throw e;
+      default -> (E) failure;
+    };
+  }
+
+  private synchronized void add(String owner, FutureTask<?> task) {
+    queue.add(owner, task).ifPresent(rejected -> rejected.cancel(false));
+    if (queue.size() > idleThreads && threads < threadsMax) {
+      Thread.ofPlatform().name(name).daemon().start(this::work);
+      threads++;
+    }
+    notifyAll();
+  }
+
+  private synchronized void remove(String owner, FutureTask<?> task) {
+    queue.remove(owner, task);
+  }
+
+  /// The number of tasks that wait for a thread.
+  synchronized int queuedTasks() {
+    return queue.size();
+  }
+
+  private void work() {
+    while (runNext()) {
+      // No variable refers to the last task while the thread is idle.
+    }
+  }
+
+  private boolean runNext() {
+    Optional<FutureTask<?>> task = take();
+    task.ifPresent(FutureTask::run);
+    return task.isPresent();
+  }
+
+  /// Waits for a task. If there is none, the calling thread must end.
+  private synchronized Optional<FutureTask<?>> take() {
+    long deadlineNanos = System.nanoTime() + IDLE_MAX.toNanos();
+    idleThreads++;
+    try {
+      while (queue.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      log.debug("an idle thread of {} was interrupted", name);
+    }
+    idleThreads--;
+    if (queue.isEmpty()) {
+      threads--;
+    }
+    return queue.poll();
+  }
+}
