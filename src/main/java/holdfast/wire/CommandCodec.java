@@ -40,6 +40,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   private static final byte[] TYPE = ascii("\"type\":\"");
   private static final byte[] FOUND = ascii("FOUND\"");
   private static final byte[] MEMBERS = ascii("MEMBERS\"");
+  private static final byte[] SET_READ_ONLY = ascii("SET_READ_ONLY\"");
 
   private static final Map<String, Class<? extends Command>> TYPES =
       RecordShape.byTypeName(Command.class);
@@ -133,23 +134,17 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     int version = versionOf(command);
     if (version > VERSION) {
       throw new UnreadableCommandException(
-          "a command of the log is of version "
-              + version
-              + "; this server reads up to "
-              + VERSION
-              + ": update it");
+          "it has command version %d, and this server reads up to version %d"
+              .formatted(version, VERSION),
+          true);
     }
     if (version == 0) {
-      throw new UnreadableCommandException(
-          "a command of the log is damaged: it does not begin with its version");
+      throw new UnreadableCommandException("it does not begin with a command version", false);
     }
     try {
       return Envelope.readCommand(command, body);
     } catch (FrameException e) {
-      throw new UnreadableCommandException(
-          e.code() == ErrorCode.UNKNOWN_TYPE
-              ? e.getMessage()
-              : "a command of the log is damaged: " + e.getMessage());
+      throw new UnreadableCommandException(e.getMessage(), false);
     }
   }
 
@@ -158,8 +153,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     Class<? extends Command> type = TYPES.get(head.type());
     if (type == null) {
       throw new FrameException(
-          ErrorCode.UNKNOWN_TYPE,
-          "a command of the log is of a type that this server does not know: update it");
+          ErrorCode.UNKNOWN_TYPE, "its type is unknown in command version " + VERSION);
     }
     if (type == Command.Send.class) {
       return body.bind(CommandFields.SendFields.class).command(head.count("time"));
@@ -247,14 +241,21 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(write), write.time());
   }
 
+  /// Whether a stamped command is `Command.SetReadOnly`. Reads only its first bytes.
+  public static boolean isSetReadOnly(byte[] command) {
+    return hasType(command, SET_READ_ONLY);
+  }
+
   private static boolean statesMembers(byte[] command) {
+    return hasType(command, FOUND) || hasType(command, MEMBERS);
+  }
+
+  private static boolean hasType(byte[] command, byte[] name) {
     if (versionOf(command) == 0 || !startsWith(command, HEAD_BYTES, TIME)) {
       return false;
     }
     int type = digitsEnd(command, HEAD_BYTES + TIME.length) + 1;
-    return startsWith(command, type, TYPE)
-        && (startsWith(command, type + TYPE.length, FOUND)
-            || startsWith(command, type + TYPE.length, MEMBERS));
+    return startsWith(command, type, TYPE) && startsWith(command, type + TYPE.length, name);
   }
 
   /// Checks a list of members that was read.
@@ -320,8 +321,17 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   public static final class UnreadableCommandException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    UnreadableCommandException(String message) {
-      super(message);
+    private final boolean isNewer;
+
+    UnreadableCommandException(String cause, boolean isNewer) {
+      super(
+          (isNewer ? "written by a newer version of Holdfast: " : "not a valid command: ") + cause);
+      this.isNewer = isNewer;
+    }
+
+    /// Whether the command states a later version than this server reads. Otherwise it is corrupt.
+    public boolean isNewer() {
+      return isNewer;
     }
   }
 }
