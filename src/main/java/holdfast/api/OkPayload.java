@@ -118,6 +118,22 @@ public sealed interface OkPayload {
           Optional.empty());
     }
 
+    /// Returns this status with the fault `other`, unless it has one.
+    public Status orFault(String other) {
+      return new Status(
+          servers,
+          primary,
+          term,
+          quorum,
+          failuresTolerated,
+          solo,
+          why,
+          warning,
+          avoided,
+          failuresAwaitingFiles,
+          fault.or(() -> Optional.of(other)));
+    }
+
     /// How many more voters may stop for a while, as for a restart. Their files come back with
     /// them.
     public int stopsTolerated() {

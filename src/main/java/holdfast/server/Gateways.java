@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,7 +121,12 @@ final class Gateways {
 
   /// Why optional ports are not open, for STATUS.
   List<String> warnings() {
-    return closedPorts;
+    return Stream.concat(closedPorts.stream(), webFault().stream()).toList();
+  }
+
+  /// Why the web port does not work although it should. Never blocks.
+  Optional<String> webFault() {
+    return webPort.flatMap(WebPort::fault);
   }
 
   /// Where browsers reach this server, if they do.
@@ -138,9 +144,10 @@ final class Gateways {
     return httpPort.map(http -> http.address("/metrics"));
   }
 
-  /// Closes the web port while clients are sent to other servers, and opens it afterwards.
+  /// Closes the web port while clients are sent to other servers, and opens it afterwards. Never
+  /// blocks.
   void setAvoided(boolean avoided) {
-    webPort.ifPresent(port -> port.setOpen(!avoided));
+    webPort.ifPresent(port -> port.setAvoided(avoided));
   }
 
   /// Accepts no more connections. Those that are open continue.

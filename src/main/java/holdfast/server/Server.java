@@ -158,7 +158,7 @@ public final class Server implements AutoCloseable {
             clients,
             peers,
             acmeOrders.map(orders -> orders),
-            this::warnings);
+            this::status);
     peers.connect(
         keys.linkSettings(self, encryption.certificates()),
         new OwnIdentity(own, store, putAside, views()),
@@ -340,7 +340,8 @@ public final class Server implements AutoCloseable {
   }
 
   private OkPayload.Status status() {
-    return views().shown().status(warnings());
+    OkPayload.Status status = views().shown().status(warnings());
+    return gateways.webFault().map(status::orFault).orElse(status);
   }
 
   /// Whether it knows a primary and has everything that the cluster has committed.

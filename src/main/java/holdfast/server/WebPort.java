@@ -6,12 +6,15 @@ import holdfast.gateway.http.HttpServer;
 import holdfast.gateway.web.FileDownloads;
 import holdfast.gateway.web.WebOrigins;
 import holdfast.gateway.web.WebSite;
+import holdfast.node.host.WorkerThread;
+import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
 import holdfast.service.Services;
 import holdfast.transport.Listener;
+import holdfast.util.LogThrottle;
 import holdfast.wire.ErrorSentences;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The port for browsers. It is closed while this server sends its clients away: browsers try the
-/// next address of a name only if the first one refuses. A server that cannot have it serves its
-/// clients without.
+/// next address of a name only if the first one refuses. If it cannot be opened, or fails, the
+/// server reports a `fault`, serves its other clients, and tries again every second.
 ///
 /// Servers of one machine can have a second port together, beside one for each: an address that
 /// works as long as one of them runs, and for which browsers accept one certificate. Thread-safe.
@@ -41,16 +44,35 @@ final class WebPort implements AutoCloseable {
   /// the processors, but before a failover brings browsers here.
   private static final Duration START_DELAY = Duration.ofSeconds(15);
 
+  /// Interval between two checks of the port, and two attempts to open it.
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /// Minimum time between two log lines about faults.
+  private static final Duration FAULT_LOG_INTERVAL = Duration.ofMinutes(1);
+
+  private final ServerConfig config;
   private final Member own;
   private final WebSite site;
   private final HttpServer server;
   private final HttpAddress address;
-  private final int port;
   private final OptionalInt sharedPort;
-  private final Optional<String> url;
+  private final LogThrottle faultLog = new LogThrottle(FAULT_LOG_INTERVAL);
+  private final Workers.Worker worker;
+  private volatile boolean isAvoided;
 
-  // Guarded by `this`. The own port first; empty: closed.
-  private List<Listener> listeners;
+  // Written under this object's lock, which is held while a port is opened or closed.
+
+  /// The own port first; empty: closed.
+  private volatile List<Listener> listeners = List.of();
+
+  /// Why the port is closed although it should be open.
+  private volatile Optional<String> closedBecause = Optional.empty();
+
+  private volatile Optional<String> url = Optional.empty();
+
+  /// The own port. If the configuration says 0, the one that was opened first.
+  private int port;
+
   private boolean isClosed;
 
   private WebPort(
@@ -61,6 +83,7 @@ final class WebPort implements AutoCloseable {
       Services services,
       HttpAddress address)
       throws IOException {
+    this.config = config;
     this.own = own;
     this.address = address;
     this.site =
@@ -87,10 +110,21 @@ final class WebPort implements AutoCloseable {
                 new ServerHosts(config, views).check()),
             site);
     this.sharedPort = address.sharedPort(config.hasNeighbours(own));
-    this.listeners = listen(address.portFor(own.clientPort(), sharedPort.isPresent()));
-    this.port = listeners.getFirst().port();
-    this.url =
-        config.page(own).or(() -> Optional.of(localUrl()).filter(_ -> !config.web().isHidden(own)));
+    this.port = address.portFor(own.clientPort(), sharedPort.isPresent());
+    update();
+    this.worker =
+        WorkerThread.start(
+            "web-port",
+            new Workers.Work() {
+              @Override
+              public long step() {
+                update();
+                return CHECK_INTERVAL.toNanos();
+              }
+
+              @Override
+              public void close() {}
+            });
   }
 
   private List<Listener> listen(int first) throws IOException {
@@ -114,7 +148,7 @@ final class WebPort implements AutoCloseable {
         .toList();
   }
 
-  /// @param onFault told why there is no page
+  /// @param onFault told why there will be no page until the server is restarted
   static Optional<WebPort> open(
       ServerConfig config,
       Member own,
@@ -134,14 +168,11 @@ final class WebPort implements AutoCloseable {
     }
     try {
       WebPort opened = new WebPort(config, own, views, ports, services, address);
-      log.info("web page at {}", opened.localUrl());
       CompletableFuture.delayedExecutor(START_DELAY.toSeconds(), TimeUnit.SECONDS)
           .execute(opened.server::start);
       return Optional.of(opened);
     } catch (IOException e) {
-      onFault.accept(
-          "no web page: %s; set web.address to another HOST:PORT, or to off"
-              .formatted(e.getMessage()));
+      onFault.accept("no web page: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -152,39 +183,81 @@ final class WebPort implements AutoCloseable {
     return url;
   }
 
-  private String localUrl() {
-    return localUrl(port);
-  }
-
   private String localUrl(int port) {
     return address.url(own.host(), port);
   }
 
-  /// Opens or closes the port, if it is not so already. Connections continue.
-  synchronized void setOpen(boolean isOpen) {
-    if (isClosed || isOpen != listeners.isEmpty()) {
+  /// Returns why browsers cannot use this port although they should. Never blocks.
+  Optional<String> fault() {
+    return closedBecause
+        .or(this::failure)
+        .map(why -> "server %s: no web page: %s".formatted(own.id(), why));
+  }
+
+  private Optional<String> failure() {
+    return listeners.stream()
+        .flatMap(listener -> listener.failure().stream())
+        .findFirst()
+        .or(server::failure);
+  }
+
+  /// Has the port closed while clients are sent to other servers. Never blocks.
+  void setAvoided(boolean avoided) {
+    if (isAvoided != avoided) {
+      isAvoided = avoided;
+      worker.wake();
+    }
+  }
+
+  /// Closes the port if it has failed or is avoided, and opens it if it should be open.
+  private synchronized void update() {
+    if (isClosed) {
       return;
     }
-    if (isOpen) {
-      try {
-        listeners = listen(port);
-        log.info("web page at {} again", localUrl());
-      } catch (IOException e) {
-        // Tried again soon.
-        log.debug("no web page yet: {}", e.getMessage());
-      }
-    } else {
-      listeners.forEach(Listener::close);
-      listeners = List.of();
+    failure()
+        .ifPresent(why -> {
+          onFault(why);
+          closeListeners();
+        });
+    if (!isAvoided && listeners.isEmpty()) {
+      openListeners();
+    } else if (isAvoided && !listeners.isEmpty()) {
+      closeListeners();
       log.info("the web page is closed while clients are sent to other servers");
     }
+  }
+
+  private void openListeners() {
+    try {
+      server.recover();
+      listeners = listen(port);
+    } catch (IOException e) {
+      onFault(e.getMessage() + "; if this lasts, set web.address to another HOST:PORT, or to off");
+      return;
+    }
+    port = listeners.getFirst().port();
+    String local = localUrl(port);
+    url = config.page(own).or(() -> Optional.of(local).filter(_ -> !config.web().isHidden(own)));
+    closedBecause = Optional.empty();
+    log.info("web page at {}", local);
+  }
+
+  private void onFault(String why) {
+    closedBecause = Optional.of(why);
+    faultLog.next(System.nanoTime()).ifPresent(more -> log.warn("no web page: {}{}", why, more));
+  }
+
+  /// Connections continue.
+  private void closeListeners() {
+    listeners.forEach(Listener::close);
+    listeners = List.of();
   }
 
   /// Closes the port for good. Connections continue.
   synchronized void stopListening() {
     isClosed = true;
-    listeners.forEach(Listener::close);
-    listeners = List.of();
+    worker.end();
+    closeListeners();
   }
 
   /// Closes the port and all connections.

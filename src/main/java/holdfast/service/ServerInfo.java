@@ -9,7 +9,6 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.service.oidc.OidcProvider;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -31,20 +30,20 @@ final class ServerInfo {
   private final String serverId;
   private final ClusterViews views;
   private final ReadConsistency consistency;
-  private final Supplier<List<String>> ownWarnings;
+  private final Supplier<OkPayload.Status> status;
 
-  /// @param ownWarnings this server's warnings for STATUS, in addition to those about the cluster
+  /// @param status the payload of STATUS; must not block
   ServerInfo(
       String clusterName,
       Optional<OidcProvider> provider,
       Node node,
-      Supplier<List<String>> ownWarnings) {
+      Supplier<OkPayload.Status> status) {
     this.clusterName = clusterName;
     this.provider = provider;
     this.serverId = node.self().toString();
     this.views = node.views();
     this.consistency = node.consistency();
-    this.ownWarnings = ownWarnings;
+    this.status = status;
   }
 
   String clusterName() {
@@ -88,7 +87,7 @@ final class ServerInfo {
   }
 
   OkPayload status() {
-    return views.shown().status(ownWarnings.get());
+    return status.get();
   }
 
   OkPayload help() {

@@ -1,5 +1,6 @@
 package holdfast.service;
 
+import holdfast.api.OkPayload;
 import holdfast.api.service.ChatService;
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ClusterSecret;
@@ -57,7 +58,7 @@ public final class Services {
 
   /// @param links carry the frames about files
   /// @param certificates empty if this server orders none
-  /// @param ownWarnings all warnings about this server, for STATUS
+  /// @param status the payload of STATUS; must not block
   public Services(
       Settings settings,
       ServiceKeys keys,
@@ -66,7 +67,7 @@ public final class Services {
       Clients clients,
       FileService.Links links,
       Optional<CertificateOrders> certificates,
-      Supplier<List<String>> ownWarnings) {
+      Supplier<OkPayload.Status> status) {
     ServerConfig config = settings.config();
     Path directory = config.directory(node.self());
     long requestAgeMs = settings.limits().requestAgeMs();
@@ -104,7 +105,7 @@ public final class Services {
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
     push = new PushSender(node, clients, webPush, settings.push().unread(), config.tokenLifetime());
     provider = config.oidc().map(oidc -> new OidcProvider(oidc, settings.wallClock()));
-    ServerInfo info = new ServerInfo(config.clusterName(), provider, node, ownWarnings);
+    ServerInfo info = new ServerInfo(config.clusterName(), provider, node, status);
     dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ public final class Listener implements AutoCloseable {
   private final Consumer<Socket> handler;
   private final LogThrottle failureLog = new LogThrottle(FAILURE_LOG_PAUSE);
   private final Thread acceptor;
+  private volatile Optional<String> failure = Optional.empty();
 
   /// Starts to accept connections.
   ///
@@ -41,10 +43,17 @@ public final class Listener implements AutoCloseable {
     return server.getLocalPort();
   }
 
+  /// Returns why the last attempt to accept a connection failed, if it did.
+  public Optional<String> failure() {
+    return failure;
+  }
+
   private void acceptUntilClosed() {
     while (!server.isClosed()) {
       try {
-        handler.accept(server.accept());
+        Socket socket = server.accept();
+        failure = Optional.empty();
+        handler.accept(socket);
       } catch (IOException e) {
         if (!server.isClosed()) {
           onFailure(e);
@@ -53,14 +62,16 @@ public final class Listener implements AutoCloseable {
     }
   }
 
-  private void onFailure(IOException failure) {
+  private void onFailure(IOException cause) {
+    failure =
+        Optional.of("port %d cannot accept connections: %s".formatted(port(), cause.getMessage()));
     failureLog
         .next(System.nanoTime())
         .ifPresent(more ->
             log.warn(
                 "port {} cannot accept connections: {} (the limit of open files is `ulimit -n`){}",
                 port(),
-                failure.getMessage(),
+                cause.getMessage(),
                 more));
     LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
   }

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
+import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -137,5 +139,26 @@ class ListenerTest {
             return greeting(later) == 'A';
           }
         });
+  }
+
+  @Test
+  void aFailedAcceptIsReportedUntilOneSucceeds() throws Exception {
+    AtomicBoolean isBroken = new AtomicBoolean(true);
+    ServerSocket server =
+        new ServerSocket(0, 1, InetAddress.getLoopbackAddress()) {
+          @Override
+          public Socket accept() throws IOException {
+            if (isBroken.get()) {
+              throw new IOException("on purpose");
+            }
+            return super.accept();
+          }
+        };
+    try (Listener listener = new Listener("test", server, SecuredSocket::close)) {
+      await().until(() -> listener.failure().isPresent());
+      isBroken.set(false);
+      Sockets.connect(listener.port()).close();
+      await().until(() -> listener.failure().isEmpty());
+    }
   }
 }

@@ -25,8 +25,9 @@ public final class HttpServer implements AutoCloseable {
   private final Settings settings;
   private final Handler handler;
 
-  // Guarded by `this`.
-  private Optional<JettyConnector> jetty = Optional.empty();
+  // Written under this object's lock.
+  private volatile Optional<JettyConnector> jetty = Optional.empty();
+  private volatile Optional<String> startFailure = Optional.empty();
   private boolean isClosed;
 
   /// Answers requests whose `Host` and encryption have been checked.
@@ -114,9 +115,33 @@ public final class HttpServer implements AutoCloseable {
   /// Returns the running Jetty, or empty after `close`.
   private synchronized Optional<JettyConnector> started() throws IOException {
     if (jetty.isEmpty() && !isClosed) {
-      jetty = Optional.of(JettyConnector.started(settings, handler));
+      try {
+        jetty = Optional.of(JettyConnector.started(settings, handler));
+        startFailure = Optional.empty();
+      } catch (IOException e) {
+        startFailure = Optional.of(e.getMessage());
+        throw e;
+      }
     }
     return jetty;
+  }
+
+  /// Returns why this server cannot serve connections, if it cannot. Never blocks.
+  public Optional<String> failure() {
+    return jetty
+        .filter(JettyConnector::hasSelectorFailed)
+        .map(_ -> "Jetty's selector has failed")
+        .or(() -> startFailure);
+  }
+
+  /// Replaces Jetty if there is a `failure`, which closes its connections. The caller closes the
+  /// ports first.
+  public synchronized void recover() throws IOException {
+    if (failure().isPresent()) {
+      jetty.ifPresent(JettyConnector::stopServer);
+      jetty = Optional.empty();
+      started();
+    }
   }
 
   /// Closes all connections. The caller closes the ports first.

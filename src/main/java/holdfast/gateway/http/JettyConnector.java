@@ -8,6 +8,7 @@ import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -15,6 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
@@ -62,6 +65,9 @@ final class JettyConnector extends AbstractConnector {
   /// Interval between two checks of the connections' deadlines.
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
 
+  /// Interval between two checks for a failure, or a stop, of the selector.
+  private static final Duration SELECTOR_CHECK_INTERVAL = Duration.ofMillis(100);
+
   /// The connection for which Jetty is creating a protocol; see `createFor`.
   private static final ScopedValue<ClientEndPoint> CREATING = ScopedValue.newInstance();
 
@@ -76,6 +82,11 @@ final class JettyConnector extends AbstractConnector {
   private final Semaphore handOvers = new Semaphore(HAND_OVERS_MAX);
   private final ClosingConnections closing = new ClosingConnections();
   private final Set<ClientEndPoint> connections = ConcurrentHashMap.newKeySet();
+
+  /// The sockets that hold a permit of `handOvers`.
+  private final Map<SocketChannel, ConnectionLimit.Ticket> handedOver = new ConcurrentHashMap<>();
+
+  private volatile boolean hasSelectorFailed;
 
   private JettyConnector(Server server, HttpServer.Settings settings) {
     super(server, null, null, null, 0);
@@ -158,12 +169,40 @@ final class JettyConnector extends AbstractConnector {
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     } catch (IOException e) {
       log.debug("a client disconnected at once: {}", e.getMessage());
-      IO.close(socket);
-      ticket.release();
+      discard(socket, ticket);
       return;
     }
-    handOvers.acquireUninterruptibly();
-    selectors.accept(socket, ticket);
+    if (awaitHandOver()) {
+      handedOver.put(socket, ticket);
+      selectors.accept(socket, ticket);
+    } else {
+      discard(socket, ticket);
+    }
+  }
+
+  /// Takes a permit of `handOvers`. Returns false if none may ever become free.
+  private boolean awaitHandOver() {
+    try {
+      while (!handOvers.tryAcquire(SELECTOR_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (hasSelectorFailed) {
+          return false;
+        }
+      }
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static void discard(SocketChannel socket, ConnectionLimit.Ticket ticket) {
+    IO.close(socket);
+    ticket.release();
+  }
+
+  /// Whether the selector's loop has ended unasked. Jetty only logs that.
+  boolean hasSelectorFailed() {
+    return hasSelectorFailed;
   }
 
   private void sweep() {
@@ -182,6 +221,7 @@ final class JettyConnector extends AbstractConnector {
     } catch (Exception e) {
       log.debug("Jetty did not stop in order", e);
     }
+    handedOver.forEach(JettyConnector::discard);
   }
 
   // ---- for connections
@@ -261,15 +301,26 @@ final class JettyConnector extends AbstractConnector {
     @Override
     protected void execute(Runnable task) {
       if (isStarting()) {
-        ProcessEnd.vitalThread(settings.name() + "-selector").daemon().start(task);
+        ProcessEnd.vitalThread(settings.name() + "-selector").daemon().start(() -> select(task));
       } else {
         super.execute(task);
+      }
+    }
+
+    /// Runs the selector's loop, and again after a failure: stopping Jetty waits for the loop.
+    private void select(Runnable loop) {
+      loop.run();
+      while (isRunning() || isStopping()) {
+        hasSelectorFailed = isRunning();
+        LockSupport.parkNanos(SELECTOR_CHECK_INTERVAL.toNanos());
+        loop.run();
       }
     }
 
     @Override
     protected EndPoint newEndPoint(
         SelectableChannel channel, ManagedSelector selector, SelectionKey key) {
+      handedOver.remove(channel);
       handOvers.release();
       return new ClientEndPoint(JettyConnector.this, (SocketChannel) channel, selector, key);
     }

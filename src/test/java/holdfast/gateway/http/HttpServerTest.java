@@ -30,6 +30,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SelectorManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -405,5 +407,26 @@ final class HttpServerTest {
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(() -> assertStatus(503, ask(connect(false), GET)));
     stuck.get().respondText(200, "has no effect");
+  }
+
+  @Test
+  void aFailedSelectorIsReportedAndReplaced() throws Exception {
+    CompletableFuture<JettyConnector> first = new CompletableFuture<>();
+    HttpServer.Handler handler =
+        exchange -> {
+          first.complete(exchange.connection().connector());
+          exchange.respondText(200, "ok");
+        };
+    server = new TestHttpServer(handler, Limits.AMPLE, true);
+    assertStatus(200, ask(connect(false), GET));
+    first.get().getBean(SelectorManager.class).getBean(ManagedSelector.class).getSelector().close();
+    await().until(() -> server.failure().isPresent());
+    // More than Jetty is handed at a time.
+    for (int i = 0; i < 66; i++) {
+      connect(false);
+    }
+    server.recover();
+    assertTrue(server.failure().isEmpty());
+    assertStatus(200, ask(connect(false), GET));
   }
 }

@@ -45,7 +45,7 @@ public final class TestHttpServer implements AutoCloseable {
   private final ConnectionLimit limit;
   private final SSLContext trusting = SSLContext.getInstance("TLSv1.3");
   private final HttpServer server;
-  private final Listener port;
+  private Listener port;
 
   /// @param isFromHere false: the server takes its clients for other machines
   public TestHttpServer(HttpServer.Handler handler, Limits limits, boolean isFromHere)
@@ -87,6 +87,17 @@ public final class TestHttpServer implements AutoCloseable {
 
   int openConnections() {
     return limit.openConnections();
+  }
+
+  Optional<String> failure() {
+    return server.failure();
+  }
+
+  /// Replaces a failed Jetty, and opens another port.
+  void recover() throws IOException {
+    port.close();
+    server.recover();
+    port = server.listen(HOST, 0, false);
   }
 
   void closePort() {
