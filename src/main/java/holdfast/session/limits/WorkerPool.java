@@ -62,7 +62,7 @@ public final class WorkerPool {
     } catch (TimeoutException e) {
       throw busy("%s timed out after %d s".formatted(name, timeout.toSeconds()));
     } catch (ExecutionException e) {
-      throw WorkerPool.<E>checked(e.getCause());
+      throw checked(task, e.getCause());
     } finally {
       remove(owner, future);
     }
@@ -87,9 +87,10 @@ public final class WorkerPool {
         ErrorCode.BUSY, "this server is busy: " + why + "; try again, or use another server");
   }
 
-  /// Returns a task's failure if it is an `E`, and throws any other.
-  @SuppressWarnings("unchecked") // `Task.run` declares no other checked exception
-  private static <E extends Exception> E checked(Throwable failure) throws RequestRefused {
+  /// Returns the failure of `task` if it is an `E`, and throws any other.
+  @SuppressWarnings({"unchecked", "UnusedVariable"}) // `task` declares the only other checked type
+  private static <E extends Exception> E checked(Task<?, E> task, Throwable failure)
+      throws RequestRefused {
     return switch (failure) {
       case RequestRefused e -> throw e;
       case RuntimeException e -> throw e;
