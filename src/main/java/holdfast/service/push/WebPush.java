@@ -214,17 +214,24 @@ public final class WebPush implements AutoCloseable {
     }
   }
 
+  /// Creates the client at its first use. That reads the trust store, so a platform thread does it.
   private synchronized HttpClient http() {
     if (http.isEmpty()) {
       http =
           Optional.of(
-              EnvironmentProxy.SYSTEM
-                  .newClient()
-                  .followRedirects(HttpClient.Redirect.NEVER)
-                  .connectTimeout(REQUEST_MAX)
-                  .build());
+              CompletableFuture.supplyAsync(
+                      WebPush::newClient, Thread.ofPlatform().name("push-client").daemon()::start)
+                  .join());
     }
     return http.get();
+  }
+
+  private static HttpClient newClient() {
+    return EnvironmentProxy.SYSTEM
+        .newClient()
+        .followRedirects(HttpClient.Redirect.NEVER)
+        .connectTimeout(REQUEST_MAX)
+        .build();
   }
 
   @Override
