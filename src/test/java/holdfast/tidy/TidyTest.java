@@ -246,7 +246,8 @@ class TidyTest {
             .resideOutsideOfPackage("holdfast.service.backup")
             .and()
             .haveNameNotMatching(
-                ".*\\.(WebFiles|FileKeeper|VerifiedCopies|KnownAddresses|KnownClusters|PublicCertificate)")
+                ".*\\.(WebFiles|FileKeeper|VerifiedCopies|KnownAddresses|KnownClusters"
+                    + "|PublicCertificate|OidcProvider)")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(

@@ -11,6 +11,7 @@ import holdfast.config.OidcConfig;
 import holdfast.node.host.Workers;
 import holdfast.service.oidc.Discovery.Metadata;
 import holdfast.service.oidc.IdTokenVerifier.InvalidTokenException;
+import holdfast.session.limits.WorkerPool;
 import holdfast.util.FileOwner;
 import holdfast.util.LogThrottle;
 import holdfast.util.TextFile;
@@ -48,6 +49,8 @@ public final class OidcProvider implements Workers.Work {
 
   private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(2);
 
+  private static final Duration SECRET_READ_TIMEOUT = Duration.ofSeconds(5);
+
   /// The `max_age` of a reauthentication. Not 0, which some providers ignore.
   private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofSeconds(1);
 
@@ -63,6 +66,8 @@ public final class OidcProvider implements Workers.Work {
   private final Discovery discovery;
   private final IdTokenVerifier idTokens;
   private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
+  private final WorkerPool secretReader =
+      new WorkerPool("oidc-secret", 1, CONCURRENT_MAX, SECRET_READ_TIMEOUT);
   private final LogThrottle failureLog = new LogThrottle(LOG_PAUSE);
   private final LogThrottle refusalLog = new LogThrottle(LOG_PAUSE);
 
@@ -176,16 +181,19 @@ public final class OidcProvider implements Workers.Work {
   }
 
   /// The `Authorization` header with the client secret (RFC 6749, §2.3.1), if there is one.
-  private Optional<String> clientAuthorization() throws ProviderException {
+  private Optional<String> clientAuthorization() throws ProviderException, InterruptedException {
     if (config.secretFile().isEmpty()) {
       return Optional.empty();
     }
     try {
-      String secret = TextFile.read(config.secretFile().get()).strip();
+      String secret =
+          secretReader.call(host(), () -> TextFile.read(config.secretFile().get())).strip();
       byte[] pair = (encode(config.clientId()) + ":" + encode(secret)).getBytes(UTF_8);
       return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
     } catch (IOException e) {
       throw new ProviderException("oidc.secret.file cannot be read: " + FileOwner.sentence(e));
+    } catch (RequestRefused e) {
+      throw new ProviderException("oidc.secret.file cannot be read: " + e.getMessage());
     }
   }
 
