@@ -25,13 +25,15 @@ public final class HttpServer implements AutoCloseable {
   private final Settings settings;
   private final Handler handler;
 
-  // Guarded by `this`.
-  private Optional<JettyConnector> jetty = Optional.empty();
+  // Written under this object's lock.
+  private volatile Optional<JettyConnector> jetty = Optional.empty();
+  private volatile Optional<String> startFailure = Optional.empty();
   private boolean isClosed;
 
   /// Answers requests whose `Host` and encryption have been checked.
   public interface Handler {
-    /// Sends one response. An exception aborts it.
+    /// Sends one response. An exception causes an error response, or aborts a response that has
+    /// begun.
     void handle(Exchange exchange) throws IOException, InterruptedException;
   }
 
@@ -50,7 +52,8 @@ public final class HttpServer implements AutoCloseable {
   /// @param name the prefix of its threads' names
   /// @param onRejected records a connection beyond the limit, and returns the reason to give it
   /// @param connectionBytesMin the least that a connection counts in the budget
-  /// @param idleMax the time for a request's head to arrive, and for a response to leave
+  /// @param idleMax the time for a request's head to arrive, for its response to begin, and for the
+  ///   response to leave
   /// @param tls empty: connections are not encrypted
   public record Settings(
       String name,
@@ -112,9 +115,33 @@ public final class HttpServer implements AutoCloseable {
   /// Returns the running Jetty, or empty after `close`.
   private synchronized Optional<JettyConnector> started() throws IOException {
     if (jetty.isEmpty() && !isClosed) {
-      jetty = Optional.of(JettyConnector.started(settings, handler));
+      try {
+        jetty = Optional.of(JettyConnector.started(settings, handler));
+        startFailure = Optional.empty();
+      } catch (IOException e) {
+        startFailure = Optional.of(e.getMessage());
+        throw e;
+      }
     }
     return jetty;
+  }
+
+  /// Returns why this server cannot serve connections, if it cannot. Never blocks.
+  public Optional<String> failure() {
+    return jetty
+        .filter(JettyConnector::hasSelectorFailed)
+        .map(_ -> "Jetty's selector has failed")
+        .or(() -> startFailure);
+  }
+
+  /// Replaces Jetty if there is a `failure`, which closes its connections. The caller closes the
+  /// ports first.
+  public synchronized void recover() throws IOException {
+    if (failure().isPresent()) {
+      jetty.ifPresent(JettyConnector::stopServer);
+      jetty = Optional.empty();
+      started();
+    }
   }
 
   /// Closes all connections. The caller closes the ports first.
