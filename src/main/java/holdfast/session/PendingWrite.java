@@ -28,6 +28,10 @@ public final class PendingWrite {
   /// Sent to the primary under the current numbering, and not refused since.
   public boolean inFlight;
 
+  /// The cluster's command version seems too old for it. It is not sent, and neither are the later
+  /// writes of its session, until a read index has decided that.
+  public boolean awaitsVersion;
+
   public long sentNanos;
 
   /// Names its last sending to another server; 0: there was none.

@@ -62,18 +62,18 @@ public final class CommandVersions {
     return server.equals(self) ? ownVersion : shown.getOrDefault(server, 1);
   }
 
-  /// Why `command` may not be logged yet; empty if every member can read it.
+  /// Why `command` may not be logged, as of the log that is applied here; empty if it may. This
+  /// server may lag behind the entry that allows the command, so the result is final only after a
+  /// read index.
   public Optional<RequestRefused> refusal(byte[] command) {
     int version = CommandCodec.versionOf(command);
     if (version <= inUse()) {
       return Optional.empty();
     }
     List<String> reasons = new ArrayList<>();
-    boolean isFinal = false;
     for (Member member : membership.get().members()) {
       if (member.key().isPresent() && versionOf(member.id()) < version) {
         boolean isKnown = shown.containsKey(member.id()) || member.id().equals(self);
-        isFinal |= isKnown;
         reasons.add(
             isKnown
                 ? "server %s runs an older version; upgrade it first".formatted(member.id())
@@ -81,14 +81,11 @@ public final class CommandVersions {
                     .formatted(member.id()));
       }
     }
-    // This server may only lag behind the entry that allows the command. So unless a member is
-    // known
-    // to be older, the write must keep its place before the connection's later ones.
+    if (reasons.isEmpty()) {
+      reasons.add("the primary has not yet seen every server with this version; check `status`");
+    }
     return Optional.of(
         new RequestRefused(
-            isFinal ? ErrorCode.UNKNOWN_TYPE : ErrorCode.BUSY,
-            reasons.isEmpty()
-                ? "not done: the cluster is finishing an upgrade; repeat it soon"
-                : "not possible yet: " + String.join("; ", reasons)));
+            ErrorCode.UNKNOWN_TYPE, "not possible yet: " + String.join("; ", reasons)));
   }
 }

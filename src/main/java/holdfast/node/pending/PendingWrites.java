@@ -12,7 +12,9 @@ import holdfast.session.WriteSession;
 import holdfast.util.Latencies;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -33,6 +36,9 @@ public final class PendingWrites {
   /// Time a write waits for a primary before NO_PRIMARY. Long enough that a failover only delays
   /// writes.
   public static final long HOLD_NANOS = 3_000_000_000L;
+
+  /// Time a write waits for the read index that confirms the cluster's command version.
+  private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
 
   /// Bytes of pending commands. A session may hold no more than is still free, so those that hold
   /// most get BUSY first.
@@ -55,6 +61,9 @@ public final class PendingWrites {
   /// Sessions with writes that wait until the line to the primary has room for them.
   private final Set<WriteSession> held = new LinkedHashSet<>();
 
+  /// The writes with `awaitsVersion`, oldest first. They may have failed or been dropped since.
+  private final Deque<VersionCheck> versionChecks = new ArrayDeque<>();
+
   private long nextSessionId;
   private long pendingBytes;
   private final Histogram queueTimes =
@@ -75,6 +84,9 @@ public final class PendingWrites {
 
   private record Waiting(WriteSession session, PendingWrite write) {}
 
+  private record VersionCheck(
+      WriteSession session, PendingWrite write, CompletableFuture<Void> readIndex) {}
+
   /// Sends writes to the primary.
   public interface Channel {
     /// Why this server accepts no writes now; empty if it does.
@@ -89,6 +101,9 @@ public final class PendingWrites {
     /// Proposes the write here, or forwards it to the primary. Returns false if neither is possible
     /// now.
     boolean send(WriteSession session, PendingWrite write);
+
+    /// Completes `done` as `ReadIndexWaiters.confirm` does.
+    void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos);
   }
 
   /// @param versionRefusal why a command may not be logged because of its version
@@ -136,9 +151,46 @@ public final class PendingWrites {
     waiting
         .computeIfAbsent(RequestName.of(write.key), name -> new ArrayList<>(1))
         .add(new Waiting(session, write));
-    if (next && channel.open()) {
+    if (versionRefusal.apply(write.body).isPresent()) {
+      beginVersionCheck(session, write);
+    } else if (next && channel.open()) {
       send(session, write);
     }
+  }
+
+  /// Holds a write whose command is too new for the log that is applied here. This server may only
+  /// lag: then a final error would let later writes overtake one that another server accepts.
+  private void beginVersionCheck(WriteSession session, PendingWrite write) {
+    VersionCheck check = new VersionCheck(session, write, new CompletableFuture<>());
+    write.awaitsVersion = true;
+    versionChecks.addLast(check);
+    channel.confirmReadIndex(check.readIndex(), nanoTime.getAsLong() + VERSION_CHECK_NANOS);
+  }
+
+  /// Releases or fails the writes whose read index has been applied or has timed out.
+  private void endVersionChecks() {
+    while (!versionChecks.isEmpty() && versionChecks.getFirst().readIndex().isDone()) {
+      VersionCheck check = versionChecks.removeFirst();
+      WriteSession session = check.session();
+      PendingWrite write = check.write();
+      write.awaitsVersion = false;
+      Optional<RequestRefused> refusal = versionRefusal.apply(write.body);
+      if (refusal.isPresent() && session.pending.contains(write)) {
+        fail(
+            session,
+            write,
+            check.readIndex().isCompletedExceptionally() ? versionUnconfirmed() : refusal.get());
+      }
+      if (!session.pending.isEmpty()) {
+        held.add(session);
+      }
+    }
+  }
+
+  private static RequestRefused versionUnconfirmed() {
+    return new RequestRefused(
+        ErrorCode.BUSY,
+        "not done: this server cannot confirm that all servers are upgraded; retry, or use another server");
   }
 
   /// Fails a write before it was submitted. If it may be retried, the session's later writes are
@@ -156,7 +208,7 @@ public final class PendingWrites {
   }
 
   private Optional<RequestRefused> refusal(WriteSession session, PendingWrite write) {
-    Optional<RequestRefused> refusal = channel.refusal().or(() -> versionRefusal.apply(write.body));
+    Optional<RequestRefused> refusal = channel.refusal();
     if (refusal.isPresent()) {
       return refusal;
     }
@@ -186,6 +238,9 @@ public final class PendingWrites {
   }
 
   private boolean send(WriteSession session, PendingWrite write) {
+    if (write.awaitsVersion) {
+      return false;
+    }
     if (session.id == 0) {
       session.id = nextSessionId++;
       sessionsById.put(session.id, session);
@@ -230,6 +285,7 @@ public final class PendingWrites {
   /// Sends writes that waited for room on the line, as far as there is some: one of each session in
   /// turn, so that nobody waits for somebody else's thousand. For the end of each pass.
   public void sendHeld() {
+    endVersionChecks();
     while (!held.isEmpty() && forwards.hasRoom()) {
       WriteSession session = held.iterator().next();
       held.remove(session);

@@ -16,6 +16,7 @@ import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -237,6 +238,11 @@ public final class RequestRouter {
     @Override
     public Optional<RequestRefused> refusal() {
       return route.refusal();
+    }
+
+    @Override
+    public void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos) {
+      readIndexes.confirm(done, deadlineNanos);
     }
 
     @Override

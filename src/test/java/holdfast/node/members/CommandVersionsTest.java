@@ -58,17 +58,14 @@ final class CommandVersionsTest {
     versions.onShown(new ServerId(2), 2);
     versions.onShown(new ServerId(3), 2);
     assertEquals(2, versions.common(membership));
-    assertEquals(ErrorCode.BUSY, versions.refusal(TELEPORT).orElseThrow().code());
+    assertEquals(ErrorCode.UNKNOWN_TYPE, versions.refusal(TELEPORT).orElseThrow().code());
     inUse = 2;
     assertEquals(Optional.empty(), refusal(TELEPORT));
   }
 
-  /// After a final refusal, the connection's later writes would overtake a write that another
-  /// server accepts.
   @Test
-  void onlyAMemberKnownToBeOlderMakesTheRefusalFinal() {
-    assertEquals(ErrorCode.BUSY, versions.refusal(TELEPORT).orElseThrow().code());
-    versions.onShown(new ServerId(2), 1);
+  void aMemberThatIsDownMakesTheRejectionFinal() {
+    versions.onShown(new ServerId(2), 2);
     assertEquals(ErrorCode.UNKNOWN_TYPE, versions.refusal(TELEPORT).orElseThrow().code());
   }
 

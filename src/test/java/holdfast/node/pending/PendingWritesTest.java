@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,8 @@ class PendingWritesTest {
   private final WriteSession session = new WriteSession();
   private final List<String> accepted = new ArrayList<>();
   private final List<String> applied = new ArrayList<>();
+  private final List<CompletableFuture<Void>> readIndexes = new ArrayList<>();
+  private boolean isUpgraded;
   private boolean open = true;
   private boolean repeatable = true;
   private AckLevel ack = AckLevel.MAJORITY;
@@ -42,8 +45,16 @@ class PendingWritesTest {
   private final PendingWrites pendingWrites =
       new PendingWrites(
           () -> machine,
-          _ -> Optional.empty(),
+          body ->
+              Optional.of(new RequestRefused(ErrorCode.UNKNOWN_TYPE, "upgrade server 3"))
+                  .filter(
+                      _ -> !isUpgraded && new String(body, StandardCharsets.UTF_8).equals("new")),
           new PendingWrites.Channel() {
+            @Override
+            public void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos) {
+              readIndexes.add(done);
+            }
+
             @Override
             public Optional<RequestRefused> refusal() {
               return Optional.empty();
@@ -133,6 +144,43 @@ class PendingWritesTest {
     submit("c", 0);
     assertEquals(List.of("a BEHIND", "b BUSY", "a NO_SUCH_ROOM"), failures);
     assertEquals(List.of("c"), submitted);
+  }
+
+  @Test
+  void aCommandThatIsConfirmedToBeTooNewFailsForGoodAndLaterWritesPass() {
+    submit("new", 0);
+    submit("b", 0);
+    pendingWrites.sendHeld();
+    assertEquals(List.of(), submitted);
+    assertEquals(List.of(), failures);
+    readIndexes.getFirst().complete(null);
+    pendingWrites.sendHeld();
+    submit("c", 0);
+    assertEquals(List.of("new UNKNOWN_TYPE"), failures);
+    assertEquals(List.of("b", "c"), submitted);
+  }
+
+  @Test
+  void aServerThatCatchesUpWithTheUpgradeSendsTheWritesInOrder() {
+    submit("new", 0);
+    submit("b", 0);
+    isUpgraded = true;
+    submit("c", 0);
+    readIndexes.getFirst().complete(null);
+    pendingWrites.sendHeld();
+    assertEquals(List.of(), failures);
+    assertEquals(List.of("new", "b", "c"), submitted);
+  }
+
+  @Test
+  void withoutAReadIndexACommandThatSeemsTooNewKeepsItsPlace() {
+    submit("new", 0);
+    submit("b", 0);
+    readIndexes.getFirst().completeExceptionally(new RequestRefused(ErrorCode.BEHIND, "behind"));
+    pendingWrites.sendHeld();
+    submit("c", 0);
+    assertEquals(List.of("b BUSY", "new BUSY", "c BUSY"), failures);
+    assertEquals(List.of(), submitted);
   }
 
   @Test

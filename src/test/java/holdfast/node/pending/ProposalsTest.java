@@ -71,6 +71,11 @@ final class ProposalsTest {
           _ -> Optional.empty(),
           new PendingWrites.Channel() {
             @Override
+            public void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos) {
+              done.complete(null);
+            }
+
+            @Override
             public Optional<RequestRefused> refusal() {
               return Optional.empty();
             }

@@ -65,6 +65,11 @@ final class RescuedWriteReplayerTest {
   private final PendingWrites.Channel channel =
       new PendingWrites.Channel() {
         @Override
+        public void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos) {
+          done.complete(null);
+        }
+
+        @Override
         public Optional<RequestRefused> refusal() {
           return refusal;
         }
