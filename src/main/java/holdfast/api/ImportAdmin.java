@@ -7,7 +7,6 @@ import holdfast.chat.model.Webhook;
 import holdfast.util.As;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// An operator's request that imports the history of another chat. Each can be repeated at any
 /// server and at any time, and needs no request_id.
@@ -23,13 +22,6 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
 
   /// Pinned messages of one room.
   int PINS_MAX = 20;
-
-  /// Whether a valid username is nevertheless unfit for an imported person: it mentions everybody,
-  /// or names an IRC service.
-  static boolean isReserved(String username) {
-    return Set.of("all", "here", "channel", "everyone").contains(username)
-        || NameSyntax.isIrcService(username);
-  }
 
   /// Whether a text shows anything, as that of a message must.
   static boolean isVisible(String text) {
@@ -82,7 +74,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       Rules.count("source", source);
       Rules.seq("item", item);
       username = sender("username", username);
-      if (!existing && isReserved(username)) {
+      if (!existing && NameSyntax.isReserved(username)) {
         throw new InvalidRequestException("`username` cannot be " + username);
       }
       name = ProfileRules.name(name);

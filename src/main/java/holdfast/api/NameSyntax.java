@@ -2,6 +2,7 @@ package holdfast.api;
 
 import holdfast.chat.SearchWords;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// The syntax of account and room names: `[a-z0-9][a-z0-9_.-]{0,31}`, a room with `#` before it.
@@ -17,11 +18,35 @@ public final class NameSyntax {
   private static final Pattern IRC_SERVICE =
       Pattern.compile("(auth|bot|chan|group|host|info|memo|nick|oper|sasl)serv");
 
+  /// The words after `@` that mention all members of a room.
+  private static final Set<String> MENTIONS_OF_ALL = Set.of("all", "here", "channel", "everyone");
+
+  /// Words that stand in place of a username: in the audit log, and in what clients show.
+  private static final Set<String> PLACEHOLDERS = Set.of("operator", "you");
+
   private NameSyntax() {}
 
-  /// Whether IRC clients send passwords to this name. No new account may have it.
-  public static boolean isIrcService(String account) {
-    return IRC_SERVICE.matcher(account).matches();
+  /// Whether `@name` mentions all members of a room, even if an older account has that name.
+  public static boolean mentionsAll(String name) {
+    return MENTIONS_OF_ALL.contains(name);
+  }
+
+  /// Whether the name has a built-in meaning. No new account may have it.
+  public static boolean isReserved(String account) {
+    return whyReserved(account).isPresent();
+  }
+
+  /// Explains the built-in meaning of a name; empty if it has none.
+  static Optional<String> whyReserved(String account) {
+    if (mentionsAll(account)) {
+      return Optional.of("@" + account + " notifies a whole room");
+    }
+    if (IRC_SERVICE.matcher(account).matches()) {
+      return Optional.of("IRC clients send passwords to that name");
+    }
+    return PLACEHOLDERS.contains(account)
+        ? Optional.of("that word is shown in place of a name")
+        : Optional.empty();
   }
 
   /// The account's name, folded; empty if it is none.

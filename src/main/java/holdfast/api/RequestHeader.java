@@ -1,5 +1,6 @@
 package holdfast.api;
 
+import holdfast.chat.Command;
 import java.util.Optional;
 
 /// What every request can say besides what it asks for.
@@ -24,6 +25,10 @@ public record RequestHeader(
   public RequestHeader {
     requestId.ifPresent(
         text -> TextRules.checkLine("request_id", text, 1, REQUEST_ID_CHARACTERS_MAX));
+    if (requestId.filter(Command.DeleteAccount.LEFT::equals).isPresent()) {
+      throw new InvalidRequestException(
+          "`request_id` " + requestId.get() + " is reserved for servers; choose another one");
+    }
     since.ifPresent(token -> IndexToken.check("since", token));
     minIndex.ifPresent(token -> IndexToken.check("min_index", token));
   }

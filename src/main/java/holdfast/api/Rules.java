@@ -142,13 +142,12 @@ final class Rules {
     return named(field, NameSyntax.account(name), "an account's name");
   }
 
-  /// The name of an account that is to be made. Names of IRC services are refused, because clients
-  /// send passwords to them.
+  /// Checks the name of a new account, which must not be reserved.
   static String newAccount(String field, String name) {
     String account = account(field, name);
-    if (NameSyntax.isIrcService(account)) {
-      throw invalid(
-          "`%s` cannot be %s: IRC clients send passwords to that name".formatted(field, account));
+    Optional<String> reserved = NameSyntax.whyReserved(account);
+    if (reserved.isPresent()) {
+      throw invalid("`%s` cannot be %s: %s".formatted(field, account, reserved.get()));
     }
     return account;
   }

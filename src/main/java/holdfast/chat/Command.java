@@ -239,8 +239,9 @@ public sealed interface Command {
   /// Deletes the account; `verified` as in `SetPassword`. A guest's is deleted when they leave, by
   /// them or by the primary, and its name is free again.
   record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
-    /// A guest leaves once, so one id will do: a second command is a repeat.
-    private static final String LEFT = "~left";
+    /// The request id of `ofGuestWhoLeft`. A guest leaves once, so one id will do. Clients must not
+    /// use it: the deletion would be rejected as a duplicate with other content.
+    public static final String LEFT = "~left";
 
     /// What a server logs when a guest has left. It has no effect if they have chosen a password in
     /// the meantime. Time 0: the primary sets it.

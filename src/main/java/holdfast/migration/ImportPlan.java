@@ -94,7 +94,7 @@ final class ImportPlan {
   }
 
   private boolean take(String name) throws IOException, InterruptedException {
-    return !ImportAdmin.isReserved(name) && assigned.add(name) && !cluster.lookUp(name).taken();
+    return !NameSyntax.isReserved(name) && assigned.add(name) && !cluster.lookUp(name).taken();
   }
 
   private String freeName(String prefix, String slug) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.api.UserAdmin;
 import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
@@ -123,6 +124,9 @@ final class RequestDispatcher implements ChatService {
   private void answerOperator(Responder responder, ClientRequest.Operator request) {
     responder.answer(() -> {
       gate.refuseWhenStopping();
+      if (request instanceof UserAdmin.CreateAccount create) {
+        checkNotClusterName(create.username());
+      }
       responder.ok(admin.answer(responder.connection(), request));
     });
   }
@@ -294,13 +298,17 @@ final class RequestDispatcher implements ChatService {
     }
   }
 
-  /// Refuses the name under which servers speak to IRC clients.
   private void checkNewName(ClientConnection connection, String username) throws RequestRefused {
+    checkNotClusterName(username);
+    limits.checkNames(connection.allowance());
+  }
+
+  /// Rejects the name under which servers speak to IRC clients.
+  private void checkNotClusterName(String username) throws RequestRefused {
     if (username.equals(NameSyntax.fold(info.clusterName()))) {
       throw new RequestRefused(
           ErrorCode.USERNAME_TAKEN, username + " is the name of this chat; choose another name");
     }
-    limits.checkNames(connection.allowance());
   }
 
   /// The session of one client.

@@ -162,7 +162,7 @@ public final class SsoHandler {
   private static Optional<String> accountName(String given) {
     String local = given.replaceFirst("@.*", "");
     return NameSyntax.account(NameSyntax.sought(local).strip().replaceAll("[^a-z0-9_.-]+", "."))
-        .filter(name -> !NameSyntax.isIrcService(name));
+        .filter(name -> !NameSyntax.isReserved(name));
   }
 
   /// Returns the name if SET_PROFILE would accept it.

@@ -1,5 +1,6 @@
 package holdfast.service.request;
 
+import holdfast.api.NameSyntax;
 import holdfast.chat.Command;
 import holdfast.chat.Mentions;
 import holdfast.chat.model.Audience;
@@ -10,14 +11,11 @@ import holdfast.storage.Reads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Decides whom a new message for a room notifies. The result is part of the command, so the rules
 /// here can change with any version. It is absent until all members can read it. Thread-safe; may
 /// block on the read pool.
 public final class Audiences {
-  /// The words that mention all members of a room, unless an account has that name.
-  private static final Set<String> ALL = Set.of("all", "here", "channel", "everyone");
 
   private final NameCache names;
   private final Reads reads;
@@ -55,9 +53,8 @@ public final class Audiences {
     List<Long> accounts = new ArrayList<>();
     boolean all = false;
     for (String name : Mentions.namesInProse(text)) {
-      Optional<Long> account = names.accountId(name);
-      account.ifPresent(accounts::add);
-      all |= account.isEmpty() && ALL.contains(name);
+      names.accountId(name).ifPresent(accounts::add);
+      all |= NameSyntax.mentionsAll(name);
     }
     return new Audience(accounts, all);
   }

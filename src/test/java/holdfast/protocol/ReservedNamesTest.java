@@ -1,0 +1,41 @@
+package holdfast.protocol;
+
+import holdfast.protocol.TestServers.Person;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Names that clients choose cannot take over built-in ones.
+final class ReservedNamesTest {
+  @ParameterizedTest
+  @CsvSource({
+    "all, BAD_REQUEST",
+    "Here, BAD_REQUEST",
+    "channel, BAD_REQUEST",
+    "everyone, BAD_REQUEST",
+    "operator, BAD_REQUEST",
+    "you, BAD_REQUEST",
+    "NickServ, BAD_REQUEST",
+    "holdfast, USERNAME_TAKEN"
+  })
+  void noNewAccountGetsAReservedName(String name, String code) throws Exception {
+    TestServers servers = TestServers.shared();
+    try (RawClient client = servers.client(1);
+        RawClient operator = servers.operator(1)) {
+      client.error(code, "REGISTER", TestServers.credentials(name));
+      client.error(code, "LOGIN", "{'username':'%s','guest':true}".formatted(name));
+      operator.error(code, "CREATE_ACCOUNT", TestServers.credentials(name));
+    }
+  }
+
+  /// With that id, a guest could keep the servers from ending the visit.
+  @Test
+  void aClientCannotUseTheRequestIdThatDeletesAGuest() throws Exception {
+    TestServers servers = TestServers.shared();
+    Person person = servers.person("anna");
+    try (RawClient client = servers.as(person, 1)) {
+      client.error(
+          "BAD_REQUEST", "SET_PREFERENCE", "{'name':'a','value':'b'}", "'request_id':'~left'");
+    }
+  }
+}
