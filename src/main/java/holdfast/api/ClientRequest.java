@@ -228,18 +228,21 @@ public sealed interface ClientRequest {
   ///
   /// @param username for a new account, in place of the name that the provider has
   /// @param link the connection's account switches from its password to single sign-on
+  /// @param password the account's, which `link` requires
   record SsoToken(
       RequestHeader header,
       @As(secret = true) String code,
       @As(secret = true) String verifier,
       String redirectUri,
       Optional<String> username,
-      @As(UNLESS_ZERO) boolean link)
+      @As(UNLESS_ZERO) boolean link,
+      @Since(Command.VERSION_1_2) @As(secret = true) Optional<String> password)
       implements SingleSignOn, Open {
     public SsoToken {
       Rules.ssoCode(code);
       Rules.ssoFlow(verifier, redirectUri);
       username = username.map(name -> Rules.newAccount("username", name));
+      password.ifPresent(given -> Rules.oldPassword("password", given));
     }
   }
 

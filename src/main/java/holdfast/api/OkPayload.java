@@ -676,7 +676,7 @@ public sealed interface OkPayload {
   ///
   /// @param sender the sender of its messages
   /// @param used the time of its last message
-  /// @param stopped `by`, who made it, is disabled or no longer owns the room
+  /// @param stopped `by`, who made it, was disabled or stopped owning the room
   record WebhookInfo(
       String id,
       String sender,

@@ -29,12 +29,19 @@ final class AccountRules {
   private final ChatLimits limits;
   private final RoomRules rooms;
   private final InviteRules invites;
+  private final CredentialRules credentials;
 
-  AccountRules(ChatState state, ChatLimits limits, RoomRules rooms, InviteRules invites) {
+  AccountRules(
+      ChatState state,
+      ChatLimits limits,
+      RoomRules rooms,
+      InviteRules invites,
+      CredentialRules credentials) {
     this.state = state;
     this.limits = limits;
     this.rooms = rooms;
     this.invites = invites;
+    this.credentials = credentials;
   }
 
   /// Sets the last-seen time of the accounts.
@@ -112,7 +119,7 @@ final class AccountRules {
               .formatted(ENDED_SESSIONS_MAX));
     }
     valid.forEach(session -> state.putLoginSession(session.end()));
-    return change.done();
+    return valid.isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
   /// Adds the sessions that began with a ticket of one in `ids`, directly or not, except by `own`.
@@ -332,6 +339,7 @@ final class AccountRules {
     }
     state.resetPassword(reset.account(), reset.passwordHash(), change.time());
     invalidateTokens(change, reset.account(), change.id(), false);
+    credentials.onPasswordReset(reset.account());
     return change.done();
   }
 
@@ -340,15 +348,18 @@ final class AccountRules {
     if (account.isEmpty()) {
       return noSuchUser(change);
     }
-    if (!disable.disabled() && account.get().uninvited()) {
+    boolean isAdmitted = !disable.disabled() && account.get().uninvited();
+    if (isAdmitted) {
       state.setInvited(disable.account());
     }
-    if (account.get().isDisabled() != disable.disabled()) {
-      state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
-      invalidateTokens(change, disable.account(), change.id(), false);
-      if (disable.disabled()) {
-        rooms.addOwners(change, disable.account());
-      }
+    if (account.get().isDisabled() == disable.disabled()) {
+      return isAdmitted ? change.done() : change.doneWithoutEffect();
+    }
+    state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
+    invalidateTokens(change, disable.account(), change.id(), false);
+    if (disable.disabled()) {
+      rooms.addOwners(change, disable.account());
+      credentials.onDisabled(disable.account());
     }
     return change.done();
   }
@@ -358,8 +369,12 @@ final class AccountRules {
       return passwordChanged(change);
     }
     Account before = state.account(account).orElseThrow();
+    boolean wasAdministrator = state.isAdministrator(account);
     rooms.leaveAll(change, account);
     state.deleteAccount(account, change.time());
+    if (wasAdministrator) {
+      credentials.onAdministratorLost();
+    }
     if (before.isGuest()) {
       state.freeName(account, before.nameAfterLeaving());
     }

@@ -8,7 +8,7 @@ import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Room;
 import java.util.Optional;
 
-/// The rules for administrators, and the record of what they and operators have done.
+/// The rules for administrators, and the audit log of what they and operators have done.
 ///
 /// An administrator's command is an operator's command whose request key has the administrator's
 /// account instead of 0. The right is checked when the command is applied, so a dismissal takes
@@ -19,10 +19,15 @@ final class AdministratorRules {
 
   private static final int DETAIL_CHARACTERS_MAX = 200;
 
-  private final ChatState state;
+  /// Expired actions that one command removes.
+  private static final int EXPIRED_PER_COMMAND_MAX = 100;
 
-  AdministratorRules(ChatState state) {
+  private final ChatState state;
+  private final CredentialRules credentials;
+
+  AdministratorRules(ChatState state, CredentialRules credentials) {
     this.state = state;
+    this.credentials = credentials;
   }
 
   /// Appoints or dismisses an administrator.
@@ -34,7 +39,13 @@ final class AdministratorRules {
     if (account.get().isGuest()) {
       return change.refused(Refusal.FORBIDDEN, "a guest cannot be an administrator");
     }
+    if (state.isAdministrator(set.account()) != set.remove()) {
+      return change.doneWithoutEffect();
+    }
     state.setAdministrator(set.account(), !set.remove());
+    if (set.remove()) {
+      credentials.onAdministratorLost();
+    }
     return change.done();
   }
 
@@ -111,11 +122,22 @@ final class AdministratorRules {
   }
 
   /// Records a successful write of an operator or administrator, and ignores other writes. The
-  /// record begins once every member has its table.
+  /// audit log begins at version 2. From version 3 on it omits writes without effect, and new
+  /// actions no longer evict recent ones.
   void record(ChatChange change, Command.Write write) {
     if (!isAdministrative(write) || state.commandVersion() < Command.VERSION_1_1) {
       return;
     }
+    if (state.commandVersion() < Command.VERSION_1_2) {
+      add(change, write);
+      state.evictAdminAction();
+    } else if (change.hasEffect()) {
+      add(change, write);
+      state.expireAdminActions(change.time() - AdminAction.RETENTION_MS, EXPIRED_PER_COMMAND_MAX);
+    }
+  }
+
+  private void add(ChatChange change, Command.Write write) {
     Entry entry =
         write instanceof Command.SetInviteCode set
             ? entry(set)
@@ -148,7 +170,7 @@ final class AdministratorRules {
         : new Entry(Kind.ISSUE_INVITE_CODE, 0, set.room(), Long.toString(set.uses()));
   }
 
-  private static Entry entry(ChatChange change, Command.OperatorWrite write) {
+  private Entry entry(ChatChange change, Command.OperatorWrite write) {
     return switch (write) {
       case Command.CreateAccount _ -> new Entry(Kind.CREATE_ACCOUNT, change.id());
       case Command.ResetPassword c -> new Entry(Kind.RESET_PASSWORD, c.account());
@@ -161,11 +183,22 @@ final class AdministratorRules {
       case Command.SetRegistration c -> new Entry(Kind.SET_REGISTRATION, c.registration().text());
       case Command.GiveRoom c -> new Entry(Kind.GIVE_ROOM, c.account(), c.room(), "");
       case Command.RemoveFiles c ->
-          new Entry(Kind.REMOVE_FILES, Integer.toString(c.files().size()));
+          new Entry(Kind.REMOVE_FILES, Integer.toString(filesRemoved(change, c)));
       case Command.Announce c -> new Entry(Kind.ANNOUNCE, excerpt(c.text()));
       case Command.SetReadOnly c ->
           new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");
     };
+  }
+
+  /// Before version 3, unknown files were counted, too.
+  private int filesRemoved(ChatChange change, Command.RemoveFiles remove) {
+    if (state.commandVersion() < Command.VERSION_1_2) {
+      return remove.files().size();
+    }
+    return change.events().stream()
+        .mapToInt(
+            event -> event instanceof ChatEvent.FilesRemoved removed ? removed.files().size() : 0)
+        .sum();
   }
 
   /// Cuts at a code point: grapheme borders depend on a server's Unicode version.

@@ -12,6 +12,7 @@ final class ChatChange {
   private final long id;
   private final long time;
   private final List<ChatEvent> events = new ArrayList<>();
+  private boolean hasEffect = true;
 
   ChatChange(long id, long time) {
     this.id = id;
@@ -39,6 +40,16 @@ final class ChatChange {
 
   Outcome done() {
     return new Outcome.Done(id);
+  }
+
+  /// Succeeds although the command asked for what is already so. The audit log omits it.
+  Outcome doneWithoutEffect() {
+    hasEffect = false;
+    return done();
+  }
+
+  boolean hasEffect() {
+    return hasEffect;
   }
 
   Outcome refused(Refusal code, String message) {

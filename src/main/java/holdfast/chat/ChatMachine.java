@@ -136,6 +136,7 @@ public final class ChatMachine {
   private void raiseCommandVersion(int version) {
     if (version > state.commandVersion()) {
       state.setCommandVersion(version);
+      rules.onVersionRaised();
     }
   }
 

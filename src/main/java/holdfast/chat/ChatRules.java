@@ -32,25 +32,32 @@ final class ChatRules {
   private final WebhookRules webhooks;
   private final ImportRules imports;
   private final AdministratorRules administrators;
+  private final CredentialRules credentials;
 
   /// Whether the state has `SetReadOnly.PREFERENCE`. Cached, because every write needs it.
   private boolean isReadOnly;
 
   ChatRules(ChatState state, ChatLimits limits) {
     this.state = state;
-    this.rooms = new RoomRules(state, limits);
+    this.credentials = new CredentialRules(state);
+    this.rooms = new RoomRules(state, limits, credentials);
     this.messages = new MessageRules(state);
     this.mentions = new MentionRules(state);
     this.imports = new ImportRules(state, rooms);
     this.invites = new InviteRules(state, rooms);
     this.webhooks = new WebhookRules(state, rooms, mentions);
-    this.accounts = new AccountRules(state, limits, rooms, invites);
-    this.administrators = new AdministratorRules(state);
+    this.accounts = new AccountRules(state, limits, rooms, invites, credentials);
+    this.administrators = new AdministratorRules(state, credentials);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
 
   boolean isReadOnly() {
     return isReadOnly;
+  }
+
+  /// Brings the state in line with the rules of the command version that has just begun.
+  void onVersionRaised() {
+    credentials.onVersionRaised();
   }
 
   /// Applies a write that is not a repeat.
@@ -126,7 +133,7 @@ final class ChatRules {
       case Command.Kick kick -> rooms.kick(change, actor, kick);
       case Command.Ban ban -> rooms.ban(change, actor, ban);
       case Command.Unban unban -> rooms.unban(change, actor, unban);
-      case Command.SetInviteCode set -> invites.set(change, set.room() == 0 ? 0 : actor, set);
+      case Command.SetInviteCode set -> invites.set(change, actor, set);
       case Command.UseInviteCode use -> invites.use(change, actor, use);
       case Command.SetRole set -> rooms.setRole(change, actor, set);
       case Command.Pin pin -> rooms.pin(change, actor, pin);
@@ -149,9 +156,12 @@ final class ChatRules {
   }
 
   private Outcome setReadOnly(ChatChange change, boolean wanted) {
-    if (wanted && !isReadOnly) {
+    if (wanted == isReadOnly) {
+      return change.doneWithoutEffect();
+    }
+    if (wanted) {
       state.setPreference(0, Command.SetReadOnly.PREFERENCE, "true");
-    } else if (!wanted && isReadOnly) {
+    } else {
       state.removePreference(0, Command.SetReadOnly.PREFERENCE);
     }
     isReadOnly = wanted;

@@ -109,8 +109,23 @@ public interface ChatState {
   /// Sets the mark, whether or not the account has it. Deleting the account removes it.
   void setAdministrator(long account, boolean isAdministrator);
 
-  /// Records an action. Beyond `AdminAction.KEPT_MAX`, removes the oldest that is not permanent.
+  /// Appends an action to the audit log.
   void addAdminAction(AdminAction action);
+
+  /// Removes the action that precedes the `AdminAction.NEWEST_KEPT` newest. Permanent actions are
+  /// neither counted nor removed.
+  void evictAdminAction();
+
+  /// Removes up to `max` of the oldest actions, if they are from before `time`. Keeps the permanent
+  /// ones, and the `AdminAction.NEWEST_KEPT` newest of the others.
+  void expireAdminActions(long time, int max);
+
+  /// The accounts with a one-time password that is not revoked, ascending. It may have expired.
+  List<Long> accountsWithOneTimePassword();
+
+  /// The administrator who last created the account or reset its password; 0: an operator. Empty if
+  /// the audit log has no such action.
+  Optional<Long> passwordIssuer(long account);
 
   /// How often administrators have reset the account's password.
   int resetsByAdministrators(long account);
@@ -193,6 +208,15 @@ public interface ChatState {
   /// The rooms to which `account` is invited, ascending.
   List<Long> invitationsOf(long account);
 
+  /// The accounts that are invited to the room, ascending.
+  List<Long> invitees(long room);
+
+  /// The moderator who last invited `account` to the room.
+  Optional<Long> inviter(long room, long account);
+
+  /// The rooms that have an invitation, an invite code or a webhook, ascending.
+  List<Long> roomsWithCredentials();
+
   void addInvitation(long room, long account);
 
   void removeInvitation(long room, long account);
@@ -215,10 +239,16 @@ public interface ChatState {
   /// The number of codes for a room; 0: of those for none.
   int inviteCodeCount(long room);
 
+  /// The codes for a room, valid or not, in the order of their digests; 0: those for none.
+  List<InviteCode> inviteCodes(long room);
+
   /// Adds or changes a code.
   void putInviteCode(InviteCode code);
 
   void removeInviteCode(Digest code);
+
+  /// Removes the codes that `account` has made.
+  void removeInviteCodesOf(long account);
 
   /// Removes the codes that ended up to that time.
   void removeInviteCodesUntil(long time);

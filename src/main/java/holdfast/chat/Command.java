@@ -25,6 +25,10 @@ public sealed interface Command {
   /// The version of commands that release 1.1 introduced. See [Since].
   int VERSION_1_1 = 2;
 
+  /// The version that release 1.2 introduced. It has no new commands, but changes how some are
+  /// applied: see `CredentialRules` and `AdministratorRules`.
+  int VERSION_1_2 = 3;
+
   /// The first entry of a term; changes nothing.
   record Noop() implements Command {}
 

@@ -32,12 +32,16 @@ final class InviteRules {
   }
 
   Outcome setRegistration(ChatChange change, Command.SetRegistration set) {
+    Registration before = registration();
     state.setPreference(CLUSTER, Registration.PREFERENCE, set.registration().text());
-    return change.done();
+    return before == set.registration() ? change.doneWithoutEffect() : change.done();
   }
 
   /// Adds a code, changes one of the same maker, or removes one if no use is left.
-  Outcome set(ChatChange change, long actor, Command.SetInviteCode set) {
+  Outcome set(ChatChange change, long requester, Command.SetInviteCode set) {
+    // Before version 3, an administrator's code was stored as an operator's.
+    long actor =
+        set.room() == 0 && state.commandVersion() < Command.VERSION_1_2 ? CLUSTER : requester;
     Optional<Outcome> refused = makerRefusal(change, actor, set.room());
     if (refused.isPresent()) {
       return refused.get();
@@ -69,7 +73,8 @@ final class InviteRules {
     return change.done();
   }
 
-  /// Removes an invite code. Owners may remove any code of their room, operators any code at all.
+  /// Removes an invite code. Owners may remove any code of their room, administrators any code for
+  /// no room, and operators any code at all.
   private Outcome end(ChatChange change, long actor, Command.SetInviteCode set) {
     // A digest that is an id has no second half.
     boolean isId = set.code().low() == 0;
@@ -84,7 +89,8 @@ final class InviteRules {
   }
 
   private Optional<Outcome> makerRefusal(ChatChange change, long actor, long room) {
-    if (actor == CLUSTER) {
+    // AdministratorRules has checked who sets a code for no room.
+    if (actor == CLUSTER || room == 0) {
       return room == 0 || isOpen(room)
           ? Optional.empty()
           : Optional.of(change.refused(Refusal.NO_SUCH_ROOM, "that room is closed"));
@@ -170,19 +176,28 @@ final class InviteRules {
     onUsed(account, code);
   }
 
-  /// A code ends with its time and its uses, with its room, and when its maker no longer owns that.
+  /// Returns the code unless it has expired, its room is closed, or its maker has lost the right.
   private Optional<InviteCode> valid(ChatChange change, Digest word) {
     return state
         .inviteCode(word)
         .filter(code -> code.until() > change.time())
         .filter(code -> code.room() == 0 || isOpen(code.room()))
-        .filter(code -> code.by() == CLUSTER || isOwner(code.room(), code.by()));
+        .filter(this::isMakerAuthorized);
+  }
+
+  /// From version 3 on, `CredentialRules` removes the codes that fail this check. A restored
+  /// cluster begins with version 1 again, and must then reject administrators' codes as release 1.1
+  /// does.
+  private boolean isMakerAuthorized(InviteCode code) {
+    return code.by() == CLUSTER
+        || isOwner(code.room(), code.by())
+        || (code.room() == 0 && state.commandVersion() >= Command.VERSION_1_2);
   }
 
   /// Counts a use of the code, and marks the account as invited if the code's maker is invited.
   /// Otherwise strangers could invite each other.
   private void onUsed(long account, InviteCode code) {
-    boolean isTrusted = code.by() == CLUSTER || !state.account(code.by()).orElseThrow().uninvited();
+    boolean isTrusted = code.isOfficial() || !state.account(code.by()).orElseThrow().uninvited();
     if (isTrusted && state.account(account).orElseThrow().uninvited()) {
       state.setInvited(account);
     }

@@ -174,7 +174,7 @@ final class MessageRules {
                 String.join(" ", removed)));
       }
     }
-    return change.done();
+    return change.events().isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
   Outcome react(ChatChange change, long actor, Command.React react) {

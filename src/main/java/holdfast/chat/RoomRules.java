@@ -29,10 +29,12 @@ final class RoomRules {
 
   private final ChatState state;
   private final ChatLimits limits;
+  private final CredentialRules credentials;
 
-  RoomRules(ChatState state, ChatLimits limits) {
+  RoomRules(ChatState state, ChatLimits limits, CredentialRules credentials) {
     this.state = state;
     this.limits = limits;
+    this.credentials = credentials;
   }
 
   Outcome create(ChatChange change, long creator, Command.CreateRoom create) {
@@ -188,9 +190,10 @@ final class RoomRules {
       add(change, account, room, true);
     }
     RoomMember member = state.member(room, account).orElseThrow();
-    if (member.role() != RoomRole.OWNER) {
-      giveRole(change, member, RoomRole.OWNER, account);
+    if (member.role() == RoomRole.OWNER) {
+      return change.doneWithoutEffect();
     }
+    giveRole(change, member, RoomRole.OWNER, account);
     return change.done();
   }
 
@@ -259,11 +262,18 @@ final class RoomRules {
     long room = leaver.room();
     long account = leaver.account();
     Optional<RoomMember> successor = successorOf(leaver);
-    state.removeMember(room, account);
+    removeMember(leaver);
     changed(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
     if (state.memberCount(room) == 0 && !state.roomOptions(room).isArchived()) {
       close(change, room, account);
+    }
+  }
+
+  private void removeMember(RoomMember member) {
+    state.removeMember(member.room(), member.account());
+    if (member.role() != RoomRole.MEMBER) {
+      credentials.onRoleLost(member.room());
     }
   }
 
@@ -353,7 +363,7 @@ final class RoomRules {
       state.removeInvitation(room, account);
       return change.done();
     }
-    state.removeMember(room, account);
+    removeMember(target.orElseThrow());
     changed(change, room, RoomChange.KICKED, account, actor, detail(kick.reason()));
     return change.done();
   }
@@ -403,8 +413,9 @@ final class RoomRules {
     if (state.isInvited(room, account)) {
       state.removeInvitation(room, account);
     }
-    if (state.member(room, account).isPresent()) {
-      state.removeMember(room, account);
+    Optional<RoomMember> member = state.member(room, account);
+    if (member.isPresent()) {
+      removeMember(member.get());
       changed(change, room, RoomChange.KICKED, account, actor, ChatEvent.RoomChanged.BANNED);
     }
     return change.done();
@@ -621,6 +632,9 @@ final class RoomRules {
 
   private void giveRole(ChatChange change, RoomMember member, RoomRole role, long by) {
     state.setRole(member.room(), member.account(), role);
+    if (role.compareTo(member.role()) < 0) {
+      credentials.onRoleLost(member.room());
+    }
     changed(change, member.room(), RoomChange.ROLE, member.account(), by, role.name());
   }
 

@@ -126,7 +126,12 @@ public final class Server implements AutoCloseable {
     this.config = config;
     this.own = own;
     this.store = store;
-    clients = new Clients(store, () -> views().time(), () -> views().current().diskFreeMin());
+    clients =
+        new Clients(
+            store,
+            () -> views().time(),
+            () -> views().current().diskFreeMin(),
+            config.tokenLifetime());
     gateways = new Gateways(config, own, clients.connections());
     peers = new LinkedPeers(config, own);
     backups = new ScheduledBackups(self, config.backups(), config.clusterName(), clock);

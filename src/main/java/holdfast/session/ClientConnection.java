@@ -202,11 +202,11 @@ public final class ClientConnection {
     channel.memory().trust(0);
   }
 
-  /// Replica thread: the login stays valid with the account's new token generation.
-  public void renewLogin(long generation) {
+  /// Replica thread: the login continues after a change of the password at `time`, as long as the
+  /// token of the new generation does.
+  public void renewLogin(long generation, long time) {
     login =
-        login.map(old ->
-            new Login(old.account(), old.username(), generation, old.session(), old.begin()));
+        login.map(old -> new Login(old.account(), old.username(), generation, old.session(), time));
   }
 
   /// Replica thread.

@@ -5,6 +5,7 @@ import holdfast.api.service.ClientProtocol;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.SqliteStore;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /// This server's clients, as any thread sees them: their connections, who is online, and the limits
@@ -17,10 +18,16 @@ public final class Clients {
   private final RequestGate gate;
   private final NameCache names;
   private final DiskBudget diskBudget;
+  private final LongSupplier time;
+  private final Duration tokenLifetime;
 
   /// @param time the cluster's time, ms since the epoch
   /// @param diskFree free bytes on the fullest disk of a server; 0: not known
-  public Clients(SqliteStore store, LongSupplier time, LongSupplier diskFree) {
+  /// @param tokenLifetime the setting `token.lifetime`
+  public Clients(
+      SqliteStore store, LongSupplier time, LongSupplier diskFree, Duration tokenLifetime) {
+    this.time = time;
+    this.tokenLifetime = tokenLifetime;
     this.gate = new RequestGate(store.hasState());
     this.names = new NameCache(store.reads());
     this.diskBudget = new DiskBudget(time, diskFree);
@@ -29,6 +36,15 @@ public final class Clients {
   /// Registers a new connection, with the allowance of its origin.
   public ClientConnection open(ClientChannel channel, ClientProtocol protocol) {
     return connections.open(channel, protocol, limits.allowance(channel.origin()));
+  }
+
+  /// The cluster's time, ms since the epoch.
+  LongSupplier time() {
+    return time;
+  }
+
+  Duration tokenLifetime() {
+    return tokenLifetime;
   }
 
   /// The open connections of all protocols.

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Logs connections in and out on this server, and maintains what depends on it: pushed events,
@@ -57,6 +58,8 @@ public final class SessionRegistry implements LocalClients {
   private final FlushQueue flushQueue;
   private final DiskBudget diskBudget;
   private final GuestRegistry guests;
+  private final LongSupplier time;
+  private final long tokenLifetimeMs;
   private final Set<ServerId> linked = new LinkedHashSet<>();
   private final Set<Long> cameOnline = new LinkedHashSet<>();
   private final Set<Long> wentOffline = new LinkedHashSet<>();
@@ -82,6 +85,8 @@ public final class SessionRegistry implements LocalClients {
     this.presence = clients.presence();
     this.flushQueue = clients.flushQueue();
     this.diskBudget = clients.diskBudget();
+    this.time = clients.time();
+    this.tokenLifetimeMs = clients.tokenLifetime().toMillis();
     this.publisher =
         new EventPublisher(state, clients.names(), store.appliedId(), reads::clusterId);
     this.catchUp =
@@ -321,7 +326,7 @@ public final class SessionRegistry implements LocalClients {
   private void onOwnTokensVoided(
       ClientConnection connection, ChatEvent.TokensVoided voided, Command.Write cause) {
     if (cause instanceof Command.SetPassword) {
-      connection.renewLogin(voided.generation());
+      connection.renewLogin(voided.generation(), state.time());
       sessionSeen(connection, connection.login().orElseThrow());
     } else {
       logOut(connection);
@@ -444,19 +449,21 @@ public final class SessionRegistry implements LocalClients {
     }
     if (nowNanos - sessionsLoggedNanos >= SEEN_EVERY_NANOS) {
       logSessions(propose);
-      endExpiredSsoLogins();
+      endExpiredLogins();
       sessionsLoggedNanos = nowNanos;
     }
   }
 
-  /// Logs out connections whose single sign-on has expired, so that a user whom the provider has
-  /// removed cannot stay by remaining connected.
-  private void endExpiredSsoLogins() {
-    long expiredBefore = state.time() - Account.SSO_TOKEN_LIFETIME_MS_MAX;
+  /// Logs out connections whose token has expired, so that staying connected does not extend it.
+  private void endExpiredLogins() {
+    long now = time.getAsLong();
+    long shortestMs = Math.min(tokenLifetimeMs, Account.SSO_TOKEN_LIFETIME_MS_MAX);
     for (ClientConnection connection : publisher.loggedIn()) {
       Login login = connection.login().orElseThrow();
-      if (login.begin() < expiredBefore
-          && state.account(login.account()).filter(Account::isSso).isPresent()) {
+      long ageMs = now - login.begin();
+      if (ageMs > shortestMs
+          && ageMs
+              > state.account(login.account()).orElseThrow().tokenLifetimeMs(tokenLifetimeMs)) {
         logOut(connection);
         connection.pushError(ErrorCode.NOT_LOGGED_IN, "your sign-in has expired; sign in again");
       }

@@ -515,7 +515,8 @@ public final class Reads {
 
   /// See `Webhook.work`.
   public boolean works(Webhook webhook) {
-    return Webhook.work(account(webhook.by()), member(webhook.room(), webhook.by()));
+    return !webhook.isRevoked()
+        && Webhook.work(account(webhook.by()), member(webhook.room(), webhook.by()));
   }
 
   public boolean isBanned(long room, long account) {

@@ -26,7 +26,7 @@ import java.util.OptionalLong;
 public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The newest command version that this server writes and reads. A command has the version that
   /// introduced it (`Since`), so that older servers can read everything else.
-  public static final int VERSION = Command.VERSION_1_1;
+  public static final int VERSION = Command.VERSION_1_2;
 
   /// The largest version that fits into the one digit of a command's beginning.
   private static final int VERSION_MAX = 9;

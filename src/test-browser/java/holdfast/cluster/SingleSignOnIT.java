@@ -148,9 +148,12 @@ final class SingleSignOnIT {
     carol.page().reload();
     carol.button("Settings of carol").click();
     carol.button("Link to 127.0.0.1").click();
+    authenticate(carol, "c.miller");
+    carol.page().getByLabel("Current password").fill("not her password");
+    carol.button("Link").click();
+    carol.page().getByText("The password is wrong").waitFor();
     carol.page().getByLabel("Current password").fill(ChatPage.PASSWORD);
     carol.button("Link").click();
-    authenticate(carol, "c.miller");
     carol.page().getByText("carol now uses single sign-on").waitFor();
     carol.say("linked");
     carol.sees("linked");

@@ -152,7 +152,15 @@ public final class SampleRequests {
         new ClientRequest.QrCode(header, "a link"),
         new ClientRequest.SsoUrl(header, "state", "v".repeat(43), "https://a/", true),
         new ClientRequest.SsoToken(
-            header, "code", "v".repeat(43), "https://a/", Optional.of("anna"), true),
+            header, "code", "v".repeat(43), "https://a/", Optional.of("anna"), true, none()),
+        new ClientRequest.SsoToken(
+            header,
+            "code",
+            "v".repeat(43),
+            "https://a/",
+            none(),
+            true,
+            Optional.of("correct horse")),
         new ClientRequest.AppPassword(header),
         new ClientRequest.Search(header, "a b* \"c d\"", none(), none(), 50),
         ClientRequest.Login.asGuest(header, "anna"),

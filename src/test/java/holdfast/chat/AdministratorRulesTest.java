@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import static holdfast.chat.ChatBench.refusal;
+import static holdfast.chat.ChatBench.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -8,8 +9,12 @@ import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Refusal;
+import holdfast.chat.model.Registration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The checks that hold even if the server that took a request knew an older state.
 final class AdministratorRulesTest {
@@ -41,6 +46,33 @@ final class AdministratorRulesTest {
     long room = bench.createPrivate(bob, "#secret").outcome().id();
     Command give = new Command.GiveRoom(bench.now(), bench.own(anna), room, anna);
     assertEquals(Refusal.NO_SUCH_ROOM, refusal(bench.apply(give)));
+  }
+
+  private List<Command> writesWithoutEffect() {
+    long room = bench.create(bob, "#room").outcome().id();
+    long now = bench.now();
+    bench.apply(new Command.Sessions(now, List.of(new Command.SeenSession(bob, 0, 7, "", now))));
+    bench.apply(new Command.EndSession(now, bench.own(bob), 7, 7));
+    bench.apply(new Command.DisableAccount(now, bench.own(0), bob, false));
+    return List.of(
+        new Command.RemoveFiles(now, request(anna, "a", ""), List.of("unknown")),
+        new Command.DisableAccount(now, request(anna, "b", ""), bob, false),
+        new Command.GiveRoom(now, request(anna, "c", ""), room, bob),
+        new Command.SetRegistration(now, request(anna, "d", ""), Registration.OPEN),
+        new Command.EndAccountSession(now, request(anna, "e", ""), bob, 7),
+        new Command.SetAdministrator(now, request(0, "f", ""), anna, false),
+        new Command.SetAdministrator(now, request(0, "g", ""), bob, true),
+        new Command.SetReadOnly(now, request(0, "h", ""), false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 8", "3, 0"})
+  void writesWithoutEffectAreRecordedOnlyBeforeVersion3(int version, int recorded) {
+    bench.apply(new Command.Members(bench.now(), false, version));
+    List<Command> writes = writesWithoutEffect();
+    int before = bench.state.adminActions().size();
+    writes.forEach(write -> assertInstanceOf(Outcome.Done.class, bench.apply(write).outcome()));
+    assertEquals(before + recorded, bench.state.adminActions().size());
   }
 
   @Test

@@ -664,6 +664,24 @@ public final class MemoryChatState extends MemorySmallRows {
   }
 
   @Override
+  public Optional<Long> inviter(long room, long account) {
+    return roomEvents.stream()
+        .filter(event -> event.room() == room && event.account() == account)
+        .filter(event -> event.change() == ChatEvent.RoomChange.INVITED)
+        .map(ChatEvent.RoomChanged::by)
+        .reduce((_, later) -> later);
+  }
+
+  @Override
+  public List<Long> accountsWithOneTimePassword() {
+    return accounts.values().stream()
+        .filter(account -> account.reset() > Account.RESET_REVOKED)
+        .map(Account::id)
+        .sorted()
+        .toList();
+  }
+
+  @Override
   public boolean wasKickedSince(long id, long room, long account) {
     return roomEvents.stream()
         .filter(event -> event.id() > id && event.room() == room && event.account() == account)

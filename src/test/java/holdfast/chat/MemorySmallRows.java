@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// The small tables in memory: blocks, preferences, saved, invitations, and the state's timelines.
@@ -267,10 +268,42 @@ public abstract class MemorySmallRows implements ChatState {
   @Override
   public void addAdminAction(AdminAction action) {
     insert(actions, action.id(), action);
-    List<AdminAction> passing = actions.values().stream().filter(a -> !a.isPermanent()).toList();
-    if (passing.size() > AdminAction.KEPT_MAX) {
-      remove(actions, passing.getFirst().id());
+  }
+
+  @Override
+  public void evictAdminAction() {
+    List<AdminAction> older = olderActions();
+    if (!older.isEmpty()) {
+      remove(actions, older.getLast().id());
     }
+  }
+
+  @Override
+  public void expireAdminActions(long time, int max) {
+    olderActions().stream()
+        .limit(max)
+        .filter(action -> action.time() < time)
+        .forEach(action -> remove(actions, action.id()));
+  }
+
+  /// The actions that are neither permanent nor among the newest, oldest first.
+  private List<AdminAction> olderActions() {
+    if (actions.size() <= AdminAction.NEWEST_KEPT) {
+      return List.of();
+    }
+    List<AdminAction> all = actions.values().stream().filter(a -> !a.isPermanent()).toList();
+    return all.subList(0, Math.max(0, all.size() - AdminAction.NEWEST_KEPT));
+  }
+
+  @Override
+  public Optional<Long> passwordIssuer(long account) {
+    return adminActions().reversed().stream()
+        .filter(action -> action.account() == account)
+        .filter(action ->
+            action.kind() == AdminAction.Kind.CREATE_ACCOUNT
+                || action.kind() == AdminAction.Kind.RESET_PASSWORD)
+        .findFirst()
+        .map(AdminAction::by);
   }
 
   @Override
@@ -362,6 +395,24 @@ public abstract class MemorySmallRows implements ChatState {
   }
 
   @Override
+  public List<Long> invitees(long room) {
+    return invitations.keySet().stream()
+        .filter(invitation -> invitation.room() == room)
+        .map(Invitation::account)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public List<Long> roomsWithCredentials() {
+    TreeSet<Long> rooms = new TreeSet<>();
+    invitations.keySet().forEach(invitation -> rooms.add(invitation.room()));
+    codes.values().forEach(code -> rooms.add(code.room()));
+    webhooks.values().forEach(webhook -> rooms.add(webhook.room()));
+    return List.copyOf(rooms.tailSet(1L));
+  }
+
+  @Override
   public void addInvitation(long room, long account) {
     Check.that(member(room, account).isEmpty(), "%d is in %d and invited", account, room);
     insert(invitations, new Invitation(room, account), true);
@@ -395,6 +446,21 @@ public abstract class MemorySmallRows implements ChatState {
   @Override
   public void removeInviteCode(Digest code) {
     remove(codes, code);
+  }
+
+  @Override
+  public List<InviteCode> inviteCodes(long room) {
+    return codes.values().stream()
+        .filter(code -> code.room() == room)
+        .sorted(
+            Comparator.comparingLong((InviteCode code) -> code.code().high())
+                .thenComparingLong(code -> code.code().low()))
+        .toList();
+  }
+
+  @Override
+  public void removeInviteCodesOf(long account) {
+    removeAll(codes, code -> codes.get(code).by() == account);
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -212,6 +213,30 @@ final class AdministratorsTest {
       assertEquals(1, resets.size());
       assertEquals(anna.name(), resets.at("/0/by").asString());
       assertEquals(resets.get(0), admin.ok("ADMIN_ACTIONS", "{'limit':1}").at("/actions/0"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aFloodOfChangesIsRateLimitedAndRequestsWithoutEffectAreNotRecorded() throws Exception {
+    String nothing = "{'files':['%s']}".formatted("0".repeat(32));
+    try (RawClient flooder = servers.as(administrator(servers), 1);
+        RawClient other = servers.as(administrator(servers), 1);
+        RawClient operator = servers.operator(1)) {
+      JsonNode before = other.ok("ADMIN_ACTIONS", "{}");
+      // These fail before the log, which keeps the test fast. They count all the same.
+      String unknown = "{'username':'nobody'}";
+      JsonNode response = flooder.ask("REMOVE_FILES", nothing);
+      int sent = 1;
+      for (; !response.at("/payload/code").asString("").equals("RATE_LIMITED"); sent++) {
+        assertTrue(sent < 1_000, "no rate limit");
+        response = flooder.ask("ENABLE_ACCOUNT", unknown);
+        operator.error("NO_SUCH_USER", "ENABLE_ACCOUNT", unknown);
+      }
+      assertTrue(sent > 500);
+      operator.ok("REMOVE_FILES", nothing);
+      other.ok("REMOVE_FILES", nothing);
+      assertEquals(before, flooder.ok("ADMIN_ACTIONS", "{}"));
     }
   }
 

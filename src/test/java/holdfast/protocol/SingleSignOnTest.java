@@ -204,7 +204,7 @@ final class SingleSignOnTest {
   void aStrangerWithTheNameOfAnAccountMustChooseAnother() throws Exception {
     Map<String, Object> claims = staff(servers.person("anna").name());
     refuse("USERNAME_TAKEN", visit(claims));
-    for (String name : List.of("holdfast", "NickServ", "山田")) {
+    for (String name : List.of("holdfast", "NickServ", "all", "山田")) {
       refuse("USERNAME_TAKEN", visit(staff(name)));
     }
     assertEquals("anna.b", finish(visit(claims) + ",'username':'anna.b'").name());
@@ -293,8 +293,15 @@ final class SingleSignOnTest {
     try (RawClient page = servers.as(owner, 2);
         RawClient second = servers.as(servers.person("second"), 2);
         RawClient operator = servers.operator(2)) {
-      String link = "{%s,'link':true}";
-      JsonNode linked = page.ok("SSO_TOKEN", link.formatted(visit(claims)));
+      String link = "{%s,'link':true,'password':'" + TestServers.PASSWORD + "'}";
+      // A recent token is not enough, and a rejection does not spend the code.
+      String fields = visit(claims);
+      page.error("BAD_REQUEST", "SSO_TOKEN", "{%s,'link':true}".formatted(fields));
+      page.error(
+          "BAD_CREDENTIALS",
+          "SSO_TOKEN",
+          "{%s,'link':true,'password':'a guess'}".formatted(fields));
+      JsonNode linked = page.ok("SSO_TOKEN", link.formatted(fields));
       page.error("BAD_CREDENTIALS", "LOGIN", token(owner));
       page.error("BAD_CREDENTIALS", "LOGIN", TestServers.credentials(owner.name()));
       page.ok("LOGIN", "{'token':'%s'}".formatted(linked.path("token").asString()));
@@ -372,7 +379,6 @@ final class SingleSignOnTest {
       page.error("NOT_LOGGED_IN", "SESSIONS", "{}");
       lasting.ok("SESSIONS", "{}");
       app.ok("LOGIN", token(withPassword));
-      app.error("SIGN_IN_AGAIN", "SSO_TOKEN", "{%s,'link':true}".formatted(visit(staff("late"))));
     }
   }
 

@@ -127,6 +127,14 @@ public final class TestServers implements AutoCloseable {
     return start(folder, FreePorts.take(2 * count), Collections.nCopies(count, surroundings));
   }
 
+  static TestServers startWithClockAndPush(
+      Path folder, InstantSource clock, PushSender.Settings push, String... sets) throws Exception {
+    var surroundings =
+        new Server.Surroundings(
+            clock, ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.USUAL);
+    return start(folder, FreePorts.take(2), List.of(surroundings), sets);
+  }
+
   static TestServers startWithScrub(Path folder, int count, Scrubber.Settings scrub, String... sets)
       throws Exception {
     var surroundings =

@@ -209,7 +209,7 @@ final class WebhookTest {
   }
 
   @Test
-  void aWebhookStopsWhenItsMakerIsNoOwnerAndEndsWhenAnOwnerSaysSo() throws Exception {
+  void aWebhookStopsForGoodWhenItsMakerIsNoOwnerAndEndsWhenAnOwnerSaysSo() throws Exception {
     Person next = servers.person("next");
     try (RawClient maker = servers.as(owner, 1);
         RawClient other = servers.as(next, 2)) {
@@ -223,11 +223,16 @@ final class WebhookTest {
       assertFalse(listed.has("used"));
 
       other.ok("SET_ROLE", role.formatted(room, owner.name(), "owner"));
+      assertTrue(post(3, "x").startsWith("HTTP/1.1 404 "));
+      assertEquals(listed, other.ok("WEBHOOKS", inRoom).at("/webhooks/0"));
+      String end = "{'room':'%s','webhook':'%s'}".formatted(room, listed.path("id").asString());
+      other.ok("END_WEBHOOK", end);
+      assertEquals(0, other.ok("WEBHOOKS", inRoom).path("webhooks").size());
+
+      other.ok("CREATE_WEBHOOK", "{'room':'%s','secret':'%s','name':'ci'}".formatted(room, secret));
       assertOk(post(3, "x"));
       assertTrue(other.ok("WEBHOOKS", inRoom, LINEARIZABLE).path("webhooks").path(0).has("used"));
-      other.ok(
-          "END_WEBHOOK",
-          "{'room':'%s','webhook':'%s'}".formatted(room, listed.path("id").asString()));
+      other.ok("END_WEBHOOK", end);
       assertTrue(post(3, "x").startsWith("HTTP/1.1 404 "));
     }
   }

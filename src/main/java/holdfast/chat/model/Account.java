@@ -34,6 +34,9 @@ public record Account(
   /// The password hash of an imported account, and the beginning of its `claimHash`.
   public static final String UNCLAIMED = "?";
 
+  /// The `reset` of a revoked one-time password: a time so early that the password has expired.
+  public static final long RESET_REVOKED = 1;
+
   /// What the user of a disabled account is told.
   public static final String DISABLED = "this account is disabled; ask whoever runs the servers";
 

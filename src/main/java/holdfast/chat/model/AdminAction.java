@@ -9,8 +9,12 @@ package holdfast.chat.model;
 /// @param detail depends on the kind; never a secret
 public record AdminAction(
     long id, long time, long by, Kind kind, long account, long room, String detail) {
-  /// The number of actions that are kept, not counting permanent ones.
-  public static final int KEPT_MAX = 10_000;
+  /// The number of newest actions that are kept at any age, not counting permanent ones. Before
+  /// command version 3, no others were kept.
+  public static final int NEWEST_KEPT = 10_000;
+
+  /// Every action is kept at least this long.
+  public static final long RETENTION_MS = 366 * ChatLimits.DAY_MS;
 
   /// Rows store the names, so these must not change.
   public enum Kind {
@@ -35,8 +39,8 @@ public record AdminAction(
     RESUME_WRITES
   }
 
-  /// Whether newer actions never displace this one. An administrator who resets a password can
-  /// enter the account, and must not be able to hide that from its owner.
+  /// Whether this action is kept for ever. An administrator who resets a password can enter the
+  /// account, and must not be able to hide that from its owner.
   public boolean isPermanent() {
     return kind == Kind.RESET_PASSWORD && by != 0;
   }

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 /// A secret word with which new people register, and enter a room. Only its digest is stored.
 ///
 /// @param room the room that its users enter; 0: none
-/// @param by the owner of the room who made it; 0: an operator
+/// @param by the room's owner or the administrator who made it; 0: an operator, or an administrator
+///   before command version 3
 /// @param uses how many more accounts may use it
 /// @param until the time when it ends, in milliseconds since the epoch
 /// @param made the id of the command that made it: members removed later cannot use it
@@ -51,6 +52,11 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
   /// The first half of the digest, from an id.
   public static long numberOf(String id) {
     return HexFormat.fromHexDigitsToLong(id, ID.length(), id.length());
+  }
+
+  /// Whether an operator or an administrator made it.
+  public boolean isOfficial() {
+    return by == 0 || room == 0;
   }
 
   /// This code after one more use.

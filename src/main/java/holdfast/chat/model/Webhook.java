@@ -36,6 +36,17 @@ public record Webhook(Digest secret, long room, long account, long by, long used
     return HexFormat.of().toHexDigits(secret.high());
   }
 
+  /// Returns this webhook without the second half of its digest, so that no secret matches it. It
+  /// keeps its `id`, and the room's owners still see why its messages have stopped.
+  public Webhook revoked() {
+    return new Webhook(new Digest(secret.high(), 0), room, account, by, used);
+  }
+
+  /// Whether this is the result of `revoked`.
+  public boolean isRevoked() {
+    return secret.low() == 0;
+  }
+
   public Webhook usedAt(long time) {
     return new Webhook(secret, room, account, by, time);
   }

@@ -24,6 +24,7 @@ import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
 import holdfast.session.Login;
 import holdfast.session.RequestGate;
+import holdfast.session.limits.RateLimits;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SqliteStore;
 import java.security.SecureRandom;
@@ -62,6 +63,7 @@ public final class AdminHandler {
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
   private final ClusterViews views;
+  private final RateLimits limits;
   private final MemberRequests members;
   private final SurvivorRequests survivor;
   private final UserRequests users;
@@ -94,6 +96,7 @@ public final class AdminHandler {
     this.replicaExecutor = node.executor();
     this.consistency = node.consistency();
     this.views = node.views();
+    this.limits = clients.limits();
     this.members = new MemberRequests(node::changeMembers, isShared);
     this.backups = new BackupRequests(store, views, operatorThread);
     this.differences = new DifferenceRequests(node, store, operatorThread);
@@ -147,6 +150,7 @@ public final class AdminHandler {
     }
     if (request instanceof UserAdmin.Change) {
       RequestGate.requireRecent(login.get(), views.time());
+      limits.onAdministratorChange(login.get().account());
     }
     return login.get();
   }

@@ -291,7 +291,7 @@ public final class AccountWrites {
         .inviteCode()
         .flatMap(code -> reads.inviteCode(InviteCode.digest(code)))
         .filter(code ->
-            code.by() == 0
+            code.isOfficial()
                 || reads.account(code.by()).filter(maker -> !maker.uninvited()).isPresent())
         .isPresent();
   }

@@ -88,7 +88,7 @@ public final class LoginHandler {
     this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
     this.tokens = new LoginTokens(tokenKeys);
     this.tickets = new LoginTickets(tokens, throttle, reads, consistency, views);
-    this.fileLinks = new FileLinks(tokens, reads, consistency, views);
+    this.fileLinks = new FileLinks(tokens, reads, consistency, views, tokenLifetime);
     this.tokenLifetimeMs = tokenLifetime.toMillis();
   }
 

@@ -79,7 +79,7 @@ public final class SsoHandler {
       throws RequestRefused, InterruptedException {
     // Checked first, so that a refusal does not spend the code.
     Optional<Account> toLink =
-        request.link() ? Optional.of(recentlySignedIn(connection)) : Optional.empty();
+        request.link() ? Optional.of(accountToLink(connection, request)) : Optional.empty();
     Person person = redeem(request, connection.origin());
     if (toLink.isPresent()) {
       link(connection, request, toLink.get(), person.identity());
@@ -118,10 +118,17 @@ public final class SsoHandler {
     }
   }
 
-  private Account recentlySignedIn(ClientConnection connection) throws RequestRefused {
+  /// Checks the password. Otherwise a stolen token could lock the account's owner out for good.
+  private Account accountToLink(ClientConnection connection, ClientRequest.SsoToken request)
+      throws RequestRefused, InterruptedException {
     Login login = RequestGate.requireLogin(connection);
-    RequestGate.requireRecent(login, views.time());
-    return reads.account(login.account()).orElseThrow(LoginHandler::badCredentials);
+    String password =
+        request
+            .password()
+            .orElseThrow(() ->
+                new RequestRefused(ErrorCode.BAD_REQUEST, "`link` needs the account's `password`"));
+    PasswordVerifier.Attempt attempt = logins.passwords().attempt(password, connection.origin());
+    return consistency.confirmed(() -> attempt.check(login));
   }
 
   private void link(

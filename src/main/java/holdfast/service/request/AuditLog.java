@@ -29,6 +29,9 @@ public final class AuditLog {
   /// Lines about one account's bans.
   private static final LineLimit MODERATORS = new LineLimit(60, 1_024);
 
+  /// Lines about one administrator's reads. Their changes are rate-limited, and all logged.
+  private static final LineLimit READS = new LineLimit(10, 1_024);
+
   private AuditLog() {}
 
   /// The work of an operator's request.
@@ -43,13 +46,17 @@ public final class AuditLog {
     Optional<String> what = description(request);
     try {
       OkPayload reply = work.run();
-      what.ifPresent(text -> log.info("{} from {}: {}: done", who, connection.remote(), text));
+      if (what.isPresent()) {
+        lineEnd(connection, who, request)
+            .ifPresent(end ->
+                log.info("{} from {}: {}: done{}", who, connection.remote(), what.get(), end));
+      }
       return reply;
     } catch (RequestRefused e) {
       Optional<String> end =
           e.code() == ErrorCode.FORBIDDEN
               ? FORBIDDEN.next(connection.origin(), System.nanoTime())
-              : Optional.of("");
+              : lineEnd(connection, who, request);
       if (!isRepeated(request, e.code()) && end.isPresent()) {
         log.info(
             "{} from {}: {}: {}, {}{}",
@@ -62,6 +69,15 @@ public final class AuditLog {
       }
       throw e;
     }
+  }
+
+  /// Returns the end of the request's line, or empty to omit the line. Otherwise an administrator
+  /// could rotate the log files away by reading.
+  private static Optional<String> lineEnd(
+      ClientConnection connection, String who, ClientRequest.Operator request) {
+    return request instanceof UserAdmin.Change || connection.operatorAuth().isProven()
+        ? Optional.of("")
+        : READS.next(who, System.nanoTime());
   }
 
   /// Whether the request had no effect and the operator's command repeats it by itself.

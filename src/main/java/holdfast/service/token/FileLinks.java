@@ -11,25 +11,27 @@ import holdfast.node.status.ClusterViews;
 import holdfast.session.Login;
 import holdfast.storage.Reads;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Links to files, valid on every server: `/f/` + base64url(account id, generation, week, file id,
-/// session, HMAC-SHA-256), signed like `LoginTokens`. A link only says who asks. Whether that
-/// session is valid and may read the file is checked at each download, so signing needs no look-up.
-/// Thread-safe.
+/// session, begin, HMAC-SHA-256), signed like `LoginTokens`. A link only says who asks. Whether
+/// that session is valid and may read the file is checked at each download, so signing needs no
+/// look-up. Thread-safe.
 public final class FileLinks {
   public static final String PREFIX = "/f/";
 
   private static final int ID_BYTES = 16;
 
-  /// The links of release 1.0 have no session. They are issued until all members run 1.1, and
-  /// accepted until they expire.
+  /// The links of release 1.0 have no session, and those of 1.1 no begin. Each form is issued until
+  /// all members can read the next, and accepted until it expires.
   private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
-  private static final int FIELDS_BYTES = FIELDS_BYTES_1_0 + Long.BYTES;
+  private static final int FIELDS_BYTES_1_1 = FIELDS_BYTES_1_0 + Long.BYTES;
+  private static final int FIELDS_BYTES = FIELDS_BYTES_1_1 + Long.BYTES;
 
   /// A link stays the same for a week, so that browsers' caches work, and is valid for the next.
   private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
@@ -38,11 +40,13 @@ public final class FileLinks {
   private final Reads reads;
   private final ReadConsistency consistency;
   private final ClusterViews views;
+  private final long tokenLifetimeMs;
 
   /// The content of an authentic link that has not expired.
   ///
   /// @param session the login session that asked for the link; 0: unknown
-  public record Claims(long account, long generation, String file, long session) {}
+  /// @param begin when that session's token began, ms since the epoch; 0: unknown
+  public record Claims(long account, long generation, String file, long session, long begin) {}
 
   /// A file that the account of a link may read.
   ///
@@ -51,11 +55,16 @@ public final class FileLinks {
   public record Granted(StoredFile file, String name, long time) {}
 
   public FileLinks(
-      LoginTokens tokens, Reads reads, ReadConsistency consistency, ClusterViews views) {
+      LoginTokens tokens,
+      Reads reads,
+      ReadConsistency consistency,
+      ClusterViews views,
+      Duration tokenLifetime) {
     this.tokens = tokens;
     this.reads = reads;
     this.consistency = consistency;
     this.views = views;
+    this.tokenLifetimeMs = tokenLifetime.toMillis();
   }
 
   /// The path at which `login` gets the file with the id `file`. Does not block.
@@ -67,10 +76,19 @@ public final class FileLinks {
             .putInt(week())
             .put(HexFormat.of().parseHex(file))
             .putLong(login.session())
+            .putLong(login.begin())
             .array();
-    int length = views.mayLog(Command.VERSION_1_1) ? FIELDS_BYTES : FIELDS_BYTES_1_0;
+
     // The caller is logged in, so the key is known.
-    return PREFIX + tokens.sign(views.tokenKey().orElseThrow(), Arrays.copyOf(fields, length));
+    return PREFIX
+        + tokens.sign(views.tokenKey().orElseThrow(), Arrays.copyOf(fields, issuedBytes()));
+  }
+
+  private int issuedBytes() {
+    if (views.mayLog(Command.VERSION_1_2)) {
+      return FIELDS_BYTES;
+    }
+    return views.mayLog(Command.VERSION_1_1) ? FIELDS_BYTES_1_1 : FIELDS_BYTES_1_0;
   }
 
   private int week() {
@@ -86,6 +104,7 @@ public final class FileLinks {
         .flatMap(key ->
             tokens
                 .open(key, signed, FIELDS_BYTES)
+                .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_1))
                 .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_0)))
         .map(fields -> ByteBuffer.wrap(Arrays.copyOf(fields, FIELDS_BYTES)))
         .flatMap(fields -> {
@@ -94,8 +113,10 @@ public final class FileLinks {
           int week = fields.getInt();
           byte[] id = new byte[ID_BYTES];
           fields.get(id);
+          long session = fields.getLong();
+          long begin = fields.getLong();
           return Optional.of(
-                  new Claims(account, generation, HexFormat.of().formatHex(id), fields.getLong()))
+                  new Claims(account, generation, HexFormat.of().formatHex(id), session, begin))
               .filter(_ -> week() <= week + 1);
         });
   }
@@ -120,6 +141,9 @@ public final class FileLinks {
             .account(claims.account())
             .filter(account -> !account.isDeleted() && !account.isDisabled())
             .filter(account -> account.generation() == claims.generation())
+            .filter(account ->
+                claims.begin() == 0
+                    || views.time() - claims.begin() <= account.tokenLifetimeMs(tokenLifetimeMs))
             .filter(account -> !reads.isSessionEnded(account.id(), claims.session()))
             .isPresent();
     return reads

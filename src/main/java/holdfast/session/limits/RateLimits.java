@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the requests that could be abused: look-ups of names, invitations, guests and webhooks.
-/// Thread-safe.
+/// Limits the requests that could be abused: look-ups of names, invitations, guests, webhooks and
+/// administrators' changes. Thread-safe.
 public final class RateLimits {
   /// Accounts or webhooks that are counted. A full table is cleared.
   private static final int ACCOUNTS_MAX = 65_536;
@@ -39,6 +39,11 @@ public final class RateLimits {
 
   private static final int POSTS_BURST = 200;
 
+  /// Changes by one administrator. Each stays in the audit log for a year, so this bounds its size.
+  private static final long CHANGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final int CHANGES_BURST = 500;
+
   /// Addresses that are counted. A full table is cleared; the bound of all guests remains.
   private static final int ADDRESSES_MAX = 4_096;
 
@@ -48,6 +53,10 @@ public final class RateLimits {
 
   private final ConcurrentHashMap<String, TokenBucket> guests = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, TokenBucket> posts = new ConcurrentHashMap<>();
+
+  /// By administrator. Only operators appoint those, so clients cannot fill this table.
+  private final ConcurrentHashMap<Long, TokenBucket> changes = new ConcurrentHashMap<>();
+
   private final TokenBucket allGuests =
       new TokenBucket(GUESTS_OF_ALL_PER_SECOND, GUESTS_OF_ALL_BURST, System.nanoTime());
 
@@ -117,6 +126,17 @@ public final class RateLimits {
                 account, _ -> new TokenBucket(INVITATION_INTERVAL_NANOS, INVITATIONS_BURST, now))
             .take(now),
         "too many invitations of this account");
+  }
+
+  /// Counts a change by an administrator, or rejects it with RATE_LIMITED.
+  public void onAdministratorChange(long account) throws RequestRefused {
+    long now = System.nanoTime();
+    refuseUnless(
+        changes
+            .computeIfAbsent(
+                account, _ -> new TokenBucket(CHANGE_INTERVAL_NANOS, CHANGES_BURST, now))
+            .take(now),
+        "too many changes by this administrator");
   }
 
   /// Counts a message of the webhook with this id, or refuses it with RATE_LIMITED.

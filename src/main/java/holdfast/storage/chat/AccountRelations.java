@@ -1,6 +1,7 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatState;
+import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
@@ -114,12 +115,46 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
         .set(6, action.kind().name())
         .set(7, action.detail())
         .update();
+  }
+
+  @Override
+  public void evictAdminAction() {
     main.query(
             "DELETE FROM admin_action WHERE id = (SELECT id FROM admin_action WHERE NOT "
                 + AdminReads.PERMANENT
                 + " ORDER BY id DESC LIMIT 1 OFFSET ?)")
-        .with(AdminAction.KEPT_MAX)
+        .with(AdminAction.NEWEST_KEPT)
         .update();
+  }
+
+  @Override
+  public void expireAdminActions(long time, int max) {
+    main.query(
+            """
+            DELETE FROM admin_action WHERE time < ?1 AND id IN (
+              SELECT id FROM admin_action WHERE NOT %1$s AND id <= (
+                SELECT id FROM admin_action WHERE NOT %1$s ORDER BY id DESC LIMIT 1 OFFSET ?2)
+              ORDER BY id LIMIT ?3)
+            """
+                .formatted(AdminReads.PERMANENT))
+        .with(time, AdminAction.NEWEST_KEPT, max)
+        .update();
+  }
+
+  @Override
+  public List<Long> accountsWithOneTimePassword() {
+    return main.query("SELECT id FROM account WHERE reset > ? ORDER BY id")
+        .with(Account.RESET_REVOKED)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<Long> passwordIssuer(long account) {
+    return main.query(
+            "SELECT by FROM admin_action WHERE account = ?"
+                + " AND kind IN ('CREATE_ACCOUNT', 'RESET_PASSWORD') ORDER BY id DESC LIMIT 1")
+        .with(account)
+        .first(row -> row.getLong(1));
   }
 
   @Override
@@ -243,6 +278,30 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
   }
 
   @Override
+  public List<Long> invitees(long room) {
+    return main.query("SELECT account FROM invitation WHERE room = ? ORDER BY account")
+        .with(room)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<Long> inviter(long room, long account) {
+    return main.query(
+            "SELECT by FROM room_event WHERE account = ? AND room = ? AND change = 'INVITED'"
+                + " ORDER BY id DESC LIMIT 1")
+        .with(account, room)
+        .first(row -> row.getLong(1));
+  }
+
+  @Override
+  public List<Long> roomsWithCredentials() {
+    return main.query(
+            "SELECT room FROM invitation UNION SELECT room FROM invite_code WHERE room > 0"
+                + " UNION SELECT room FROM webhook ORDER BY 1")
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
   public void addInvitation(long room, long account) {
     main.query("INSERT INTO invitation(room, account) VALUES (?, ?)").with(room, account).update();
   }
@@ -289,6 +348,13 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
   }
 
   @Override
+  public List<InviteCode> inviteCodes(long room) {
+    return main.query(ChatRows.INVITE_CODES + " WHERE room = ? ORDER BY high, low")
+        .with(room)
+        .list(ChatRows::readInviteCode);
+  }
+
+  @Override
   public void putInviteCode(InviteCode code) {
     main.query(
             "INSERT OR REPLACE INTO invite_code(high, low, room, by, uses, until, made)"
@@ -309,6 +375,11 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
     main.query("DELETE FROM invite_code WHERE high = ? AND low = ?")
         .with(code.high(), code.low())
         .update();
+  }
+
+  @Override
+  public void removeInviteCodesOf(long account) {
+    main.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
   }
 
   @Override
@@ -347,7 +418,7 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
   /// Removes the rows of a deleted account. Other accounts' blocks of it stay.
   final void removeAllOf(long account) {
     setAdministrator(account, false);
-    main.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
+    removeInviteCodesOf(account);
     main.query("DELETE FROM block WHERE account = ?").with(account).update();
     main.query("DELETE FROM profile WHERE account = ?").with(account).update();
     main.query("DELETE FROM message_flag WHERE account = ?").with(account).update();

@@ -48,7 +48,7 @@ public final class ListReads {
     SELECT c.high, r.name, c.uses, c.until, a.username FROM invite_code c
       LEFT JOIN room r ON r.id = c.room LEFT JOIN account a ON a.id = c.by
       WHERE %s c.high > ?1 AND c.until > (SELECT time FROM state)
-        AND (c.by = 0 OR EXISTS (SELECT 1 FROM room_member m
+        AND (c.by = 0 OR c.room = 0 OR EXISTS (SELECT 1 FROM room_member m
           WHERE m.room = c.room AND m.account = c.by AND m.role = %d))
       ORDER BY c.high LIMIT ?2
     """

@@ -42,7 +42,7 @@ export function Settings() {
         <${Phone}><${Username} name=${me} /><//>
         ${isSso ? html`<${AppPassword} onCreated=${onPassword} />` : html`
           <${Password} me=${me} onChanged=${onPassword} />
-          <${LinkAccount}><${Username} name=${me} /><//>`}
+          <${LinkAccount} />`}
         <${Sessions} key=${passwords} />`}
       ${hasMouse() && html`<${Keys} />`}
       ${!isGuest && html`<${DeleteAccount} me=${me} isSso=${isSso} />`}

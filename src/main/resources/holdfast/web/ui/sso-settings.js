@@ -5,29 +5,15 @@ import { client, useChat } from './client.js';
 import { Secret } from './admin/parts.js';
 import { beginSso, showUnconfirmed } from './sso.js';
 
-export function LinkAccount({ children }) {
+export function LinkAccount() {
   const provider = useChat(state => state.connection.sso);
-  const [isOpen, setOpen] = useState(false);
   if (!provider) return null;
-  if (!isOpen)
-    return html`<section><h3>Single sign-on</h3><button type="button" class="button"
-    onClick=${() => setOpen(true)}>Link to ${provider}</button></section>`;
-  const submit = event => {
-    event.preventDefault();
-    client
-      .renewSignIn(event.target.elements.password.value)
-      .then(() => beginSso({ link: true, reauthenticate: true }), showUnconfirmed);
-  };
   return html`
-    <form class="form" onSubmit=${submit}>
+    <section>
       <h3>Single sign-on</h3>
-      <p class="hint">From then on you sign in with ${provider}. Your password stops working, and all other devices are signed out.</p>
-      ${children}
-      <div class="field"><label for="link-password">Current password</label><input id="link-password" name="password" class="input"
-        type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>
-      <div class="buttons"><button class="button primary">Link</button><button type="button" class="button quiet"
-        onClick=${() => setOpen(false)}>Cancel</button></div>
-    </form>`;
+      <p class="hint">Sign in with ${provider} instead of your password. You confirm the change with your password at the end.</p>
+      <button type="button" class="button" onClick=${() => beginSso({ link: true, reauthenticate: true })}>Link to ${provider}</button>
+    </section>`;
 }
 
 export function AppPassword({ onCreated }) {

@@ -1,13 +1,14 @@
 // Single sign-on: the trip to the provider and back. Only this tab knows of a sign-in in progress, so any server can finish it.
 
-import { html } from '/lib/preact.js';
+import { html, useState } from '/lib/preact.js';
 import { randomId } from '../core/environment.js';
 import { Storage } from '../core/storage.js';
-import { client, sentence } from './client.js';
+import { client, sentence, useChat } from './client.js';
 import { go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
 const REDIRECT_URI = `${location.origin}/`;
+const LINK_REJECTED = 'The password is wrong, or your sign-in at the provider has expired.';
 
 const tabStorage = new Storage(() => sessionStorage);
 
@@ -52,10 +53,11 @@ export async function finishSso() {
     return showFailure('This sign-in was not started in this tab. Start again.');
   if (response.has('error')) return showFailure(`The provider did not sign you in (${response.get('error')}).`);
   const { verifier, purpose } = begun;
-  const { username, link } = purpose;
+  const grant = { code: response.get('code'), verifier, redirect_uri: REDIRECT_URI };
+  if (purpose.link) return openDialog('Link your account', html`<${ConfirmLink} grant=${grant} purpose=${purpose} />`);
   toast('Signing in…');
   try {
-    await client.signInBySso({ code: response.get('code'), verifier, redirect_uri: REDIRECT_URI, username, link });
+    await client.signInBySso({ ...grant, username: purpose.username });
     toast(outcome(purpose));
   } catch (error) {
     // A server that died may have spent the code. The provider still has its session, and usually asks nothing.
@@ -63,6 +65,36 @@ export async function finishSso() {
     else if (error.code === 'USERNAME_TAKEN') askName(sentence(error));
     else showFailure(sentence(error));
   }
+}
+
+// The password is asked for after the visit to the provider, so that the browser never has to store it.
+function ConfirmLink({ grant, purpose }) {
+  const me = useChat(state => state.me);
+  const [error, setError] = useState(null);
+  const [isBusy, setBusy] = useState(false);
+  const submit = async event => {
+    event.preventDefault();
+    setBusy(true);
+    try {
+      await client.signInBySso({ ...grant, link: true, password: event.target.elements.password.value });
+      closeDialog();
+      toast(outcome(purpose));
+    } catch (failure) {
+      setError(failure.code === 'BAD_CREDENTIALS' ? LINK_REJECTED : sentence(failure));
+      setBusy(false);
+    }
+  };
+  return html`
+    <form class="form" onSubmit=${submit}>
+      ${error && html`<p class="notice bad" role="alert">${error}</p>`}
+      <p class="hint">From now on ${me} uses single sign-on. Your password stops working, and all other devices are signed out.</p>
+      <input type="text" autocomplete="username" value=${me} readonly hidden />
+      <div class="field"><label for="link-password">Current password</label><input id="link-password" name="password" class="input"
+        type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>
+      <div class="buttons"><button class="button primary" disabled=${isBusy}>Link</button>${error && html`<button type="button"
+        class="button" onClick=${() => beginSso(purpose)}>Start again</button>`}<button type="button" class="button quiet"
+        onClick=${closeDialog}>Cancel</button></div>
+    </form>`;
 }
 
 function outcome({ link, reauthenticate }) {

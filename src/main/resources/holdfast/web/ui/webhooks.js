@@ -65,7 +65,7 @@ export function Webhooks({ room }) {
         <ul class="people">
           ${found.webhooks.map(({ id, sender, by, used, stopped }) => html`
             <li key=${id}>
-              <span class="person">${sender}<small>${stopped ? `Stopped: ${by} is no active owner` :
+              <span class="person">${sender}<small>${stopped ? `Stopped: ${by} was disabled or lost ownership` :
                 `By ${by}, ${used ? `last used ${moment(used)}` : 'never used'}`}</small></span>
               <button type="button" class="link-button" aria-label="End the webhook ${sender}" onClick=${() => end(id)}>End</button>
             </li>`)}

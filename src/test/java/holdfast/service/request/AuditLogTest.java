@@ -17,6 +17,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.session.ClientConnection;
+import holdfast.session.OperatorAuth;
 import holdfast.util.LogLines;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,19 @@ final class AuditLogTest {
     assertFalse(
         AuditLog.isRepeated(
             new ServerAdmin.Check(RequestHeader.PLAIN, Optional.empty()), ErrorCode.NO_PRIMARY));
+  }
+
+  @Test
+  void anAdministratorsReadsCannotFloodTheLog() throws Exception {
+    ClientConnection connection = mock(ClientConnection.class);
+    when(connection.operatorAuth()).thenReturn(new OperatorAuth());
+    var read = new UserAdmin.AccountSessions(RequestHeader.PLAIN, "flooded");
+    try (LogLines lines = new LogLines(AuditLog.class)) {
+      for (int i = 0; i < 900; i++) {
+        AuditLog.logged(connection, "administrator eve", read, OkPayload.Empty::new);
+      }
+      assertTrue(lines.take().stream().filter(line -> line.contains("flooded")).count() < 100);
+    }
   }
 
   /// Refused requests can come 900 times a second, and must not push other lines out of the log.

@@ -65,8 +65,8 @@ function Links() {
       ${link && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only now.
         ${isOnlyHere() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
       <ul class="people">
-        ${items?.map(({ id, uses, until }) => html`
-          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${brief(until)}</span><button type="button"
+        ${items?.map(({ id, uses, until, by }) => html`
+          <li key=${id}><span class="person">${count(uses, 'use')} left, until ${brief(until)}${by && `, by ${by}`}</span><button type="button"
             class="button" onClick=${() => withdraw(id)}>Withdraw</button></li>`)}
       </ul>
       ${end}

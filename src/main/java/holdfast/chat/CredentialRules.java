@@ -1,0 +1,129 @@
+package holdfast.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.Webhook;
+
+/// Revokes the credentials that an account has issued when it loses the right to issue them: invite
+/// codes, invitations, webhook secrets and one-time passwords. They stay revoked if the account
+/// regains the right. SECURITY.md has the table.
+///
+/// Does nothing before command version 3, because servers of release 1.1 must reach the same state.
+final class CredentialRules {
+  /// The issuer of a credential that an operator made, or whose issuer was not recorded.
+  private static final long OPERATOR = 0;
+
+  /// The room of an invite code that only allows signing up.
+  private static final long NO_ROOM = 0;
+
+  private final ChatState state;
+
+  CredentialRules(ChatState state) {
+    this.state = state;
+  }
+
+  /// Revokes what was issued by accounts that lost their right under an older command version.
+  void onVersionRaised() {
+    onAdministratorLost();
+    state.roomsWithCredentials().forEach(this::onRoleLost);
+  }
+
+  /// Revokes the room's credentials whose issuers no longer have the role that issues them.
+  void onRoleLost(long room) {
+    if (!isInForce()) {
+      return;
+    }
+    revokeInviteCodes(room);
+    for (Webhook webhook : state.webhooks(room)) {
+      if (!webhook.isRevoked() && !hasRole(webhook.by(), room, RoomRole.OWNER)) {
+        state.removeWebhook(webhook.secret());
+        state.putWebhook(webhook.revoked());
+      }
+    }
+    for (long invitee : state.invitees(room)) {
+      if (state
+          .inviter(room, invitee)
+          .filter(inviter -> !hasRole(inviter, room, RoomRole.MODERATOR))
+          .isPresent()) {
+        state.removeInvitation(room, invitee);
+      }
+    }
+  }
+
+  /// Revokes the invite codes and one-time passwords of former and disabled administrators.
+  void onAdministratorLost() {
+    if (!isInForce()) {
+      return;
+    }
+    revokeInviteCodes(NO_ROOM);
+    for (long account : state.accountsWithOneTimePassword()) {
+      if (state
+          .passwordIssuer(account)
+          .filter(issuer -> issuer != OPERATOR && !isAdministrator(issuer))
+          .isPresent()) {
+        revokeOneTimePassword(account);
+      }
+    }
+  }
+
+  /// Revokes what a disabled account has issued, and its own one-time password or claim link.
+  void onDisabled(long account) {
+    if (!isInForce()) {
+      return;
+    }
+    revokeOneTimePassword(account);
+    if (state.isAdministrator(account)) {
+      onAdministratorLost();
+    }
+    for (long room : state.roomsOf(account)) {
+      if (state.member(room, account).orElseThrow().role() != RoomRole.MEMBER) {
+        onRoleLost(room);
+      }
+    }
+  }
+
+  /// Revokes the account's invite codes: an intruder may have made one to get back in.
+  void onPasswordReset(long account) {
+    if (isInForce()) {
+      state.removeInviteCodesOf(account);
+    }
+  }
+
+  private boolean isInForce() {
+    return state.commandVersion() >= Command.VERSION_1_2;
+  }
+
+  private void revokeInviteCodes(long room) {
+    for (InviteCode code : state.inviteCodes(room)) {
+      boolean isAuthorized =
+          code.by() == OPERATOR
+              || (room == NO_ROOM
+                  ? isAdministrator(code.by())
+                  : hasRole(code.by(), room, RoomRole.OWNER));
+      if (!isAuthorized) {
+        state.removeInviteCode(code.code());
+      }
+    }
+  }
+
+  private void revokeOneTimePassword(long id) {
+    Account account = state.account(id).orElseThrow();
+    if (account.isReset()) {
+      state.resetPassword(id, account.passwordHash(), Account.RESET_REVOKED);
+    }
+  }
+
+  private boolean isAdministrator(long account) {
+    return state.isAdministrator(account) && isEnabled(account);
+  }
+
+  private boolean hasRole(long account, long room, RoomRole least) {
+    return state.member(room, account).filter(m -> m.role().compareTo(least) >= 0).isPresent()
+        && isEnabled(account);
+  }
+
+  private boolean isEnabled(long account) {
+    return !state.account(account).orElseThrow().isDisabled();
+  }
+}

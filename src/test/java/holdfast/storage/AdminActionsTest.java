@@ -1,0 +1,64 @@
+package holdfast.storage;
+
+import static holdfast.chat.ChatBench.request;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.chat.Command;
+import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.AdminAction.Kind;
+import holdfast.chat.model.ChatLimits;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How long the audit log keeps its entries in SQLite.
+final class AdminActionsTest {
+  private static final long START_MS = 1_000;
+  private static final long YEAR_MS = 365 * ChatLimits.DAY_MS;
+  private static final long FIRST_ID = -20_000;
+  private static final int EXCESS = 3;
+
+  @TempDir Path folder;
+
+  /// Stores a permanent action, and then `EXCESS` more than the newest that are always kept.
+  private StoreBench flooded(int version) {
+    StoreBench bench = new StoreBench(folder);
+    bench.write(new Command.Members(START_MS, false, version));
+    bench.store.begin();
+    for (long i = 0; i <= AdminAction.NEWEST_KEPT + EXCESS; i++) {
+      Kind kind = i == 0 ? Kind.RESET_PASSWORD : Kind.ANNOUNCE;
+      bench.store.chat().addAdminAction(new AdminAction(FIRST_ID + i, START_MS, 1, kind, 0, 0, ""));
+    }
+    bench.store.commit();
+    return bench;
+  }
+
+  /// Records one more action, and returns which of the first six remain.
+  private static List<Long> oldestAfterAction(StoreBench bench, long time) {
+    bench.write(new Command.Announce(time, request(0, "at " + time, ""), "hello"));
+    return bench.reads().admin(admin -> admin.actions(FIRST_ID + 6, 6)).items().reversed().stream()
+        .map(action -> action.id() - FIRST_ID)
+        .toList();
+  }
+
+  @Test
+  void newActionsEvictNothingForAYearAndNeverAPermanentAction() {
+    try (StoreBench bench = flooded(Command.VERSION_1_2)) {
+      assertEquals(
+          LongStream.range(0, 6).boxed().toList(), oldestAfterAction(bench, START_MS + YEAR_MS));
+      assertEquals(List.of(0L), oldestAfterAction(bench, START_MS + 2 * YEAR_MS));
+      assertEquals(
+          AdminAction.NEWEST_KEPT + 1,
+          bench.reads().admin(admin -> admin.actions(Long.MAX_VALUE, 20_000)).items().size());
+    }
+  }
+
+  @Test
+  void version2EvictsOneActionAsRelease11Does() {
+    try (StoreBench bench = flooded(Command.VERSION_1_1)) {
+      assertEquals(List.of(0L, 1L, 2L, 3L, 5L), oldestAfterAction(bench, START_MS));
+    }
+  }
+}
