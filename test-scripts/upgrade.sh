@@ -6,8 +6,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.0.0. Change it with the first commit after a release.
-LAST_RELEASE=3833b722dbb625421c3c7ef109a2fe715b1ec7d5
+# Version 1.1.0. Change it with the first commit after a release.
+LAST_RELEASE=5deb8c6a29bcc6c6bc7be1232961b97b9ff39842
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 

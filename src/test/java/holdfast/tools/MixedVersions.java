@@ -21,7 +21,8 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
 /// Servers of which some run an older version. Replaces them, and uses all of them in each state. A
-/// change that adds a request adds it to `useWhatIsNew`.
+/// change that adds a request adds it to `useWhatIsNew`; one that changes a rule, to
+/// `ChangedRules`.
 final class MixedVersions {
   private static final String ROOM = "#mixed";
   private static final String THREAD = "{'conversation':'" + ROOM + "','seq':1}";
@@ -89,17 +90,24 @@ final class MixedVersions {
   }
 
   /// Stops a server in order and starts the older version on its data. Returns whether that serves;
-  /// else it has ended, and its log says why.
+  /// else it has exited or the other servers reject it, and its log says why.
   boolean takeBack(int number) throws IOException, InterruptedException {
     stop(number);
     replaced.remove(number);
     start(number);
     ServerProcesses.await(
-        "server " + number + " serves with the older version, or ends",
+        "server " + number + " serves with the older version, is rejected, or exits",
         () ->
             !servers.isAlive(number)
-                || servers.hello(number).filter(hello -> hello.has("index")).isPresent());
-    return servers.isAlive(number);
+                || isRejected(number)
+                || servers.hello(number).filter(hello -> hello.has("primary")).isPresent());
+    return servers.isAlive(number) && !isRejected(number);
+  }
+
+  /// Without a new schema the older version opens the data, but gets no link to an upgraded
+  /// cluster.
+  private boolean isRejected(int number) throws IOException {
+    return servers.logText(number).contains("server " + number + " runs an older version of");
   }
 
   private void stop(int number) throws IOException, InterruptedException {
@@ -117,10 +125,10 @@ final class MixedVersions {
     for (int number : servers.all()) {
       ask(number, true, "ELECTIONS", "{}");
       ask(number, true, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
-      ask(number, replaced.contains(number), "REPLIES", THREAD);
-      ask(number, replaced.contains(number), "MENTIONS", "{}");
-      ask(number, false, "MUTE_THREAD", THREAD);
-      ask(number, false, "MARK_SEEN", SEEN);
+      ask(number, true, "REPLIES", THREAD);
+      ask(number, true, "MENTIONS", "{}");
+      ask(number, true, "MUTE_THREAD", THREAD);
+      ask(number, true, "MARK_SEEN", SEEN);
       if (replaced.contains(number)) {
         talkByIrc(number);
       }
@@ -147,8 +155,7 @@ final class MixedVersions {
   }
 
   /// Repeats a step while servers are busy or change roles.
-  private static void repeat(String what, ServerProcesses.Condition step)
-      throws InterruptedException {
+  static void repeat(String what, ServerProcesses.Condition step) throws InterruptedException {
     List<AssertionError> last = new ArrayList<>();
     try {
       ServerProcesses.await(

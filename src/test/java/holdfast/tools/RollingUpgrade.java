@@ -74,9 +74,11 @@ public final class RollingUpgrade {
   }
 
   private void run() throws IOException, InterruptedException {
+    ChangedRules rules = new ChangedRules(servers);
     writers.replyAndMention();
     writers.awaitMore(MESSAGES);
-    for (int number : order()) {
+    List<Integer> order = order();
+    for (int number : order) {
       if (kills) {
         killPrimary();
       }
@@ -84,12 +86,17 @@ public final class RollingUpgrade {
       servers.awaitPrimary();
       follower.addWeb(servers.clientPort(number), versions.web(number));
       versions.useWhatIsNew();
+      if (number != order.getLast()) {
+        rules.checkOldRules(number);
+        rules.checkOldRules(order.getLast());
+      }
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " has the present version");
       checkDatabases();
     }
     awaitWebAddresses();
     versions.useWhatNeedsAllServers();
+    rules.checkNewRules();
     takeBack(servers.all().getLast());
     writers.stop();
     follower.awaitMessage(writers.lastSeq());
@@ -143,8 +150,10 @@ public final class RollingUpgrade {
       System.out.println("  server " + number + " has the older version again, and serves");
     } else {
       String last = servers.logText(number).lines().toList().getLast();
-      System.out.println("  server " + number + " refuses the older version: " + last);
-      assertNotEquals(0, servers.awaitExit(number), "exit status of the older version");
+      System.out.println("  server " + number + " cannot go back to the older version: " + last);
+      if (!servers.isAlive(number)) {
+        assertNotEquals(0, servers.awaitExit(number), "exit status of the older version");
+      }
     }
     versions.replace(number);
     servers.awaitPrimary();
