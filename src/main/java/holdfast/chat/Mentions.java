@@ -15,7 +15,8 @@ public final class Mentions {
   static final int PROSE_NAMES_MAX = 32;
 
   /// Code and links, as in Markdown. An address ends before the next link, so that a text of
-  /// unclosed links is not scanned once for each.
+  /// unclosed links is not scanned once for each. A word boundary is tested only before a `w`,
+  /// because the test reads back over all combining marks.
   private static final Pattern NOT_PROSE =
       Pattern.compile(
           """
@@ -24,7 +25,7 @@ public final class Mentions {
           | (?m:^) \\x20{0,3} `{3,}+ [^`\\n]*+ \\n (?s:.*)       # one that is never closed
           | (?<!`)(`{1,2}+) [^\\n]+? (?<!`)\\2(?!`)              # inline code
           | \\[ [^\\[\\]\\n]*+ \\] \\( \\w++: (?: (?!\\]\\() [^\\s)] )++ \\)  # a link with a label
-          | (?: :// | \\b(?i:www)\\. ) \\S++                     # an address
+          | (?: :// | (?=[wW])\\b(?i:www)\\. ) \\S++             # an address
           """,
           Pattern.COMMENTS);
 

@@ -1,9 +1,9 @@
 package holdfast.chat;
 
+import holdfast.util.CaseMapping;
 import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -76,7 +76,7 @@ public record SearchQuery(
         addTerm(piece, false, terms);
       } else {
         for (String word : piece.split("\\s+", -1)) {
-          Matcher filter = FILTER.matcher(word.toLowerCase(Locale.ROOT));
+          Matcher filter = FILTER.matcher(CaseMapping.lower(word));
           if (word.equalsIgnoreCase("has:file")) {
             hasFile = true;
           } else if (!filter.matches()) {

@@ -1,10 +1,10 @@
 package holdfast.chat;
 
+import holdfast.util.CaseMapping;
 import java.text.Normalizer;
 import java.text.Normalizer.Form;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// Splits a text into words for the search: letters and digits of any script, without case and
 /// without differences that readers of the script ignore (STRASSE is Straße, lodz is Łódź). The
@@ -26,6 +26,10 @@ public final class SearchWords {
   // Letters that look like an apostrophe: in Ukrainian, in Hawaiian.
   private static final char APOSTROPHE = '\u02BC';
   private static final char OKINA = '\u02BB';
+
+  // Sound marks of Katakana: the only letters that normalization turns into marks.
+  private static final char HALFWIDTH_VOICED = '\uFF9E';
+  private static final char HALFWIDTH_SEMI_VOICED = '\uFF9F';
 
   // Arabic letters that are written for each other; a tatweel only stretches a word.
   private static final char TATWEEL = '\u0640';
@@ -110,7 +114,7 @@ public final class SearchWords {
   /// The text in the form that comparisons use: small letters, without accents that readers of the
   /// script ignore. Other characters stay.
   public static String folded(String text) {
-    String lower = text.toLowerCase(Locale.ROOT);
+    String lower = CaseMapping.lower(text);
     if (isAscii(lower)) {
       return lower;
     }
@@ -124,8 +128,8 @@ public final class SearchWords {
             addCharacter(c, plain);
           }
         });
-    // Some letters are equal only as capitals: ß and ss, ı and i.
-    return plain.toString().toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT).replace('ς', 'σ');
+    // Some letters are equal only as capitals: ß and ss, ı and i, ς and σ.
+    return CaseMapping.lower(CaseMapping.upper(plain.toString()));
   }
 
   /// Adds a character, or what people type for it if Unicode does not decompose it.
@@ -222,7 +226,10 @@ public final class SearchWords {
 
   private static boolean isAnyMark(int c) {
     return c >= ASCII_END
-        && (isMark(c) || Character.getType(c) == Character.COMBINING_SPACING_MARK);
+        && (isMark(c)
+            || Character.getType(c) == Character.COMBINING_SPACING_MARK
+            || c == HALFWIDTH_VOICED
+            || c == HALFWIDTH_SEMI_VOICED);
   }
 
   private static boolean isOfWord(int c) {

@@ -1,7 +1,7 @@
 package holdfast.console;
 
+import holdfast.util.CaseMapping;
 import java.util.List;
-import java.util.Locale;
 
 /// Finds the words of `/highlight` in a text. Mentions are not found here: servers decide them.
 final class HighlightWords {
@@ -9,8 +9,8 @@ final class HighlightWords {
 
   /// Returns true if a text has one of these words, which are in lower case.
   static boolean matches(String text, List<String> words) {
-    String small = text.toLowerCase(Locale.ROOT);
-    return words.stream().anyMatch(word -> hasWord(small, word));
+    String small = CaseMapping.lower(text).replace('ς', 'σ');
+    return words.stream().anyMatch(word -> hasWord(small, word.replace('ς', 'σ')));
   }
 
   private static boolean hasWord(String text, String word) {
