@@ -1,5 +1,6 @@
 package holdfast.migration;
 
+import holdfast.util.IsolatedJsonFactory;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -41,8 +43,11 @@ final class Archive implements Closeable {
   /// One JSON record, such as a message with its replies, must fit into memory.
   private static final long RECORD_BYTES_MAX = 16L << 20;
 
+  /// The longest path on macOS, whose file names are the ones that need normalization.
+  private static final int PATH_CHARACTERS_MAX = 1_024;
+
   private static final JsonMapper JSON =
-      JsonMapper.builder()
+      JsonMapper.builder(new IsolatedJsonFactory(JsonFactory.builder()))
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
           .build();
@@ -121,8 +126,12 @@ final class Archive implements Closeable {
     }
   }
 
+  /// Returns the name of a file in NFC. One that is too long for a file stays as it is, because
+  /// normalization takes quadratic time for a run of combining marks.
   static String normal(String name) {
-    return Normalizer.normalize(name, Normalizer.Form.NFC);
+    return name.length() > PATH_CHARACTERS_MAX
+        ? name
+        : Normalizer.normalize(name, Normalizer.Form.NFC);
   }
 
   Path path() {

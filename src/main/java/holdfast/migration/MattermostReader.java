@@ -3,6 +3,7 @@ package holdfast.migration;
 import static holdfast.migration.Archive.first;
 import static holdfast.migration.Archive.is;
 import static holdfast.migration.Archive.text;
+import static holdfast.migration.Workspace.shortKey;
 
 import holdfast.migration.Workspace.Channel;
 import holdfast.migration.Workspace.FileRef;
@@ -72,7 +73,8 @@ final class MattermostReader {
         hasVersion = true;
         isOwn = text(line, "info", "generator").equals(MattermostWriter.GENERATOR);
       }
-      case "team" -> teams.put(required(record, "name", place), text(record, "type").equals("O"));
+      case "team" ->
+          teams.put(shortKey(required(record, "name", place)), text(record, "type").equals("O"));
       case "channel" -> channel(record, place);
       case "user" -> user(record, required(record, "username", place));
       case "bot" -> {
@@ -105,7 +107,7 @@ final class MattermostReader {
   }
 
   private Channel named(String team, String name) {
-    Channel channel = workspace.channel(team + "/" + name);
+    Channel channel = workspace.channel(shortKey(team) + "/" + shortKey(name));
     channel.name = first(channel.name, name);
     return channel;
   }
@@ -135,8 +137,9 @@ final class MattermostReader {
           "restrictions of guests, who can join every public room here", username);
     }
     for (JsonNode team : user.path("teams")) {
+      String teamKey = shortKey(text(team, "name"));
       for (JsonNode membership : team.path("channels")) {
-        Channel channel = named(text(team, "name"), first(text(membership, "name"), "unnamed"));
+        Channel channel = named(teamKey, first(text(membership, "name"), "unnamed"));
         channel.members.add(username);
         if (text(membership, "roles").contains("channel_admin")) {
           channel.owners.add(username);
@@ -153,7 +156,7 @@ final class MattermostReader {
     if (usernames.isEmpty()) {
       throw new ImportException("%s: %s has no members: export it again", archive.path(), place);
     }
-    Channel channel = workspace.channel(String.join(",", usernames));
+    Channel channel = workspace.channel(Workspace.membersKey(usernames));
     channel.isListed = true;
     channel.members.addAll(usernames);
     return channel;

@@ -108,7 +108,7 @@ final class SlackReader {
   }
 
   private void channel(String list, JsonNode record, String place) throws ImportException {
-    Channel channel = workspace.channel(id(record, place));
+    Channel channel = workspace.channel(Workspace.shortKey(id(record, place)));
     String name = Archive.normal(text(record, "name"));
     boolean hasName =
         !list.equals("dms.json")
@@ -163,7 +163,7 @@ final class SlackReader {
     }
     List<Reaction> reactions = new ArrayList<>();
     for (JsonNode reaction : message.path("reactions")) {
-      String emoji = EmojiNames.reaction(text(reaction, "name"));
+      String emoji = EmojiNames.reaction(Workspace.shortKey(text(reaction, "name")));
       reaction
           .path("users")
           .forEach(user -> reactions.add(new Reaction(emoji, person(text(user)))));

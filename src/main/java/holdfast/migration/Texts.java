@@ -27,6 +27,10 @@ final class Texts {
   private static final Pattern REFERENCE =
       Pattern.compile("\\x02([@#])([^\\x02\\x03\\x1f]*+)\\x1f([^\\x02\\x03]*+)\\x03");
   private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\n\\t]]");
+  private static final Pattern SPACES = Pattern.compile("[\\p{Cc}\\p{Cs}\\s]+");
+  private static final Pattern NOT_IN_FILE_NAME =
+      Pattern.compile("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]");
+  private static final Pattern FILE_ENDING = Pattern.compile("\\.\\w{1,8}\\z");
 
   private Texts() {}
 
@@ -110,12 +114,14 @@ final class Texts {
   /// that show nothing are dropped.
   static List<String> split(String text, int max) {
     List<String> parts = new ArrayList<>();
-    String rest = text;
-    while (!rest.isEmpty()) {
+    int start = 0;
+    while (start < text.length()) {
+      // Has more than `max` code points, unless the text ends in it.
+      String rest = text.substring(start, Math.min(text.length(), start + 2 * max + 2));
       String part = cut(rest, max);
       int lineEnd = part.length() == rest.length() ? -1 : rest.lastIndexOf('\n', part.length());
       part = lineEnd > 0 ? rest.substring(0, lineEnd) : part;
-      rest = rest.substring(lineEnd > 0 ? lineEnd + 1 : part.length());
+      start += lineEnd > 0 ? lineEnd + 1 : part.length();
       if (ImportAdmin.isVisible(part)) {
         parts.add(part);
       }
@@ -130,30 +136,32 @@ final class Texts {
     }
     int end = text.offsetByCodePoints(0, max);
     BreakIterator graphemes = BreakIterator.getCharacterInstance(Locale.ROOT);
-    graphemes.setText(text);
+    // A border depends on the text before it, and on one code point after it.
+    graphemes.setText(text.substring(0, text.offsetByCodePoints(end, 1)));
     int border = graphemes.isBoundary(end) ? end : graphemes.preceding(end);
     return text.substring(0, border > 0 ? border : end);
   }
 
   /// Returns a text as one line of at most `max` code points.
   static String line(String text, int max) {
-    return cut(text.replaceAll("[\\p{Cc}\\p{Cs}\\s]+", " ").strip(), max);
+    return cut(SPACES.matcher(text).replaceAll(" ").strip(), max);
   }
 
   /// Returns a file name that a message may have: no path, and nothing that reverses text.
   static String fileName(String name, int max) {
-    String safe =
-        line(name.replaceAll("[/\\\\\\u202a-\\u202e\\u2066-\\u2069]", "_"), Integer.MAX_VALUE);
-    String ending = safe.replaceFirst("^.*?(\\.\\w{1,8})?$", "$1");
+    String safe = line(NOT_IN_FILE_NAME.matcher(name).replaceAll("_"), Integer.MAX_VALUE);
+    Matcher found = FILE_ENDING.matcher(safe);
+    String ending = found.find() ? found.group() : "";
     String stem = safe.substring(0, safe.length() - ending.length());
-    return safe.matches("\\.*") ? "file" : cut(stem, max - ending.length()) + ending;
+    return safe.replace(".", "").isEmpty() ? "file" : cut(stem, max - ending.length()) + ending;
   }
 
   /// Returns a name in the letters of usernames and rooms, which may be empty or too long.
   static String slug(String name) {
     String folded = NameSyntax.sought(name);
     return NameSyntax.account(name)
-        .orElseGet(() -> folded.replaceAll("[^a-z0-9_.-]+", "-").replaceAll("^[_.-]+|-+$", ""));
+        .orElseGet(
+            () -> folded.replaceAll("[^a-z0-9_.-]+", "-").replaceAll("^[_.-]+|(?<!-)-++$", ""));
   }
 
   /// Returns `slug` with a suffix like `-2`, none for the `number` 1, within `max` characters.

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,12 @@ final class Workspace implements Closeable {
   private static final int CACHE_KIB = 32 << 10;
   private static final int PAGE_POSTS = 200;
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
+
+  /// Slack's and Mattermost's identifiers have at most 80 characters.
+  private static final int KEY_CHARACTERS_MAX = 128;
+
+  /// A group conversation of Mattermost has at most 8 members, with names of 64 characters.
+  private static final int MEMBERS_KEY_CHARACTERS_MAX = 1_024;
 
   /// People by the keys that the export uses. Several keys may lead to one bot.
   final Map<String, Person> people = new LinkedHashMap<>();
@@ -114,6 +121,23 @@ final class Workspace implements Closeable {
   /// Returns a channel, which is private until a list says otherwise.
   Channel channel(String key) {
     return channels.computeIfAbsent(key, Channel::new);
+  }
+
+  /// Returns an identifier of the export, or a short substitute if it is longer than any real one.
+  /// For identifiers that are repeated in each element of a list, such as a channel's in its posts.
+  static String shortKey(String key) {
+    return shortKey(key, KEY_CHARACTERS_MAX);
+  }
+
+  /// Returns the key of a direct or group conversation.
+  static String membersKey(Set<String> usernames) {
+    return shortKey(String.join(",", usernames), MEMBERS_KEY_CHARACTERS_MAX);
+  }
+
+  private static String shortKey(String key, int charactersMax) {
+    return key.length() <= charactersMax
+        ? key
+        : "too-long-" + HexFormat.of().formatHex(Digest.of(Digest.bytesOf(key)).toBytes());
   }
 
   /// Returns the key of the bot with this name.

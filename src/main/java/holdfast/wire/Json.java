@@ -3,6 +3,7 @@ package holdfast.wire;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.Nulls;
 import holdfast.api.InvalidRequestException;
+import holdfast.util.IsolatedJsonFactory;
 import holdfast.util.RecordShape;
 import java.io.ByteArrayOutputStream;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.io.CharacterEscapes;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonFactoryBuilder;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -29,7 +31,8 @@ import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Reads and writes records as JSON, with jackson-databind and the limits that hold for all frames.
-/// [RecordBinding] says how a record's components become fields. Thread-safe.
+/// [RecordBinding] says how a record's components become fields. Parsers share no state that input
+/// can change; see [IsolatedJsonFactory]. Thread-safe.
 public final class Json {
   /// The largest integer that every JSON reader holds exactly.
   public static final long INTEGER_MAX = (1L << 53) - 1;
@@ -59,7 +62,7 @@ public final class Json {
   private Json() {}
 
   private static JsonMapper mapper() {
-    JsonFactory factory =
+    JsonFactoryBuilder settings =
         JsonFactory.builder()
             .streamReadConstraints(
                 StreamReadConstraints.builder()
@@ -69,9 +72,8 @@ public final class Json {
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-            .characterEscapes(new Escapes())
-            .build();
-    return JsonMapper.builder(factory)
+            .characterEscapes(new Escapes());
+    return JsonMapper.builder(new IsolatedJsonFactory(settings))
         .annotationIntrospector(new RecordBinding())
         .addModule(ScalarTypes.module())
         .changeDefaultVisibility(visible -> visible.with(JsonAutoDetect.Visibility.NONE))

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.TestServers.Person;
+import holdfast.wire.HostileFrames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -132,6 +133,23 @@ final class WebhookTest {
   void anUnreadableBodyIsRefused() throws Exception {
     assertTrue(post(1, "{\"text\":").startsWith("HTTP/1.1 400 "));
     assertTrue(post(1, "GIF89a", "Content-Type: image/gif\r\n").startsWith("HTTP/1.1 415 "));
+  }
+
+  @Test
+  void aLongValueForEachElementOfALongListIsPosted() throws Exception {
+    String jobs = "{'status':'failed','id':1},".repeat(4_800);
+    String pipeline = "{'object_kind':'pipeline','project':{'web_url':'%s'},'builds':[%s{}]}";
+    assertOk(post(1, pipeline.formatted("a".repeat(125_000), jobs).replace('\'', '"')));
+    assertTrue(messages(1).get(0).path("text").asString().endsWith("\nand 4750 more"));
+  }
+
+  @Test
+  void collidingFieldNamesAffectNoOtherClient() throws Exception {
+    assertOk(post(1, "{\"text\":\"a\",\"x\":%s}".formatted(HostileFrames.collidingNames())));
+    try (RawClient client = servers.as(owner, 1)) {
+      client.ok("PING", "{'x':%s}".formatted(HostileFrames.collidingNames()));
+    }
+    assertEquals(1, messages(1).size());
   }
 
   @Test

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.json.JsonFactoryBuilder;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Architecture rules: which package may use which (docs/DESIGN.md, Packages).
 class TidyTest {
@@ -175,6 +178,27 @@ class TidyTest {
             .callMethod(HttpClient.class, "newBuilder")
             .orShould()
             .callMethod(HttpClient.class, "newHttpClient"));
+  }
+
+  /// Any other mapper has a symbol table that input can overflow; see `IsolatedJsonFactory`. These
+  /// classes read only the program's resources or its own files, or only write.
+  @Test
+  void untrustedJsonIsNotReadWithADefaultMapper() {
+    check(
+        noClasses()
+            .that()
+            .haveNameNotMatching(
+                ".*\\.(Emoji|EmojiList|EmojiNames|ErrorSentences|Workspace|SavedSessions|Script|DumpCommand)(\\$.*)?")
+            .should()
+            .callMethod(JsonMapper.class, "shared")
+            .orShould()
+            .callMethod(JsonMapper.class, "builder")
+            .orShould()
+            .callConstructor(JsonMapper.class)
+            .orShould()
+            .callConstructor(ObjectMapper.class)
+            .orShould()
+            .callMethod(JsonFactoryBuilder.class, "build"));
   }
 
   /// With the start-up cache of a package, classes have none; see `ProgramLocation`.

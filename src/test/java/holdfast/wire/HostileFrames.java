@@ -7,6 +7,8 @@ import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerCodecTest;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Random, mutated and truncated frames of a port.
@@ -41,5 +43,16 @@ public final class HostileFrames {
     }
     byte[] frame = valid.get(random.nextInt(valid.size()));
     return random.nextInt(3) == 0 ? frame : HostileInputTest.mutated(frame, random);
+  }
+
+  /// Returns a JSON array of objects whose 924 field names all have the same hash in Jackson's
+  /// symbol table: after the first 12 bytes, each has six groups `aaaa` and six groups `bbbb`.
+  public static String collidingNames() {
+    return IntStream.range(0, 1 << 12)
+        .filter(bits -> Integer.bitCount(bits) == 6)
+        .mapToObj(bits ->
+            Integer.toBinaryString(bits | 1 << 12).replace("0", "aaaa").replace("1", "bbbb"))
+        .map("{\"abcdefgh%s\":0}"::formatted)
+        .collect(Collectors.joining(",", "[", "]"));
   }
 }

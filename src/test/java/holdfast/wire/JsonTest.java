@@ -2,6 +2,7 @@ package holdfast.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
@@ -9,6 +10,7 @@ import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
 import holdfast.util.As;
 import holdfast.util.RecordShape;
+import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
@@ -30,6 +32,20 @@ final class JsonTest {
       Json.prepare(RecordShape.records(common));
     }
     PeerCodec.prepare();
+  }
+
+  /// Names that differ only in the order of their later groups of four bytes have the same hash in
+  /// Jackson's symbol table, whatever its seed. Several hundred of them overflow it.
+  @Test
+  void collidingFieldNamesAreReadLikeAnyOthers() throws FrameException {
+    String colliding = HostileFrames.collidingNames();
+    byte[] request = "{\"type\":\"PING\",\"x\":%s}".formatted(colliding).getBytes(UTF_8);
+    byte[] hello =
+        "{\"type\":\"PEER_PROOF\",\"server_id\":\"1\",\"payload\":{\"x\":%s,\"proof\":\"ab\"}}"
+            .formatted(colliding)
+            .getBytes(UTF_8);
+    assertInstanceOf(ClientRequest.Ping.class, ClientCodec.parse(request).request());
+    assertInstanceOf(HandshakeFrame.Proof.class, HandshakeCodec.decode(hello).frame());
   }
 
   /// Jackson writes a long text in segments, and a surrogate pair may cross their border.

@@ -66,7 +66,14 @@ final class LoginThrottle {
 
   /// @param username whose password it is; or `CODES`, or `SSO`
   /// @param origin as `ClientChannel.origin`, or `STRANGERS`
-  private record Source(String username, String origin) {
+  private record Source(String username, String origin) implements Comparable<Source> {
+    /// Keeps a lookup fast when clients choose names with equal hashes: `HashMap` then uses a tree.
+    @Override
+    public int compareTo(Source other) {
+      int byName = username.compareTo(other.username);
+      return byName != 0 ? byName : origin.compareTo(other.origin);
+    }
+
     int failuresMax() {
       return switch (username) {
         case CODES -> WRONG_CODES_MAX;

@@ -6,10 +6,12 @@ import static holdfast.service.webhook.format.Texts.labelled;
 import static holdfast.service.webhook.format.Texts.lines;
 import static holdfast.service.webhook.format.Texts.prefixed;
 import static holdfast.service.webhook.format.Texts.words;
+import static java.util.stream.Collectors.partitioningBy;
 
-import java.util.Comparator;
+import holdfast.util.CaseMapping;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -36,9 +38,11 @@ final class AlertmanagerFormat {
 
   /// Lists firing alerts first, so that shortening the message cannot leave only resolved ones.
   static String read(Json body) {
-    List<Json> alerts =
-        body.items("alerts").sorted(Comparator.comparing(AlertmanagerFormat::isResolved)).toList();
-    long resolved = alerts.stream().filter(AlertmanagerFormat::isResolved).count();
+    Map<Boolean, List<Json>> byResolved =
+        body.items("alerts").collect(partitioningBy(AlertmanagerFormat::isResolved));
+    List<Json> alerts = new ArrayList<>(byResolved.get(false));
+    alerts.addAll(byResolved.get(true));
+    int resolved = byResolved.get(true).size();
     String truncated = body.text("truncatedAlerts");
     return lines(
         alerts.size() == 1 ? "" : (alerts.size() - resolved) + " firing, " + resolved + " resolved",
@@ -53,7 +57,9 @@ final class AlertmanagerFormat {
   }
 
   private static String ownTitle(String title, String alertName) {
-    return DEFAULT_TITLE.matcher(title).matches() && title.contains(alertName) ? "" : title;
+    return DEFAULT_TITLE.matcher(title).matches() && Texts.containsName(title, alertName)
+        ? ""
+        : title;
   }
 
   private static String ownMessage(String message) {
@@ -67,7 +73,7 @@ final class AlertmanagerFormat {
     return lines(
         words(
             isResolved(alert) ? StatusDot.GREEN : StatusDot.RED,
-            alert.text("status").toUpperCase(Locale.ROOT),
+            CaseMapping.upper(alert.text("status")),
             alert.text("labels.alertname"),
             labels.isEmpty() ? "" : "(" + labels + ")"),
         alert.text("annotations.summary"),

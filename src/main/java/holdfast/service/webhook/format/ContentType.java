@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
+import holdfast.util.CaseMapping;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -38,7 +38,7 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     try {
       String type = header.isEmpty() ? "" : HttpField.getValueParameters(header, parameters);
       return new ContentType(
-          kindOf(type.strip().toLowerCase(Locale.ROOT)),
+          kindOf(CaseMapping.lower(type.strip())),
           Charset.forName(Objects.requireNonNullElse(parameters.get("charset"), UTF_8.name())),
           Objects.requireNonNullElse(parameters.get("boundary"), ""));
     } catch (IllegalArgumentException | NoSuchElementException e) {

@@ -1,5 +1,9 @@
 package holdfast.service.webhook.format;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +36,9 @@ record Form(Map<String, String> fields, List<String> files) {
 
   private static final int FIELDS_MAX = 100;
 
+  /// RFC 2046, §5.1.1. The search for a boundary takes up to its length for each byte of the body.
+  private static final int BOUNDARY_CHARACTERS_MAX = 70;
+
   /// A field as an encoder writes it. Text that a person passed to `curl -d` rarely matches.
   private static final Pattern ENCODED_FIELD = Pattern.compile("[\\w.%\\[\\]-]++=\\S*+");
 
@@ -57,7 +64,7 @@ record Form(Map<String, String> fields, List<String> files) {
     if (!isForm || pairs.length > FIELDS_MAX) {
       return Optional.empty();
     }
-    Form form = new Form(new LinkedHashMap<>(), List.of());
+    List<Map.Entry<String, String>> fields = new ArrayList<>();
     for (String pair : pairs) {
       String[] sides = pair.split("=", 2);
       String value;
@@ -70,9 +77,9 @@ record Form(Map<String, String> fields, List<String> files) {
       if (value.contains("\ufffd") && !REPLACEMENT_CHARACTER.matcher(pair).find()) {
         throw type.invalidText();
       }
-      form.add(sides[0], value);
+      fields.add(Map.entry(sides[0], value));
     }
-    return Optional.of(form);
+    return Optional.of(of(fields, List.of()));
   }
 
   /// Decodes a `multipart/form-data` body.
@@ -80,6 +87,11 @@ record Form(Map<String, String> fields, List<String> files) {
   /// @throws RequestRefused if it is malformed or incomplete, or a field is not text
   static Form multipart(byte[] body, ContentType type) throws RequestRefused {
     Parts parts = new Parts();
+    if (type.boundary().length() > BOUNDARY_CHARACTERS_MAX) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "the multipart boundary has over %d characters".formatted(BOUNDARY_CHARACTERS_MAX));
+    }
     if (!type.boundary().isEmpty()) {
       MultiPart.Parser parser = new MultiPart.Parser(type.boundary(), parts);
       parser.setMaxParts(FIELDS_MAX);
@@ -91,20 +103,28 @@ record Form(Map<String, String> fields, List<String> files) {
           "the multipart body is incomplete, does not match its boundary, or has over %d parts"
               .formatted(FIELDS_MAX));
     }
-    Form form = new Form(new LinkedHashMap<>(), new ArrayList<>());
+    List<Map.Entry<String, String>> fields = new ArrayList<>();
+    List<String> files = new ArrayList<>();
     for (Part part : parts.all) {
       if (part.fileName().isEmpty() || WRAPPERS.contains(part.name())) {
         ContentType own = part.type().isEmpty() ? type : ContentType.parse(part.type());
-        form.add(part.name(), own.decode(part.content().toByteArray()));
+        fields.add(Map.entry(part.name(), own.decode(part.content().toByteArray())));
       } else {
-        form.files().add(part.fileName());
+        files.add(part.fileName());
       }
     }
-    return form;
+    return of(fields, files);
   }
 
-  private void add(String name, String value) {
-    fields.merge(name, value, (earlier, later) -> earlier + "\n" + later);
+  private static Form of(List<Map.Entry<String, String>> fields, List<String> files) {
+    Map<String, String> byName =
+        fields.stream()
+            .collect(
+                groupingBy(
+                    Map.Entry::getKey,
+                    LinkedHashMap::new,
+                    mapping(Map.Entry::getValue, joining("\n"))));
+    return new Form(byName, files);
   }
 
   private record Part(String name, String fileName, String type, ByteArrayOutputStream content) {}

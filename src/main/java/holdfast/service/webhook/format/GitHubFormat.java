@@ -133,7 +133,8 @@ final class GitHubFormat {
             "rule.security_severity_level",
             "rule.severity",
             "severity");
-    boolean isOver = action.matches("fixed|resolved?|revoked|withdrawn|.*dismiss.*|closed.*");
+    boolean isOver =
+        action.matches("fixed|resolved?|revoked|withdrawn|closed.*") || action.contains("dismiss");
     return ProjectEvent.of(
         isOver ? "" : "failure",
         words(spaced(event), spaced(action)),

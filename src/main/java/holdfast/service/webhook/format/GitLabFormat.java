@@ -9,9 +9,17 @@ import static holdfast.service.webhook.format.Texts.linked;
 import static holdfast.service.webhook.format.Texts.prefixed;
 import static holdfast.service.webhook.format.Texts.words;
 
+import java.util.List;
+
 /// The events of GitLab's project, group and system hooks. Every event is accepted: GitLab disables
 /// a hook after four failures.
 final class GitLabFormat {
+  /// Failed jobs that are listed for a pipeline; further ones are counted.
+  private static final int JOBS_MAX = 50;
+
+  /// The longest address of a project that links are made from. It is repeated for each job.
+  private static final int PROJECT_URL_CHARACTERS_MAX = 1_000;
+
   private GitLabFormat() {}
 
   static boolean matches(WebhookHeaders headers, Json body) {
@@ -56,6 +64,8 @@ final class GitLabFormat {
 
   private static ProjectEvent pipeline(Json body, Json pipeline) {
     String status = pipeline.text("status");
+    List<Json> failed =
+        body.items("builds").filter(job -> job.text("status").equals("failed")).toList();
     return ProjectEvent.of(
         status,
         words("pipeline", pipeline.text("name"), status, prefixed("on ", pipeline.text("ref"))),
@@ -63,15 +73,16 @@ final class GitLabFormat {
             firstLine(body.text("commit.title", "commit.message")),
             first(pipeline.text("url"), page(body, "pipelines", pipeline.text("id")))),
         lines(
-            body.items("builds")
-                .filter(job -> job.text("status").equals("failed"))
+            failed.stream()
+                .limit(JOBS_MAX)
                 .map(job ->
                     linked(
                         words(
                             "Failed job:",
                             job.text("name"),
                             job.is("allow_failure") ? "(allowed to fail)" : ""),
-                        page(body, "jobs", job.text("id"))))));
+                        page(body, "jobs", job.text("id"))))),
+        failed.size() > JOBS_MAX ? "and " + (failed.size() - JOBS_MAX) + " more" : "");
   }
 
   private static ProjectEvent job(Json body) {
@@ -138,7 +149,9 @@ final class GitLabFormat {
   /// Returns the address of a job or pipeline, which most events lack.
   private static String page(Json body, String section, String id) {
     String project = body.text("project.web_url", "repository.homepage");
-    return project.isEmpty() || id.isEmpty() ? "" : project + "/-/" + section + "/" + id;
+    return project.isEmpty() || project.length() > PROJECT_URL_CHARACTERS_MAX || id.isEmpty()
+        ? ""
+        : project + "/-/" + section + "/" + id;
   }
 
   private static String pastTense(String action) {

@@ -1,12 +1,12 @@
 package holdfast.service.webhook.format;
 
+import holdfast.util.IsolatedJsonFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -24,15 +24,14 @@ record Json(JsonNode node) {
   /// Accepts raw newlines in strings, which scripts leave there when they build JSON by hand.
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
-              JsonFactory.builder()
-                  .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
-                  .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder()
-                          .maxNestingDepth(DEPTH_MAX)
-                          .maxTokenCount(TOKENS_MAX)
-                          .build())
-                  .build())
+              new IsolatedJsonFactory(
+                  JsonFactory.builder()
+                      .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+                      .streamReadConstraints(
+                          StreamReadConstraints.builder()
+                              .maxNestingDepth(DEPTH_MAX)
+                              .maxTokenCount(TOKENS_MAX)
+                              .build())))
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
@@ -57,10 +56,12 @@ record Json(JsonNode node) {
 
   Json at(String path) {
     JsonNode found = node;
-    for (String name : path.split("\\.", -1)) {
-      found = found.path(name);
+    int start = 0;
+    for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', start)) {
+      found = found.path(path.substring(start, dot));
+      start = dot + 1;
     }
-    return new Json(found);
+    return new Json(found.path(path.substring(start)));
   }
 
   /// Returns the first object at one of the paths.
@@ -87,7 +88,13 @@ record Json(JsonNode node) {
 
   /// Returns the first value at one of the paths that is not empty.
   String text(String... paths) {
-    return Texts.first(Stream.of(paths).map(path -> at(path).value()).toArray(String[]::new));
+    for (String path : paths) {
+      String value = at(path).value();
+      if (!value.isEmpty()) {
+        return value;
+      }
+    }
+    return "";
   }
 
   boolean is(String path) {

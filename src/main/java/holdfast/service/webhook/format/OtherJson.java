@@ -5,10 +5,10 @@ import static holdfast.service.webhook.format.Texts.labelled;
 import static holdfast.service.webhook.format.Texts.lines;
 import static holdfast.service.webhook.format.Texts.words;
 
+import holdfast.util.CaseMapping;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,10 +51,16 @@ final class OtherJson {
     }
 
     static Optional<Role> of(String field) {
-      String name = field.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+      if (field.length() > NAME_CHARACTERS_MAX) {
+        return Optional.empty();
+      }
+      String name = CaseMapping.lower(field).replace("_", "").replace("-", "");
       return Stream.of(values()).filter(role -> role.names.matcher(name).matches()).findFirst();
     }
   }
+
+  /// The longest name of a field that has a role. A name is shown with each value of its list.
+  private static final int NAME_CHARACTERS_MAX = 64;
 
   /// Levels of nested objects that are read.
   private static final int DEPTH_MAX = 4;
@@ -90,7 +96,7 @@ final class OtherJson {
     return words(
         found.dot(),
         lines(
-            prose.contains(name) ? "" : name,
+            Texts.containsName(prose, name) ? "" : name,
             prose,
             status,
             context,

@@ -8,6 +8,7 @@ import static holdfast.service.webhook.format.Texts.linked;
 import static holdfast.service.webhook.format.Texts.words;
 
 import holdfast.util.Emoji;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -24,7 +25,18 @@ public final class SlackFormat {
 
   private static final Set<String> BROADCASTS = Set.of("!channel", "!here", "!everyone");
 
+  /// Levels of nested blocks that are read. Each level copies the text of those inside it. Block
+  /// Kit has at most five.
+  private static final int DEPTH_MAX = 10;
+
+  /// The fields that may hold the children of a block.
+  private static final List<String> CHILDREN =
+      List.of("title", "subtitle", "text", "body", "fields", "elements", "accessory");
+
   private boolean notifiesRoom;
+
+  /// The number of blocks around the one that is being read.
+  private int depth;
 
   private SlackFormat() {}
 
@@ -70,18 +82,26 @@ public final class SlackFormat {
             content.isEmpty() ? markup(attachment.text("fallback")) : content),
         lines(attachment.items("actions").map(this::block)),
         attachment.text("image_url"),
-        markup(join(" · ", Stream.of(attachment.text("author_name"), attachment.text("footer")))));
+        markup(join(" · ", attachment.text("author_name"), attachment.text("footer"))));
   }
 
   private String blocks(Json parent) {
     return lines(parent.items("blocks").map(this::block));
   }
 
-  /// Reads a block, an element or a text object. A type that is not listed shows its children.
+  /// Reads a block, an element or a text object.
   private String block(Json block) {
     if (!block.isObject()) {
       return markup(block.value());
     }
+    depth++;
+    String text = depth > DEPTH_MAX ? "…" : blockByType(block);
+    depth--;
+    return text;
+  }
+
+  /// A type that is not listed shows its children.
+  private String blockByType(Json block) {
     return switch (block.text("type")) {
       case "plain_text", "raw_text" -> unescaped(block.text("text"));
       case "markdown" -> block.text("text");
@@ -102,7 +122,8 @@ public final class SlackFormat {
           lines(block.items("rows").map(row -> join(" | ", row.each().map(this::block))));
       default ->
           lines(
-              Stream.of("title", "subtitle", "text", "body", "fields", "elements", "accessory")
+              CHILDREN.stream()
+                  .filter(block.node()::has)
                   .flatMap(child -> block.at(child).each())
                   .map(this::block));
     };
@@ -127,6 +148,9 @@ public final class SlackFormat {
 
   /// Converts markup before it unescapes, so that an escaped `<!channel>` stays text.
   private String markup(String text) {
+    if (text.isEmpty()) {
+      return text;
+    }
     return unescaped(
         MARKUP.matcher(text).replaceAll(found -> Matcher.quoteReplacement(linkOrMention(found))));
   }

@@ -1,6 +1,6 @@
 package holdfast.service.webhook.format;
 
-import java.util.Locale;
+import holdfast.util.CaseMapping;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,7 +16,7 @@ final class StatusDot {
 
   /// Returns the dot for a status or a severity.
   static String ofStatus(String status) {
-    return switch (status.toLowerCase(Locale.ROOT)) {
+    return switch (CaseMapping.lower(status)) {
       case "failed", "failure", "startup_failure", "error", "errored", "timed_out" -> RED;
       case "firing", "down", "critical", "fatal", "high" -> RED;
       case "warning", "canceled", "cancelled", "action_required", "blocked" -> YELLOW;
@@ -33,7 +33,7 @@ final class StatusDot {
       return ofRgb(
           Integer.parseInt(digits.length() == 3 ? digits.replaceAll("\\w", "$0$0") : digits, 16));
     }
-    return switch (colour.toLowerCase(Locale.ROOT)) {
+    return switch (CaseMapping.lower(colour)) {
       case "danger", "red" -> RED;
       case "warning", "yellow", "orange" -> YELLOW;
       case "good", "green" -> GREEN;

@@ -10,6 +10,9 @@ final class Texts {
   /// The length to which a comment or description is cut. Its link leads to the rest.
   private static final int EXCERPT_CHARACTERS_MAX = 1_000;
 
+  /// The longest name that is searched for in a text.
+  private static final int NAME_CHARACTERS_MAX = 100;
+
   /// Replaces the middle of a text that is too long.
   private static final String OMISSION = "\n… (too long: the middle is omitted) …\n";
 
@@ -20,12 +23,23 @@ final class Texts {
     return parts.filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
   }
 
+  /// Uses no stream, because it runs several times for each element of a list.
+  static String join(String separator, String... parts) {
+    String joined = "";
+    for (String part : parts) {
+      if (!part.isEmpty()) {
+        joined = joined.isEmpty() ? part : joined + separator + part;
+      }
+    }
+    return joined;
+  }
+
   static String words(String... parts) {
-    return join(" ", Stream.of(parts));
+    return join(" ", parts);
   }
 
   static String lines(String... parts) {
-    return lines(Stream.of(parts));
+    return join("\n", parts);
   }
 
   static String lines(Stream<String> parts) {
@@ -34,7 +48,7 @@ final class Texts {
 
   /// Formats `name: value`, or whichever is not empty.
   static String labelled(String name, String value) {
-    return join(": ", Stream.of(name, value));
+    return join(": ", name, value);
   }
 
   /// Formats `label (url)`, or whichever is not empty.
@@ -51,7 +65,18 @@ final class Texts {
 
   /// Returns the first part that is not empty.
   static String first(String... parts) {
-    return Stream.of(parts).filter(part -> !part.isEmpty()).findFirst().orElse("");
+    for (String part : parts) {
+      if (!part.isEmpty()) {
+        return part;
+      }
+    }
+    return "";
+  }
+
+  /// Returns whether a text contains a name, so that the name need not be shown again. A long name
+  /// is not searched for: the search takes up to the product of the two lengths.
+  static boolean containsName(String text, String name) {
+    return name.length() <= NAME_CHARACTERS_MAX && text.contains(name);
   }
 
   static String firstLine(String text) {
