@@ -135,6 +135,41 @@ test('a labelled link shows the host that it really leads to', () => {
   assert.match(blocks('[a\u202Eb](https://example.org/)'), /<bdi>ab<\/bdi>.*\(example.org\)/s);
 });
 
+/** The characters that a reader sees. */
+const visible = text => blocks(text).replace(/<span class="link-rest">.*?<\/span>/gs, '…').replace(/<[^>]*>/g, '');
+
+test('a bare address is followed by its host, unless it visibly begins with that', () => {
+  const long = 'login.bank.example.' + 'account.'.repeat(9) + 'evil.example';
+  for (const [address, host] of [
+    ['https://bank.example@evil.example/', 'evil.example'],
+    [`https://bank.example:443-${'0'.repeat(80)}@evil.example/`, 'evil.example'],
+    ['https://bank.example\u2215login\u2215@evil.example/', 'evil.example'],
+    [`https://${long}/`, long],
+    [`https://${'/'.repeat(80)}evil.example`, 'evil.example'],
+    ['https://evil.example\\@bank.example/', 'evil.example'],
+    ['https://bank.example%2eevil.example/', 'bank.example.evil.example'],
+    ['https://аpple.com/', 'xn--pple-43d.com'],
+    ['http://0x7f.1/', '127.0.0.1'],
+    [`mailto:help@${long}`, `help@${long}`],
+  ]) assert.ok(visible(address).endsWith(` (${host})`), visible(address));
+  for (const address of ['https://Example.org:8443/@a', 'http://[::1]/?a@b']) assert.equal(visible(address), address);
+  assert.equal(visible('mailto:Ann@example.org?subject=a'), 'Ann@example.org?subject=a');
+  assert.match(visible(`https://example.org/${'a'.repeat(99)}`), /^https:\/\/example.org\/a+…$/);
+});
+
+test('an address without a valid host is no link', () => {
+  for (const text of ['http://[', `https://${'a.'.repeat(200)}example/`, 'mailto:?to=a@evil.example']) assert.deepEqual(links(text), []);
+});
+
+test('a padded label does not push its host away', () => {
+  for (const padding of [' ', '\t', '\u3000', '\u2800', '\u3164', '\u2028', '\u2003\u200b', '\u00a0\u202e']) {
+    const text = `[bank.example${padding.repeat(90)}.](https://evil.example/)`;
+    assert.equal(visible(text), 'bank.example . (evil.example)');
+    assert.equal(plain(text), 'bank.example . (evil.example)');
+  }
+  assert.equal(plain(`[a${'\u0301'.repeat(190)}](https://evil.example/)`), `a${'\u0301'.repeat(4)} (evil.example)`);
+});
+
 test('emoji names are replaced, except in code and within words', () => {
   assert.equal(withEmoji(':tada: done :+1::+1:, :nonsense:'), '🎉 done 👍👍, :nonsense:');
   assert.match(withEmoji(':+1::skin-tone-3::tada:'), /^👍\u{1F3FC}?🎉$/u);

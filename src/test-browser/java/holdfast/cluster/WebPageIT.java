@@ -275,6 +275,22 @@ final class WebPageIT {
       alice.sees(HOSTILE);
       alice.say("javascript:alert(1) https://example.org/?a=<b>");
       assertThat(alice.log().getByRole(AriaRole.LINK)).hasCount(1);
+      alice.say("https://bank.example:" + "0".repeat(80) + "@evil.example/");
+      assertThat(alice.log().locator(".link-host")).hasText("(evil.example)");
+
+      // The label begins above the fold, and its host is below it.
+      alice.say(
+          "a\n".repeat(11)
+              + "["
+              + "\ufdfd".repeat(200)
+              + "](https://evil.example/)"
+              + "\na".repeat(30));
+      Locator link = alice.log().locator(".folded .text a");
+      assertEquals(
+          false,
+          link.evaluate(
+              "a => a.dispatchEvent(new MouseEvent('click', { bubbles: true, cancelable: true }))"));
+      assertThat(alice.log().locator(".folded")).hasCount(0);
       assertConsoleIsClean();
       servers.passed();
     }

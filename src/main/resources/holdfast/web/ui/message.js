@@ -17,6 +17,8 @@ import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
 import { hasMouse } from './viewport.js';
 
+const FOLD_OPAQUE_PART = 0.8; // Of a folded text's height, as in chat.css. The rest fades out.
+
 /** Draws a message again only when something about it has changed. */
 export class Message extends Component {
   shouldComponentUpdate(next) {
@@ -73,6 +75,11 @@ function MessageRow({
     isFolded && 'folded',
   ];
   const blur = event => !event.currentTarget.contains(event.relatedTarget) && setFocus(false);
+  const unfoldForLink = event => {
+    if (!isFolded || !isCutOff(event.target.closest('.text a[target]'))) return;
+    event.preventDefault();
+    setUnfolded(true);
+  };
   // After a touch browsers report a mouse, too, which may be above a neighbour by then.
   const hover = isOver => event =>
     event.pointerType === 'mouse' && hasMouse() && !(isOver && isPopupOpen()) && setUnderMouse(isOver);
@@ -82,7 +89,7 @@ function MessageRow({
       onPointerEnter=${hover(true)} onPointerLeave=${hover(false)} onfocusin=${() => setFocus(true)} onfocusout=${blur}>
       <div class="gutter">${grouped ? html`<time class="gutter-time" title=${full(time)}>${clock(time).replace(/ .*/, '')}</time>` :
         html`<${Avatar} name=${sender} />`}</div>
-      <div class="message-body">
+      <div class="message-body" onClick=${unfoldForLink} onAuxClick=${unfoldForLink}>
         ${!grouped && html`
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
             ${about(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
@@ -102,6 +109,13 @@ function MessageRow({
         <${Toolbar} message=${message} conversation=${conversation} role=${role} own=${own} me=${me} actions=${actions}
           inThread=${Boolean(root)} onPopup=${setPopup} />`}
     </article>`;
+}
+
+/** Whether a link of a folded message ends where the text fades out. Its host may be hidden, so it must not be followed yet. */
+function isCutOff(link) {
+  if (!link) return false;
+  const { top, height } = link.closest('.text').getBoundingClientRect();
+  return link.getBoundingClientRect().bottom > top + height * FOLD_OPAQUE_PART;
 }
 
 /**

@@ -27,6 +27,11 @@ const WORD =
 const ONLY_EMOJI =
   /^(?:\p{Extended_Pictographic}[\u{FE0F}\u{1F3FB}-\u{1F3FF}]?(?:\u200D\p{Extended_Pictographic}\uFE0F?)*\s*){1,4}$/u;
 const MAX_LINK_LABEL = 80; // Characters of a web address that are shown.
+const DESTINATION_CHARACTERS_MAX = 259; // The longest name in the DNS, with a port.
+// White space and letters that look like it, with any invisible characters between them.
+const BLANK = '\\s\\p{Cc}\\u115f\\u1160\\u2800\\u3164\\uffa0\\u{1d159}';
+const PADDING = new RegExp(`[${BLANK}][${BLANK}\\p{Cf}\\p{Default_Ignorable_Code_Point}]*`, 'gu');
+const STACKED_MARKS = /(\p{M}{4})\p{M}+/gu;
 
 /** The text with the searched words marked. */
 export function marked(text, words) {
@@ -114,30 +119,41 @@ const mentionsOf =
     ];
   };
 
+/** Draws a bare address. Its destination follows it, unless the part that is shown has exactly that. */
 function link(address) {
-  const shown = address.replace(/^mailto:/, '');
-  const rest = shown.slice(MAX_LINK_LABEL); // It is there to be copied.
+  if (!destination(address)) return address;
+  const typed = address.replace(/^mailto:/i, '');
+  const shown = typed.slice(0, MAX_LINK_LABEL);
+  const rest = typed.slice(MAX_LINK_LABEL); // It is there to be copied.
+  const text = [shown, rest && html`<span class="link-rest">${rest}</span>`];
+  const { 0: head, 1: authority } = typed.match(/^(?:https?:\/\/)?([^/?#]*)/i);
+  const isEvident = head.length <= shown.length && authority.toLowerCase() === destination(address).toLowerCase();
+  if (!isEvident) return withDestination(html`<bdi dir="ltr">${text}</bdi>`, address);
   // With a direction of its own, so that marks before it cannot show the address backwards.
-  return html`<a dir="ltr" href=${address} target="_blank" rel="noopener noreferrer" title=${rest ? address : null}>${
-    shown.slice(0, MAX_LINK_LABEL)}${rest && html`<span class="link-rest">${rest}</span>`}</a>`;
+  return html`<a dir="ltr" href=${address} target="_blank" rel="noopener noreferrer" title=${rest ? address : null}>${text}</a>`;
 }
 
 /** Returns where an address really leads: the host in ASCII, or the mailbox. Null if the address is invalid. */
 function destination(address) {
   try {
     const { host, pathname, protocol } = new URL(address);
-    return protocol === 'mailto:' ? pathname : host;
+    const found = protocol === 'mailto:' ? pathname : host;
+    return found.length <= DESTINATION_CHARACTERS_MAX ? found : null;
   } catch {
     return null;
   }
 }
 
-/** Any label can stand for any address, so the destination always follows it. */
-function labelledLink(label, address) {
-  const words = plain(label).replace(DIRECTION_MARKS, '');
-  return html`<a href=${address} target="_blank" rel="noopener noreferrer" title=${address}><bdi>${words}</bdi> <bdi
+const withDestination = (label, address) =>
+  html`<a href=${address} target="_blank" rel="noopener noreferrer" title=${address}>${label} <bdi
     class="link-host" dir="ltr" translate="no">(${destination(address)})</bdi></a>`;
-}
+
+/** Returns a label without what could push the destination behind it out of view, or cover it. */
+const cleanLabel = label =>
+  plain(label).replace(DIRECTION_MARKS, '').replace(PADDING, ' ').replace(STACKED_MARKS, '$1').trim();
+
+/** Any label can stand for any address, so the destination always follows it. */
+const labelledLink = (label, address) => withDestination(html`<bdi>${cleanLabel(label)}</bdi>`, address);
 
 const withStyles = mention => text =>
   split(
@@ -181,7 +197,7 @@ export const formatted = (text, me, notified = {}) =>
 export const plain = text =>
   text.replace(FENCE, '$1').replace(STYLED, (...match) => {
     const { code, label, address, inner } = match.at(-1);
-    if (label) return destination(address) ? `${plain(label)} (${destination(address)})` : match[0];
+    if (label) return destination(address) ? `${cleanLabel(label)} (${destination(address)})` : match[0];
     return code ?? plain(inner);
   });
 
