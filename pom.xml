@@ -45,6 +45,7 @@
     <mockito.version>5.24.0</mockito.version>
     <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <diffutils.version>4.18</diffutils.version>
     <typescript.version>6.0.3</typescript.version>
     <prettier.version>3.9.6</prettier.version>
@@ -232,6 +233,13 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only test-scripts/fuzz.sh starts it. Not jazzer-junit, which would instrument the JVM that all tests share. -->
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <version>${jazzer.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
