@@ -138,8 +138,10 @@ final class WebhookTest {
   @Test
   void aLongValueForEachElementOfALongListIsPosted() throws Exception {
     String jobs = "{'status':'failed','id':1},".repeat(4_800);
-    String pipeline = "{'object_kind':'pipeline','project':{'web_url':'%s'},'builds':[%s{}]}";
-    assertOk(post(1, pipeline.formatted("a".repeat(125_000), jobs).replace('\'', '"')));
+    String pipeline =
+        "{'object_kind':'pipeline','project':{'web_url':'%s'},'builds':[%s{}]}"
+            .formatted("a".repeat(125_000), jobs);
+    assertOk(post(1, pipeline.replace('\'', '"')));
     assertTrue(messages(1).get(0).path("text").asString().endsWith("\nand 4750 more"));
   }
 

@@ -42,7 +42,8 @@ record Json(JsonNode node) {
     try (var values =
         MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(MAPPER.createParser(text))) {
       return Optional.of(values.readAll().stream().map(Json::new).flatMap(Json::each).toList());
-    } catch (JacksonException e) {
+    } catch (JacksonException | NumberFormatException e) {
+      // Jackson does not wrap the failure for an exponent that is too large for BigDecimal.
       return Optional.empty();
     }
   }
