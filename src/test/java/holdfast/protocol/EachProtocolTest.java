@@ -58,7 +58,7 @@ final class EachProtocolTest {
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0");
+    servers = TestServers.start(folder, 1, "web.address=127.0.0.1:0", "http.address=127.0.0.1:0");
     wordsPort = FurtherPort.open(servers.server(1), WordsProtocol::new, WordsProtocol::answer);
   }
 
@@ -139,7 +139,9 @@ final class EachProtocolTest {
     try (AnyProtocolClient reader = protocol.as(slow);
         AnyProtocolClient writer = protocol.other().as(TestServers.freshName("ann"))) {
       String words = "say @" + slow + " " + "\u20ac".repeat(8_000);
-      for (int i = 0; i < SLOW_BATCHES; i++) {
+      long before = servers.slowConsumers(1);
+      for (int i = 0; servers.slowConsumers(1) == before; i++) {
+        assertTrue(i < SLOW_BATCHES, "the reader is still connected");
         for (int j = 0; j < BATCH; j++) {
           writer.send(words);
         }

@@ -38,7 +38,9 @@ final class LimitsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    servers = TestServers.start(folder, 3, "connections.max=" + CONNECTIONS_MAX);
+    servers =
+        TestServers.start(
+            folder, 3, "connections.max=" + CONNECTIONS_MAX, "http.address=127.0.0.1:0");
     alice = servers.person("alice");
     number = servers.backup();
   }
@@ -115,14 +117,13 @@ final class LimitsTest {
       String cursor =
           slow.ok("LOGIN", "{'token':'%s'}".formatted(dora.token())).path("cursor").asString();
       int heard = 0;
-      for (int i = 1; i <= SENT; i++) {
-        writer.ok("SEND", "{'to':'@%s','text':'%d %s'}".formatted(dora.name(), i, LONG_TEXT));
-        writer.event("MESSAGE");
-        assertTrue(fast.event("MESSAGE").path("text").asString().startsWith(i + " "));
-        if (i % 4 == 0) {
-          heard++;
-          cursor = cursorOf(heard, slow.push());
+      int sent = 0;
+      while (servers.slowConsumers(number) == 0) {
+        assertTrue(sent < SENT, "the slow reader is still connected");
+        for (int i = 0; i < 4; i++) {
+          deliver(++sent, writer, dora, fast);
         }
+        cursor = cursorOf(++heard, slow.push());
       }
       JsonNode frame = slow.push();
       while (frame.path("type").asString().equals("MESSAGE")) {
@@ -133,6 +134,9 @@ final class LimitsTest {
       RawClient.errorPayload("SLOW_CONSUMER", frame);
       assertFalse(frame.has("id"), frame::toString);
       slow.ended();
+      while (sent < SENT) {
+        deliver(++sent, writer, dora, fast);
+      }
       try (RawClient again = RawClient.connect(servers.port(number), 8_192)) {
         again.ok("LOGIN", "{'token':'%s','cursor':'%s'}".formatted(dora.token(), cursor));
         // It sends another request before it continues to read: more than the server's limit is
@@ -144,6 +148,14 @@ final class LimitsTest {
         again.ok("PING", "{}");
       }
     }
+  }
+
+  /// Sends long message number `seq`, and checks that `reader` receives it.
+  private static void deliver(int seq, RawClient writer, Person to, RawClient reader)
+      throws IOException {
+    writer.ok("SEND", "{'to':'@%s','text':'%d %s'}".formatted(to.name(), seq, LONG_TEXT));
+    writer.event("MESSAGE");
+    assertTrue(reader.event("MESSAGE").path("text").asString().startsWith(seq + " "));
   }
 
   private static String cursorOf(int expected, JsonNode frame) {

@@ -17,8 +17,10 @@ import holdfast.service.push.PushSender;
 import holdfast.util.TempFolders;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -298,6 +300,20 @@ public final class TestServers implements AutoCloseable {
   /// Server `number`, from 1.
   public Server server(int number) {
     return servers.get(number - 1);
+  }
+
+  /// How many slow consumers server `number` has disconnected. Needs `http.address`. A test that
+  /// sees this number rise must read at once: the server waits only seconds for its last frame.
+  long slowConsumers(int number) throws IOException {
+    String prefix = "holdfast_replies_total{result=\"SLOW_CONSUMER\"} ";
+    try (InputStream metrics = server(number).metrics().orElseThrow().toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(prefix))
+          .mapToLong(line -> (long) Double.parseDouble(line.substring(prefix.length())))
+          .findFirst()
+          .orElseThrow();
+    }
   }
 
   /// A connection to server `number` with operator authentication.
