@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FailoverTest extends ClientFixture {
@@ -179,6 +180,7 @@ class FailoverTest extends ClientFixture {
 
   /// A server at a distance of 350 ms each way: the client connects, and does not take it for dead
   /// at every message. A second PING leaves before the first one's answer arrives.
+  @Tag("slow")
   @Test
   void distantServerIsKept() {
     Executor distance = CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS);

@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// Runs the bot of PROTOCOL.
+@Tag("slow")
 final class FirstBotTest {
   private static final Path BOT = Path.of("docs/first-bot.py").toAbsolutePath();
 

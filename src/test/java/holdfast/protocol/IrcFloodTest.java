@@ -65,6 +65,7 @@ class IrcFloodTest {
 
   /// irssi holds back what its user writes until it has been quiet for 2.2 s, and a PONG is no
   /// quiet.
+  @Tag("slow")
   @Test
   void aBusyRoomLeavesIrssiTimeToSpeak() throws Exception {
     TestServers.Person alice = servers.person("alice");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -170,6 +171,7 @@ final class RoomRolesTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void savedMessagesArePrivateAndThoseThatCannotBeReadMakeRoom() throws Exception {
     String name = fresh();

@@ -8,11 +8,13 @@ import holdfast.util.Cases;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Servers in cities far from each other: nothing but a death costs an election, also if links lose
 /// one packet in a hundred, and a death costs no more than two terms, if none is lost meanwhile.
+@Tag("slow")
 final class DistantServersTest {
   private static final long PATIENCE_US = 60 * Agenda.SECOND;
   private static final int LOSS_PERMILLE = 10;

@@ -18,6 +18,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ final class PageScriptsTest {
     assertEquals(0, tests.status, tests.output);
   }
 
+  @Tag("slow")
   @Test
   void scriptsUseOnlyWhatExists(@TempDir Path tools) throws Exception {
     requireNode();
