@@ -153,12 +153,13 @@ test('a bare address is followed by its host, unless it visibly begins with that
     [`mailto:help@${long}`, `help@${long}`],
   ]) assert.ok(visible(address).endsWith(` (${host})`), visible(address));
   for (const address of ['https://Example.org:8443/@a', 'http://[::1]/?a@b']) assert.equal(visible(address), address);
+  assert.match(visible('https://evil.example\u200e.bank.example/'), /^https:\/\/evil.example \(evil.example\)/);
   assert.equal(visible('mailto:Ann@example.org?subject=a'), 'Ann@example.org?subject=a');
   assert.match(visible(`https://example.org/${'a'.repeat(99)}`), /^https:\/\/example.org\/a+…$/);
 });
 
 test('an address without a valid host is no link', () => {
-  for (const text of ['http://[', `https://${'a.'.repeat(200)}example/`, 'mailto:?to=a@evil.example']) assert.deepEqual(links(text), []);
+  for (const text of ['http://[', `https://${'a.'.repeat(200)}example/`, 'mailto:?to=a@evil.example', 'mailto:a@example.org?BCC=a@evil.example']) assert.deepEqual(links(text), []);
 });
 
 test('a padded label does not push its host away', () => {

@@ -26,6 +26,7 @@ import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /// The chat tables as the rules read and write them, on the replica thread, in log order. Reads see
@@ -208,11 +209,8 @@ public interface ChatState {
   /// The rooms to which `account` is invited, ascending.
   List<Long> invitationsOf(long account);
 
-  /// The accounts that are invited to the room, ascending.
-  List<Long> invitees(long room);
-
-  /// The moderator who last invited `account` to the room.
-  Optional<Long> inviter(long room, long account);
+  /// Maps each account that is invited to the room to the moderator who last invited it.
+  SortedMap<Long, Long> inviters(long room);
 
   /// The rooms that have an invitation, an invite code or a webhook, ascending.
   List<Long> roomsWithCredentials();

@@ -4,6 +4,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
+import java.util.function.LongPredicate;
 
 /// Revokes the credentials that an account has issued when it loses the right to issue them: invite
 /// codes, invitations, webhook secrets and one-time passwords. They stay revoked if the account
@@ -23,32 +24,46 @@ final class CredentialRules {
     this.state = state;
   }
 
-  /// Revokes what was issued by accounts that lost their right under an older command version.
+  /// Revokes what the rules of older command versions have left in force.
   void onVersionRaised() {
-    onAdministratorLost();
-    state.roomsWithCredentials().forEach(this::onRoleLost);
-  }
-
-  /// Revokes the room's credentials whose issuers no longer have the role that issues them.
-  void onRoleLost(long room) {
     if (!isInForce()) {
       return;
     }
-    revokeInviteCodes(room);
+    onAdministratorLost();
+    state.roomsWithCredentials().forEach(room -> revokeInRoom(room, _ -> true));
+    for (long id : state.accountsWithOneTimePassword()) {
+      Account account = state.account(id).orElseThrow();
+      if (account.isDisabled() && account.reset() <= account.disabled()) {
+        revokeOneTimePassword(id);
+      }
+    }
+  }
+
+  /// Revokes what `account` has issued for the room, unless its present role may issue that.
+  void onRoleLost(long room, long account) {
+    if (isInForce()) {
+      revokeInRoom(room, issuer -> issuer == account);
+    }
+  }
+
+  /// @param isChecked selects the issuers whose roles are looked up
+  private void revokeInRoom(long room, LongPredicate isChecked) {
+    LongPredicate isNoOwner =
+        issuer -> isChecked.test(issuer) && !hasRole(issuer, room, RoomRole.OWNER);
+    revokeInviteCodes(room, isNoOwner);
     for (Webhook webhook : state.webhooks(room)) {
-      if (!webhook.isRevoked() && !hasRole(webhook.by(), room, RoomRole.OWNER)) {
+      if (!webhook.isRevoked() && isNoOwner.test(webhook.by())) {
         state.removeWebhook(webhook.secret());
         state.putWebhook(webhook.revoked());
       }
     }
-    for (long invitee : state.invitees(room)) {
-      if (state
-          .inviter(room, invitee)
-          .filter(inviter -> !hasRole(inviter, room, RoomRole.MODERATOR))
-          .isPresent()) {
-        state.removeInvitation(room, invitee);
-      }
-    }
+    state
+        .inviters(room)
+        .forEach((invitee, inviter) -> {
+          if (isChecked.test(inviter) && !hasRole(inviter, room, RoomRole.MODERATOR)) {
+            state.removeInvitation(room, invitee);
+          }
+        });
   }
 
   /// Revokes the invite codes and one-time passwords of former and disabled administrators.
@@ -56,7 +71,7 @@ final class CredentialRules {
     if (!isInForce()) {
       return;
     }
-    revokeInviteCodes(NO_ROOM);
+    revokeInviteCodes(NO_ROOM, issuer -> !isAdministrator(issuer));
     for (long account : state.accountsWithOneTimePassword()) {
       if (state
           .passwordIssuer(account)
@@ -78,7 +93,7 @@ final class CredentialRules {
     }
     for (long room : state.roomsOf(account)) {
       if (state.member(room, account).orElseThrow().role() != RoomRole.MEMBER) {
-        onRoleLost(room);
+        onRoleLost(room, account);
       }
     }
   }
@@ -94,14 +109,9 @@ final class CredentialRules {
     return state.commandVersion() >= Command.VERSION_1_2;
   }
 
-  private void revokeInviteCodes(long room) {
+  private void revokeInviteCodes(long room, LongPredicate hasLostRight) {
     for (InviteCode code : state.inviteCodes(room)) {
-      boolean isAuthorized =
-          code.by() == OPERATOR
-              || (room == NO_ROOM
-                  ? isAdministrator(code.by())
-                  : hasRole(code.by(), room, RoomRole.OWNER));
-      if (!isAuthorized) {
+      if (code.by() != OPERATOR && hasLostRight.test(code.by())) {
         state.removeInviteCode(code.code());
       }
     }

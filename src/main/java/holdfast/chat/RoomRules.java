@@ -273,7 +273,7 @@ final class RoomRules {
   private void removeMember(RoomMember member) {
     state.removeMember(member.room(), member.account());
     if (member.role() != RoomRole.MEMBER) {
-      credentials.onRoleLost(member.room());
+      credentials.onRoleLost(member.room(), member.account());
     }
   }
 
@@ -633,7 +633,7 @@ final class RoomRules {
   private void giveRole(ChatChange change, RoomMember member, RoomRole role, long by) {
     state.setRole(member.room(), member.account(), role);
     if (role.compareTo(member.role()) < 0) {
-      credentials.onRoleLost(member.room());
+      credentials.onRoleLost(member.room(), member.account());
     }
     changed(change, member.room(), RoomChange.ROLE, member.account(), by, role.name());
   }

@@ -27,6 +27,7 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
@@ -163,6 +164,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     // What is deleted is overwritten with zeros.
     main.run("PRAGMA secure_delete=ON");
     SnapshotInstall.dropCopiedLog(main);
+    Schema.addUnversionedIndexes(main);
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     data.reserveLog(settings.walBytesReserved());
     writeAheadLog = closedLater(new SyncedFile(DataDirectory.besides(data.main(), "-wal")));

@@ -140,6 +140,15 @@ final class CredentialRulesTest {
   }
 
   @Test
+  void theUpgradeRevokesTheOneTimePasswordOfAnAccountThatWasDisabledEarlier() {
+    issueAll(Command.VERSION_1_1);
+    done(new Command.DisableAccount(chat.now(), chat.own(0), created, true));
+    raiseVersion(Command.VERSION_1_2);
+    done(new Command.DisableAccount(chat.now(), chat.own(0), created, false));
+    assertEquals(Set.of(Issued.ONE_TIME_PASSWORD), revoked());
+  }
+
+  @Test
   void theUpgradeKeepsWhatIsStillAuthorized() {
     issueAll(Command.VERSION_1_1);
     raiseVersion(Command.VERSION_1_2);

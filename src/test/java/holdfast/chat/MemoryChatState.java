@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -664,12 +665,13 @@ public final class MemoryChatState extends MemorySmallRows {
   }
 
   @Override
-  public Optional<Long> inviter(long room, long account) {
-    return roomEvents.stream()
-        .filter(event -> event.room() == room && event.account() == account)
-        .filter(event -> event.change() == ChatEvent.RoomChange.INVITED)
-        .map(ChatEvent.RoomChanged::by)
-        .reduce((_, later) -> later);
+  public SortedMap<Long, Long> inviters(long room) {
+    SortedMap<Long, Long> inviters = new TreeMap<>();
+    roomEvents.stream()
+        .filter(event -> event.room() == room && event.change() == ChatEvent.RoomChange.INVITED)
+        .forEach(event -> inviters.put(event.account(), event.by()));
+    inviters.keySet().retainAll(invitees(room));
+    return inviters;
   }
 
   @Override

@@ -394,8 +394,7 @@ public abstract class MemorySmallRows implements ChatState {
         .toList();
   }
 
-  @Override
-  public List<Long> invitees(long room) {
+  List<Long> invitees(long room) {
     return invitations.keySet().stream()
         .filter(invitation -> invitation.room() == room)
         .map(Invitation::account)

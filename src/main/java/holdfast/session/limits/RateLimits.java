@@ -40,7 +40,7 @@ public final class RateLimits {
   private static final int POSTS_BURST = 200;
 
   /// Changes by one administrator. Each stays in the audit log for a year, so this bounds its size.
-  private static final long CHANGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long CHANGE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int CHANGES_BURST = 500;
 

@@ -12,7 +12,10 @@ import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Blocks, profiles, preferences, login sessions, invitations, invite codes and bans, through the
 /// writing connection.
@@ -278,19 +281,18 @@ abstract sealed class AccountRelations extends ChatRows implements ChatState
   }
 
   @Override
-  public List<Long> invitees(long room) {
-    return main.query("SELECT account FROM invitation WHERE room = ? ORDER BY account")
+  public SortedMap<Long, Long> inviters(long room) {
+    SortedMap<Long, Long> inviters = new TreeMap<>();
+    main.query(
+            "SELECT account, by FROM (SELECT i.account, (SELECT e.by"
+                + " FROM room_event e INDEXED BY invitation_event"
+                + " WHERE e.room = i.room AND e.account = i.account AND e.change = 'INVITED'"
+                + " ORDER BY e.id DESC LIMIT 1) AS by FROM invitation i WHERE i.room = ?)"
+                + " WHERE by IS NOT NULL")
         .with(room)
-        .list(row -> row.getLong(1));
-  }
-
-  @Override
-  public Optional<Long> inviter(long room, long account) {
-    return main.query(
-            "SELECT by FROM room_event WHERE account = ? AND room = ? AND change = 'INVITED'"
-                + " ORDER BY id DESC LIMIT 1")
-        .with(account, room)
-        .first(row -> row.getLong(1));
+        .list(row -> Map.entry(row.getLong(1), row.getLong(2)))
+        .forEach(invitation -> inviters.put(invitation.getKey(), invitation.getValue()));
+    return inviters;
   }
 
   @Override

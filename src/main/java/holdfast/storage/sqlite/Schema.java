@@ -75,6 +75,11 @@ public final class Schema {
     create(sqlite, version);
   }
 
+  /// Adds the indexes of `holdfast.db` that belong to no version, unless it has them.
+  public static void addUnversionedIndexes(Sqlite main) {
+    run(main, SchemaSteps.MAIN_UNVERSIONED_INDEXES);
+  }
+
   private static void run(Sqlite sqlite, String step) {
     Stream.of(step.split(";\n")).forEach(sqlite::run);
   }

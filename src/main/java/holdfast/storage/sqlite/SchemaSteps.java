@@ -171,6 +171,14 @@ final class SchemaSteps {
           AND reply.root_seq <> tree.root_seq;
       """;
 
+  /// Indexes that belong to no step, because release 1.1 can use a file with or without them. Its
+  /// servers can therefore still install snapshots from this version.
+  static final String MAIN_UNVERSIONED_INDEXES =
+      """
+      CREATE INDEX IF NOT EXISTS invitation_event ON room_event(room, account, id, by)
+        WHERE change = 'INVITED';
+      """;
+
   private static final String SEARCH_1 =
       """
       -- id: everything up to it is in message_words. member_key: the directory of this file.

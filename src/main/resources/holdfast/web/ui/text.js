@@ -31,6 +31,7 @@ const DESTINATION_CHARACTERS_MAX = 259; // The longest name in the DNS, with a p
 // White space and letters that look like it, with any invisible characters between them.
 const BLANK = '\\s\\p{Cc}\\u115f\\u1160\\u2800\\u3164\\uffa0\\u{1d159}';
 const PADDING = new RegExp(`[${BLANK}][${BLANK}\\p{Cf}\\p{Default_Ignorable_Code_Point}]*`, 'gu');
+const MORE_RECIPIENTS = /^(to|cc|bcc)$/i; // Fields of a mailto address (RFC 6068).
 const STACKED_MARKS = /(\p{M}{4})\p{M}+/gu;
 
 /** The text with the searched words marked. */
@@ -79,13 +80,13 @@ const withWords = mention => text =>
   split(
     text,
     WORD,
-    ([word]) => {
+    ({ 0: word, index }) => {
       const bare = trimmed(word);
       const after = word.slice(bare.length);
       if (bare.startsWith('@')) return mention(word, bare);
       if (bare.startsWith('#'))
         return [html`<a class="mention" dir="ltr" href=${conversationAddress(bare.toLowerCase())}>${bare}</a>`, after];
-      return [link(bare), after];
+      return [link(bare, text.charAt(index + word.length).search(DIRECTION_MARKS) === 0), after];
     },
     plain => plain,
   );
@@ -119,8 +120,12 @@ const mentionsOf =
     ];
   };
 
-/** Draws a bare address. Its destination follows it, unless the part that is shown has exactly that. */
-function link(address) {
+/**
+ * Draws a bare address. Its destination follows it, unless the part that is shown has exactly that.
+ *
+ * @param endsInvisibly whether an invisible character ends it, so that the text behind it looks like a part of it
+ */
+function link(address, endsInvisibly) {
   if (!destination(address)) return address;
   const typed = address.replace(/^mailto:/i, '');
   const shown = typed.slice(0, MAX_LINK_LABEL);
@@ -128,15 +133,16 @@ function link(address) {
   const text = [shown, rest && html`<span class="link-rest">${rest}</span>`];
   const { 0: head, 1: authority } = typed.match(/^(?:https?:\/\/)?([^/?#]*)/i);
   const isEvident = head.length <= shown.length && authority.toLowerCase() === destination(address).toLowerCase();
-  if (!isEvident) return withDestination(html`<bdi dir="ltr">${text}</bdi>`, address);
+  if (!isEvident || endsInvisibly) return withDestination(html`<bdi dir="ltr">${text}</bdi>`, address);
   // With a direction of its own, so that marks before it cannot show the address backwards.
   return html`<a dir="ltr" href=${address} target="_blank" rel="noopener noreferrer" title=${rest ? address : null}>${text}</a>`;
 }
 
-/** Returns where an address really leads: the host in ASCII, or the mailbox. Null if the address is invalid. */
+/** Returns where an address really leads: the host in ASCII, or the mailbox. Null if the address is invalid or names more. */
 function destination(address) {
   try {
-    const { host, pathname, protocol } = new URL(address);
+    const { host, pathname, protocol, searchParams } = new URL(address);
+    if (protocol === 'mailto:' && [...searchParams.keys()].some(name => MORE_RECIPIENTS.test(name))) return null;
     const found = protocol === 'mailto:' ? pathname : host;
     return found.length <= DESTINATION_CHARACTERS_MAX ? found : null;
   } catch {
