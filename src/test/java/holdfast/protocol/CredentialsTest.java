@@ -190,6 +190,8 @@ final class CredentialsTest {
   /// The cells of the table, including its head.
   private static List<List<String>> table() throws IOException {
     return Files.readAllLines(Path.of("SECURITY.md")).stream()
+        .dropWhile(line -> !line.startsWith("| credential |"))
+        .takeWhile(line -> line.startsWith("|"))
         .filter(line -> line.startsWith("| "))
         .map(line -> Arrays.stream(line.substring(1).split("\\|")).map(String::strip).toList())
         .toList();

@@ -50,7 +50,7 @@ public class HandshakeCodecTest {
                 Optional.empty(),
                 "key",
                 "boot",
-                PeerIdentity.ALL_COMMANDS,
+                new HandshakeFrame.Versions(1, 2),
                 1,
                 Optional.empty(),
                 new DirectoryContent(41, 12, Optional.of("older data in data/server-2.old-1")))),
