@@ -237,7 +237,7 @@ public final class FileService {
       throws RequestRefused, InterruptedException {
     List<Attachment> attachments;
     try {
-      attachments = writers.call(owner(account), () -> attachments(account, files));
+      attachments = attachments(account, files);
     } catch (IOException e) {
       throw diskFailure(e);
     }
@@ -260,17 +260,20 @@ public final class FileService {
   }
 
   private List<Attachment> attachments(long account, List<ClientRequest.SentFile> files)
-      throws RequestRefused, IOException {
+      throws RequestRefused, IOException, InterruptedException {
     List<Attachment> attachments = new ArrayList<>();
+    String owner = owner(account);
     long pixelsLeft = MESSAGE_PIXELS_MAX;
     for (ClientRequest.SentFile file : files) {
-      StoredFile content = uploaded(account, file.file());
-      MediaType type = detectType(content);
+      // One task per step, so that the pool's timeout does not limit the number of files.
+      StoredFile content = writers.call(owner, () -> uploaded(account, file.file()));
+      MediaType type = writers.call(owner, () -> detectType(content));
       MediaType displayed = type;
       Optional<StoredFile> preview = Optional.empty();
       if (file.preview().isPresent()) {
-        preview = Optional.of(uploaded(account, file.preview().get()));
-        displayed = detectType(preview.get());
+        StoredFile small = writers.call(owner, () -> uploaded(account, file.preview().get()));
+        preview = Optional.of(small);
+        displayed = writers.call(owner, () -> detectType(small));
         if (!type.isPicture() || !displayed.isPicture()) {
           throw new RequestRefused(
               ErrorCode.BAD_REQUEST,
