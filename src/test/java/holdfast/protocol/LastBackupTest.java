@@ -10,9 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
 import holdfast.protocol.TestServers.Person;
+import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,16 +118,14 @@ final class LastBackupTest {
       int primary = servers.primary();
       try (RawClient client = servers.as(alice, primary);
           RawClient operator = servers.operator(primary)) {
-        long before = ownRow(client, primary).path("last_index").asLong();
         servers.server(primary % 3 + 1).close();
         servers.server((primary + 1) % 3 + 1).close();
         operator.send("SET_READ_ONLY", "{'read_only':true}");
+        Path log = servers.config().directory(new ServerId(primary)).resolve("log");
         await()
-            .until(
-                () -> ownRow(client, primary),
-                row ->
-                    row.path("last_index").asLong() > before
-                        || !row.path("role").asString().equals("PRIMARY"));
+            .until(() ->
+                contains(log, "SET_READ_ONLY")
+                    || !client.ok("HELLO", "{}").path("role").asString().equals("PRIMARY"));
         String note = "{'to':'@%s','text':'late'}".formatted(alice.name());
         JsonNode reply = client.ask("SEND", note, "'ack':'primary'");
         assertTrue(RawClient.isError(reply), reply::toString);
@@ -132,8 +133,16 @@ final class LastBackupTest {
     }
   }
 
-  private static JsonNode ownRow(RawClient client, int number) throws IOException {
-    return client.ok("STATUS", "{}").path("servers").path(number - 1);
+  /// Whether a file in `directory` contains `text`.
+  private static boolean contains(Path directory, String text) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static void assertReadOnly(TestServers servers, Person person, String note)

@@ -280,13 +280,15 @@ final class LineChannelTest {
   @Test
   void aClientThatReadsGetsABurstBesideAStalledOne() throws Exception {
     byte[] frame = frame(0, 100_000);
+    // With buffers this small, a write of a frame blocks until the client reads.
+    near.setSendBufferSize(4 << 10);
+    far.setReceiveBufferSize(4 << 10);
     ClientChannel stalled = open();
     stalled.memory().trust(1);
     fill(stalled, frame);
-    // The kernel's buffers are full once the queue stays as it is.
-    while (stalled.awaitBelow(QUEUE_MAX - 2L * frame.length, Duration.ofMillis(200))) {
-      fill(stalled, frame);
-    }
+    await().until(() -> far.getInputStream().available() > 0);
+    // The write has begun, and now lasts long enough to count as slow.
+    assertFalse(stalled.awaitBelow(0, Duration.ofMillis(200)));
     try (Socket _ = far) {
       dial();
       ClientChannel healthy = open();
