@@ -5,7 +5,7 @@
 ///
 /// | pool or queue | where | who gives way |
 /// |---|---|---|
-/// | connections and their memory | `ConnectionBudget` | slow readers, unauthenticated clients, the largest user |
+/// | connections and their memory | `ConnectionBudget` | unauthenticated clients, slow readers, the largest user |
 /// | TLS handshakes | `HandshakeSlots` | addresses take turns |
 /// | password hashing | `HashingThread` | addresses take turns; the one with most is refused |
 /// | reads | `ReadHandler.Turns` | accounts take turns; the one with most is refused |

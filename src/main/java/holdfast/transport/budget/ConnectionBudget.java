@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 
 /// One budget for the memory that all connections of a port hold: begun lines, requests without a
 /// reply, TLS state, frames that wait to be sent. Each connection has an account in it, whatever
-/// its protocol. When the budget is used up, slow readers are evicted first, then unauthenticated
-/// clients, then the connections of the user who holds most. Thread-safe.
+/// its protocol. When the budget is used up, unauthenticated clients are evicted first, down to a
+/// reserve for signing in. Slow readers follow, then the connections of the user who holds most.
+/// Thread-safe.
 public final class ConnectionBudget {
   /// What each connection may hold, however short memory is.
   public static final int SHARE_BYTES = 64 << 10;
@@ -44,6 +45,9 @@ public final class ConnectionBudget {
 
   /// Evictions free this fraction (1/n) at once, since each looks at all accounts.
   private static final int FREED = 8;
+
+  /// Unauthenticated clients keep this fraction (1/n) of their quota, however much users hold.
+  private static final int RESERVED = 8;
 
   /// Connections that are closed at once, at most, to make room for new ones. They take a moment to
   /// end, and meanwhile the new ones need open files, too.
@@ -87,6 +91,16 @@ public final class ConnectionBudget {
 
   private boolean isShort() {
     return used.get() > bytesMax - bytesMax / FREED;
+  }
+
+  /// The bytes that unauthenticated clients hold beyond their reserve.
+  private long beyondReserve() {
+    return Math.max(0, usedByStrangers.get() - strangersBytesMax / RESERVED);
+  }
+
+  /// Whether memory would be short even after evicting unauthenticated clients.
+  private boolean isShortForUsers() {
+    return used.get() - beyondReserve() > bytesMax - bytesMax / FREED;
   }
 
   /// Makes room for a new connection of `origin`: closes an eighth of the strangers, or if all have
@@ -137,15 +151,15 @@ public final class ConnectionBudget {
       return;
     }
     try {
-      if (used.get() > bytesMax) {
-        evictWhileShort(slowReaders());
-      }
       long strangersGoal = strangersBytesMax - strangersBytesMax / FREED;
       for (Candidate one : strangers()) {
-        if (!isShort() && usedByStrangers.get() <= strangersGoal) {
-          return;
+        if (usedByStrangers.get() <= strangersGoal && !(isShort() && beyondReserve() > 0)) {
+          break;
         }
         one.account.evict();
+      }
+      if (isShort()) {
+        evictWhileShort(slowReaders());
       }
       if (used.get() > bytesMax) {
         evictWhileShort(members());
@@ -309,7 +323,7 @@ public final class ConnectionBudget {
       if (held.get() < steps) {
         count();
       }
-      if (isShort() && hasBacklog(STALLED_WRITE_NANOS)) {
+      if (isShortForUsers() && hasBacklog(STALLED_WRITE_NANOS)) {
         evict();
       }
     }

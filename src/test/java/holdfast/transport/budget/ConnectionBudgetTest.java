@@ -150,7 +150,7 @@ final class ConnectionBudgetTest {
   }
 
   @Test
-  void slowReadersAreEvictedBeforeLargerConnectionsAndUnauthenticatedOnes() {
+  void slowReadersAreEvictedBeforeLargerConnectionsAndThoseThatAreSigningIn() {
     open("a", "signing in");
     for (int i = 0; i < 4; i++) {
       ConnectionBudget.Account slow = member("a", "slow");
@@ -159,6 +159,25 @@ final class ConnectionBudgetTest {
     }
     member("a", "healthy").add(4 * MB);
     assertEquals(List.of("slow", "slow"), closed);
+  }
+
+  @Test
+  void aBurstToUsersDoesNotEvictThoseWhoAreSigningIn() {
+    open("a", "signing in").add(10_000);
+    member("b", "listener").add(9 * MB);
+    assertEquals(List.of("listener"), closed);
+  }
+
+  @Test
+  void unauthenticatedClientsCannotGetASlowUserEvicted() {
+    ConnectionBudget.Account phone = member("a", "phone");
+    phone.watchWrites(() -> ConnectionBudget.STALLED_WRITE_NANOS);
+    phone.add(5 * MB);
+    for (int i = 0; i < 100; i++) {
+      open("attacker", "attack").add(100_000);
+      phone.settle();
+    }
+    assertEquals(Set.of("attack"), Set.copyOf(closed));
   }
 
   @Test
