@@ -209,6 +209,8 @@ final class ConsoleIT {
       reader.await("You are in #lab.");
       writer.line("the hotle is booked");
       reader.await("the hotle is booked");
+      // Until its own server has answered, the console would replace the message instead.
+      writer.await("mia: the hotle is booked");
       writer.line("/edit the hotel is booked");
       reader.await("the hotel is booked (edited)");
       reader.line("/react 1 :tada:");
@@ -218,6 +220,7 @@ final class ConsoleIT {
       writer.await("at last");
       writer.line("a slip");
       reader.await("a slip");
+      writer.await("mia: a slip");
       writer.line("/delete");
       reader.await("(deleted)");
       reader.line("/search hotel");
