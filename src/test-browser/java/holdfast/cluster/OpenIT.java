@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// From the delivered `servers.properties` to a phone in the same network. Servers and phone are in
 /// network namespaces of their own, joined by a cable, which only root can make.
+@Tag("nightly")
 @Tag("browser")
 final class OpenIT {
   private static final String SERVERS = "hf-servers-" + ProcessHandle.current().pid();

@@ -17,6 +17,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Single sign-on in a real browser, with a real provider, while the page's server is killed at
 /// each step. `SingleSignOnTest` has the tokens that a real provider does not issue.
+@Tag("nightly")
 @Tag("browser")
 final class SingleSignOnIT {
   private static final String SIGN_IN = "Sign in with 127.0.0.1";

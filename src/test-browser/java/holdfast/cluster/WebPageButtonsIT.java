@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uses every button, menu entry and switch of the chat page, and looks at another person's page
 /// for what it did. A new one has to be used here, too.
+@Tag("nightly")
 @Tag("browser")
 final class WebPageButtonsIT {
   /// Notes the names of the controls that were on the screen, and of those that were clicked.

@@ -127,6 +127,7 @@ final class WebPageIT {
   }
 
   /// The photo is 3000 × 1000 pixels and lies on its side, as a phone stores it.
+  @Tag("nightly")
   @Test
   void aPhotoArrivesUprightScaledAndWithoutItsLocationAfterWaitingForAMajority() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
@@ -206,6 +207,7 @@ final class WebPageIT {
         .array();
   }
 
+  @Tag("nightly")
   @Test
   void aHungServerIsLeft() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
@@ -371,6 +373,7 @@ final class WebPageIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void onAPhoneTheKeyboardAndBackDoNotDisturb() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
@@ -424,6 +427,7 @@ final class WebPageIT {
       });
       """;
 
+  @Tag("nightly")
   @Test
   void translatedMessagesAreThereOnce() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
@@ -447,6 +451,7 @@ final class WebPageIT {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -472,6 +477,7 @@ final class WebPageIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void textsAreTakenAsTheyStandThere() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
@@ -538,6 +544,7 @@ final class WebPageIT {
       ServiceWorkerRegistration.prototype.showNotification = async title => void rings.push(title);
       """;
 
+  @Tag("nightly")
   @Test
   void aMessageToAllRingsOnceAndMovesNothingUnderThePointer() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
@@ -629,6 +636,7 @@ final class WebPageIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aTeamFindsARoomAndItsInvitationsAndLinksLeadThere() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
@@ -663,6 +671,7 @@ final class WebPageIT {
     return new Page.GetByRoleOptions().setName(Pattern.compile(pattern));
   }
 
+  @Tag("nightly")
   @Test
   void aLinkFromTheSettingsSignsInOneOtherDevice() throws Exception {
     try (ServerProcesses servers = cluster(3)) {
@@ -689,6 +698,7 @@ final class WebPageIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aGuestLooksAroundWhileTheirServerDiesAndKeepsTheName() throws Exception {
     try (ServerProcesses servers = cluster(3)) {

@@ -32,7 +32,7 @@ import org.shredzone.acme4j.util.KeyPairUtils;
 
 /// Servers get a certificate from Pebble, the authority that Let's Encrypt tests with (Debian's
 /// package `pebble`; the test is skipped without it).
-@Tag("slow")
+@Tag("nightly")
 final class AcmeIT {
   private static final String NAME = "chat.example.org";
 

@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// A real Prometheus watches five servers, of which one dies, one gets a full disk and one a slow
 /// disk. Its rules run sixty times as fast: a minute there is a second here.
-@Tag("slow")
+@Tag("nightly")
 final class AlertsIT {
   private static final int SERVERS = 5;
   private static final JsonMapper JSON = new JsonMapper();

@@ -74,6 +74,7 @@ final class DiskFullIT {
   }
 
   /// It cannot store anything, so the others must not count on it.
+  @Tag("nightly")
   @Test
   void backupWithAFullDiskCountsAsDownUntilSpaceIsFree() throws Exception {
     onDisks(3, LARGER, DiskFullIT::assertCountsAsDown);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// A guest whose server is killed goes on at another one, and leaves nothing to the next guest of
 /// the same name.
-@Tag("slow")
+@Tag("nightly")
 final class GuestsIT {
   private static final String PASSWORD = "correct horse";
 

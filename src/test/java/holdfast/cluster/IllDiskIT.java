@@ -52,6 +52,7 @@ final class IllDiskIT {
         : reply.path("payload").path("code").asString();
   }
 
+  @Tag("nightly")
   @Test
   void primaryWithASlowDiskTransfersItsRoleForGood() throws Exception {
     withThree((servers, shim) -> {
@@ -147,6 +148,7 @@ final class IllDiskIT {
     });
   }
 
+  @Tag("nightly")
   @Test
   void backupWithAFullDiskRefusesReadsThatWouldGoBackInTime() throws Exception {
     withThree((servers, shim) -> {
@@ -246,6 +248,7 @@ final class IllDiskIT {
     });
   }
 
+  @Tag("nightly")
   @Test
   void aPrimaryWhoseBackupsHaveFullDisksSaysSo() throws Exception {
     withThree((servers, shim) -> {

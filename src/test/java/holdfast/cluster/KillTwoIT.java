@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the check of test-scripts/kill-two-of-five.sh with few rounds.
-@Tag("slow")
+@Tag("nightly")
 final class KillTwoIT {
   private static final int ROUNDS = Integer.getInteger("holdfast.rounds", Cases.of(3));
   private static final int WRITERS = 4;

@@ -48,6 +48,7 @@ final class LifecycleIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void serverInTheFileOnlyIsNotAMember() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(1, 2, ServerProcesses.CALM)) {
@@ -69,6 +70,7 @@ final class LifecycleIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void statusFindsAPrimaryThatIsNotInTheFile() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
@@ -120,6 +122,7 @@ final class LifecycleIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void superviseWaitsUntilTheHostNameResolves() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1, "cluster.secret=sixteen characters")) {

@@ -24,6 +24,7 @@ final class MembersIT {
   /// Its ports are used by a server that moves.
   private static final int SPARE = 6;
 
+  @Tag("nightly")
   @Test
   void afterTwoServersJoinTwoFoundersMayFail() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(3, 5)) {
@@ -63,6 +64,7 @@ final class MembersIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void joinedServerRestartsByItsIdAndReturnsAtAnotherAddress() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createForMore(3, SPARE)) {

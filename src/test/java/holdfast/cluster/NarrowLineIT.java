@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Real servers in three places, each behind a line of 10 Mbit/s, 80 ms apart.
-@Tag("slow")
+@Tag("nightly")
 final class NarrowLineIT {
   private static final long BYTES_PER_SECOND = 10_000_000 / 8;
   private static final long ONE_WAY_MS = 40;

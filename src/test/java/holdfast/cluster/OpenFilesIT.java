@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /// A server that may open only a few files, with more clients than that.
-@Tag("slow")
+@Tag("nightly")
 final class OpenFilesIT {
   private static final int FILES_MAX = 1_024;
   private static final int CLIENTS_MAX = 512;

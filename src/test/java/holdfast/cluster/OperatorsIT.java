@@ -24,6 +24,7 @@ final class OperatorsIT {
   private static final int WRITERS = 3;
   private static final int HAND_OVERS = 4;
 
+  @Tag("nightly")
   @Test
   void transfersUnderLoadRefuseNoWrite() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {
@@ -122,6 +123,7 @@ final class OperatorsIT {
         .count();
   }
 
+  @Tag("nightly")
   @Test
   void lostQuorumIsRecoveredFromTheMostAdvancedServer() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(5, ServerProcesses.CALM)) {
@@ -179,6 +181,7 @@ final class OperatorsIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void supervisedServerRestartsAndBecomesThePreferredPrimaryAgain() throws Exception {
     try (ServerProcesses servers =
@@ -210,6 +213,7 @@ final class OperatorsIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void supervisorReplacesAServerWithALostDisk() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {

@@ -86,6 +86,7 @@ final class PartitionIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void isolatedBackupCausesNoElectionStormWhenItReturns() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createWithProxies(3, ServerProcesses.CALM)) {
@@ -152,6 +153,7 @@ final class PartitionIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void slowAndUnreliableNetworkLosesNoMessage() throws Exception {
     try (ServerProcesses servers = ServerProcesses.createWithProxies(3, ServerProcesses.CALM)) {

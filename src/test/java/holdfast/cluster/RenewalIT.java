@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /// All kinds of membership changes in sequence, under load: five servers become seven and five
 /// again.
-@Tag("slow")
+@Tag("nightly")
 final class RenewalIT {
   private static final String ROOM = "#ledger";
   private static final int FILL_MIB = Integer.getInteger("holdfast.fill.mib", 8);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Servers restart after snapshots, joins and restores: a fixed selection of the random steps in
 /// `Torture`.
-@Tag("slow")
+@Tag("nightly")
 final class RestartsIT {
   private static final List<TortureStep> STEPS =
       List.of(

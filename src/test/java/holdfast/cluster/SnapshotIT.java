@@ -187,6 +187,7 @@ final class SnapshotIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void receiverThatIsKilledRepeatedlyStillInstallsTheSnapshot() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, KEEP, ServerProcesses.CALM)) {
@@ -219,6 +220,7 @@ final class SnapshotIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void nextPrimaryContinuesTheSnapshotOfAKilledSender() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, KEEP, ServerProcesses.CALM)) {
@@ -246,6 +248,7 @@ final class SnapshotIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void serverWithDifferentTablesGetsASnapshot() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, ServerProcesses.CALM)) {

@@ -212,6 +212,7 @@ final class StartIT {
     return contents;
   }
 
+  @Tag("nightly")
   @Test
   void foreignDatabaseIsRefusedByName() throws Exception {
     refusedWhenDamaged(
@@ -248,6 +249,7 @@ final class StartIT {
   }
 
   /// The log still has every entry.
+  @Tag("nightly")
   @Test
   void lostDatabasesOfAllServersAreRebuiltFromTheirLogs() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
@@ -272,6 +274,7 @@ final class StartIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aDamagedSearchIndexIsRebuilt() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
@@ -320,6 +323,7 @@ final class StartIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void serverWithAnotherSecretIsNotLinkedAndTheLogSaysWhy() throws Exception {
     String secret = "cluster.secret=0123456789abcdef0123456789abcdef";

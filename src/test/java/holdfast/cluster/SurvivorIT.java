@@ -75,6 +75,7 @@ final class SurvivorIT {
     return first.stream().map(Histories.Said::text).toList();
   }
 
+  @Tag("nightly")
   @Test
   void killingTwoOfThreeServersInSequenceLosesDuplicatesAndReordersNothing() throws Exception {
     StringWriter story = new StringWriter();
@@ -89,6 +90,7 @@ final class SurvivorIT {
     assertTrue(SplitBrain.run(1, 20, List.of(), narrator), story::toString);
   }
 
+  @Tag("nightly")
   @Test
   void afterTwoSimultaneousFailuresAnOperatorLetsTheThirdServerContinue() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, LastSurvivor.TAKEOVER)) {
@@ -147,6 +149,7 @@ final class SurvivorIT {
     return servers;
   }
 
+  @Tag("nightly")
   @Test
   void nameRegisteredOnBothSidesStaysWithOneAndTheOtherSidesWritesAreListed() throws Exception {
     try (ServerProcesses servers = split()) {
@@ -192,6 +195,7 @@ final class SurvivorIT {
     return Integer.parseInt(count);
   }
 
+  @Tag("nightly")
   @Test
   void serverWithoutTheLatestMembershipNeverContinuesAlone() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(3, LastSurvivor.TAKEOVER)) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator helps users with the `user` commands, before and after the primary dies.
-@Tag("slow")
+@Tag("nightly")
 final class UsersIT {
   private static final String PASSWORD = "correct horse";
 

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The buttons of `demo --web`, pressed over HTTP, on three real servers.
-@Tag("slow")
+@Tag("nightly")
 final class WebDemoIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final JsonMapper JSON = new JsonMapper();

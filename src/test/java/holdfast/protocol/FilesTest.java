@@ -222,7 +222,7 @@ final class FilesTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("nightly")
   void aFileOfExactlyTheLimitReachesAnotherServer() throws Exception {
     Person alice = servers.person("alice");
     byte[] video = picture((int) StoredFile.BYTES_MAX);

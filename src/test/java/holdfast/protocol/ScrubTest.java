@@ -175,11 +175,13 @@ final class ScrubTest {
     REPLACED
   }
 
+  @Tag("nightly")
   @Test
   void doubtAboutThePrimaryNeitherStopsWritesNorCostsTheRightRows() throws Exception {
     damageBeside(Door.PRIMARY, Third.BEHIND);
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "PRIMARY, AWAY",

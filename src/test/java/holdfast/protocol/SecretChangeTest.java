@@ -89,7 +89,7 @@ final class SecretChangeTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("nightly")
   void nobodyNoticesThatTheSecretIsReplaced() throws Exception {
     Files.writeString(folder.resolve("secret"), OLD);
     try (TestServers started =

@@ -285,7 +285,7 @@ final class MissedEventsScanTest {
   }
 
   /// Each page looks at all rooms.
-  @Tag("slow")
+  @Tag("nightly")
   @Test
   void theEventsOfOneCommandMayFillManyShortPages() {
     assertPagesOfADeletedAccount(List.of(1, 7));
