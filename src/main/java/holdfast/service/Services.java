@@ -43,6 +43,7 @@ public final class Services {
   private final PushSender push;
   private final Optional<OidcProvider> provider;
   private final RequestDispatcher dispatcher;
+  private final KnownAddresses known;
   private final List<Workers.Worker> workers = new ArrayList<>();
 
   /// The configuration, and what tests replace.
@@ -84,7 +85,7 @@ public final class Services {
             node.consistency(),
             node.views(),
             links);
-    KnownAddresses known =
+    known =
         new KnownAddresses(
             directory.resolve("known-addresses"), () -> keys.key(ClusterSecret.Use.ADDRESSES));
     logins =
@@ -153,9 +154,10 @@ public final class Services {
     files.close();
   }
 
-  /// Ends the threads that serve requests. Waits for the one that reads the store.
+  /// Ends the threads that serve requests. Waits for those that use the data directory.
   public void close(Duration atMost) {
     admin.close(atMost);
     hasher.close();
+    known.awaitSaved(atMost);
   }
 }

@@ -22,10 +22,11 @@ public final class WorkerThread implements Workers.Worker {
 
   private static void run(Workers.Work work) {
     try {
-      long rest = work.step();
-      while (rest != Workers.Work.OVER && !Thread.currentThread().isInterrupted()) {
-        LockSupport.parkNanos(rest);
-        rest = work.step();
+      for (long nanos = work.step(); nanos != Workers.Work.OVER; nanos = work.step()) {
+        LockSupport.parkNanos(nanos);
+        if (Thread.currentThread().isInterrupted()) {
+          return;
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -44,6 +44,9 @@ public final class ScheduledBackups {
 
   private static final Duration RETRY_AFTER = Duration.ofMinutes(10);
 
+  /// How long `close` waits for the thread to stop writing to the directory.
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(2);
+
   private final ServerId self;
   private final Optional<BackupFolder> folder;
   private final BackupSchedule schedule;
@@ -96,9 +99,9 @@ public final class ScheduledBackups {
             WorkerThread.start("backup", new Watch(found, views, snapshots, uploads, suspects)));
   }
 
-  /// Ends the thread, and waits until it has closed the store. It may still verify a copy.
+  /// Ends the thread, and waits until it has closed the store. It may still verify a large copy.
   public void close(Duration atMost) {
-    worker.ifPresent(Workers.Worker::end);
+    worker.ifPresent(running -> running.close(JOIN_TIMEOUT));
     try {
       if (!reading.tryAcquire(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
         log.warn("the backup under way has not ended after {} ms", atMost.toMillis());

@@ -1,0 +1,39 @@
+package holdfast.node;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.node.host.WorkerThread;
+import holdfast.node.host.Workers;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+final class WorkerThreadTest {
+  /// A stopping server must not begin a backup, for example.
+  @Test
+  void aWorkerThatIsEndedWhileItWaitsTakesNoFurtherStep() {
+    AtomicReference<Thread> thread = new AtomicReference<>();
+    AtomicInteger stepsAfterEnd = new AtomicInteger();
+    Workers.Worker worker =
+        WorkerThread.start(
+            "test-worker",
+            new Workers.Work() {
+              @Override
+              public long step() {
+                thread.set(Thread.currentThread());
+                stepsAfterEnd.addAndGet(Thread.currentThread().isInterrupted() ? 1 : 0);
+                return Duration.ofDays(1).toNanos();
+              }
+
+              @Override
+              public void close() {}
+            });
+    await()
+        .until(() -> thread.get() != null && thread.get().getState() == Thread.State.TIMED_WAITING);
+    worker.end();
+    await().until(worker::hasEnded);
+    assertEquals(0, stepsAfterEnd.get());
+  }
+}
