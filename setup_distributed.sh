@@ -334,7 +334,9 @@ case $verb in
     rehearse
     exit 0
     ;;
-  [0-9]* | server | supervise | up | open | restart | demo | bench) starts_servers=yes ;;
+  up | open | restart | demo | bench) starts_servers=yes ;;
+  # One server may be needed urgently: it waits for a build, but not for a start-up cache alone.
+  [0-9]* | server | supervise) if is_stale; then starts_servers=yes; fi ;;
 esac
 
 # Nothing else builds as long as there is a program: somebody who asks how the servers are cannot wait for minutes.

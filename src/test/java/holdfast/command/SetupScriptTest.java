@@ -228,7 +228,7 @@ final class SetupScriptTest {
   }
 
   @Test
-  void firstStartAfterMavenRecordsTheStartUpCache() throws Exception {
+  void firstUpAfterMavenRecordsTheStartUpCache() throws Exception {
     program(
         "jdk/bin/java",
         """
@@ -239,6 +239,7 @@ final class SetupScriptTest {
         """);
     isBuiltByMaven();
     assertFalse(run("status").out().contains("Rehearsing"));
+    assertFalse(run("3").out().contains("Rehearsing"));
     String first = run("up").out();
     assertTrue(first.contains("Rehearsing") && first.contains("-XX:AOTCache="), first);
     String second = run("up").out();
