@@ -99,6 +99,12 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   private int largestHeadBytes;
 
+  /// Whether the open request has a chunked body, which may end with trailers.
+  private boolean isChunked;
+
+  /// The bytes of that body that may be one long trailer, which the parser holds until it ends.
+  private int trailerBytes;
+
   /// What the client speaks, with the memory that this takes without buffers.
   private enum Protocol {
     UNDECIDED(0),
@@ -314,13 +320,15 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   // ---- memory
 
-  /// Estimates what the parser makes of input that belongs to a head.
+  /// Estimates what the parser makes of input that belongs to a head, or may belong to trailers.
   private synchronized void onPlainText(ByteBuffer input, int from, int to) {
     if (requests == 0 && (protocol == Protocol.HTTP_1 || protocol == Protocol.UNDECIDED)) {
       for (int i = from; i < to; i++) {
         headBytes += input.get(i) == '\n' ? HEAD_BYTES_PER_LINE : HEAD_BYTES_PER_BYTE;
       }
       largestHeadBytes = Math.max(largestHeadBytes, headBytes);
+    } else if (isChunked) {
+      trailerBytes = Math.min(trailerBytes + to - from, JettyConnector.HEAD_BYTES_MAX);
     }
   }
 
@@ -345,7 +353,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// Counts what Jetty holds now. Called after each task, and after each write that may wait.
   public synchronized void countMemory() {
     long queued = backlog.map(frames -> frames.settle(getWriteFlusher().isPending())).orElse(0L);
-    long held = tlsBytes + protocol.bytes + largestHeadBytes + heldBytes.get() + queued;
+    int trailers = trailerBytes * HEAD_BYTES_PER_BYTE;
+    long held = tlsBytes + protocol.bytes + largestHeadBytes + trailers + heldBytes.get() + queued;
     long bytes = Math.max(held, settings.connectionBytesMin());
     if (bytes != countedBytes) {
       countedBytes = bytes;
@@ -354,8 +363,10 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   }
 
   /// Counts a request that holds `bytes`. While one is open, its own time limits apply.
-  synchronized void beginRequest(int bytes) {
+  synchronized void beginRequest(int bytes, boolean hasChunkedBody) {
     requests++;
+    isChunked = hasChunkedBody && protocol == Protocol.HTTP_1;
+    trailerBytes = 0;
     headBytes = 0;
     heldBytes.addAndGet(bytes);
     suspendDeadline();

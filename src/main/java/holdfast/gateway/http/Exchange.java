@@ -85,7 +85,8 @@ public final class Exchange {
     connection =
         (ClientEndPoint) (transport instanceof EndPoint.Wrapper tls ? tls.unwrap() : transport);
     isHttp2 = connection.isHttp2();
-    connection.beginRequest(REQUEST_BYTES);
+    connection.beginRequest(
+        REQUEST_BYTES, request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING));
     request.addFailureListener(_ -> hasFailed = true);
     putSecurityHeaders();
     // The timer waits for this lock, so it sees the exchange fully constructed.
@@ -193,6 +194,8 @@ public final class Exchange {
       throws BodyException, InterruptedException {
     Content.Chunk chunk = request.read();
     while (chunk == null) {
+      // The read may have left a part of a trailer in the parser.
+      connection.countMemory();
       Semaphore arrived = new Semaphore(0);
       request.demand(arrived::release);
       long nanos = deadlineNanos - System.nanoTime();

@@ -30,7 +30,6 @@ import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.server.AbstractConnector;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -98,7 +97,7 @@ final class JettyConnector extends AbstractConnector {
           case DEDICATED -> server.getThreadPool();
         };
     HttpConfiguration configuration = configuration();
-    http1 = new HttpConnectionFactory(configuration);
+    http1 = new Http1Factory(configuration);
     http2 = http2(configuration);
     webSockets =
         new WebSocketComponents(null, null, server.getByteBufferPool(), null, null, handlers);

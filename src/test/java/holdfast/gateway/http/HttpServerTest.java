@@ -13,6 +13,7 @@ import holdfast.gateway.http.TestHttpServer.Limits;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -90,6 +91,25 @@ final class HttpServerTest {
     } finally {
       server.close();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnfinishedTrailerCountsInTheBudgetAndIsIgnoredOnceItEnds(boolean isEncrypted)
+      throws Exception {
+    start(Limits.AMPLE);
+    Socket socket = connect(isEncrypted);
+    OutputStream out = socket.getOutputStream();
+    String head = POST + CHUNKED + "\nExpect: 100-continue\n\n";
+    out.write(head.replace("\n", "\r\n").getBytes(ISO_8859_1));
+    // The interim response shows that the handler reads the body.
+    assertEquals('H', socket.getInputStream().read());
+    int bytes = 15_000;
+    out.write(("2\r\nhi\r\n0\r\na:" + "b".repeat(bytes)).getBytes(ISO_8859_1));
+    await().until(() -> server.budget().used() > 3L * bytes);
+    out.write("\r\n\r\n".getBytes(ISO_8859_1));
+    String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+    assertTrue(response.contains("HTTP/1.1 200 ") && response.endsWith("\r\n\r\nhi"), response);
   }
 
   @Test
