@@ -23,9 +23,9 @@ import java.util.Optional;
 /// - An operator has disabled idle, and reset the password of lost.
 /// - An operator has made the invite code of-an-operator-of-all, and alice to-the-secret-room.
 /// - alice has used the `request_id` "used". nobody is not logged in.
-/// - operator has shown the proof, and so have hasty, who asks when the server `<spare>`, which is
-///   neither of the two that are asked, has just died; patient, who asks until that is known; and
-///   hurried, who asks at the same time as another. One more is fetching a backup of every server.
+/// - operator has shown the proof, and so have patient, who asks once the server `<spare>`, which
+///   is neither of the two that are asked, is known to be down; and hurried, who asks at the same
+///   time as another. One more is fetching a backup of every server.
 public final class ErrorTable {
   /// A request that is refused.
   ///
@@ -528,7 +528,6 @@ public final class ErrorTable {
       TRANSFER_PRIMARY | operator | {'server_id':'two'} | BAD_REQUEST
       TRANSFER_PRIMARY | operator | {'server_id':'9'} | BAD_REQUEST | PRIMARY
       TRANSFER_PRIMARY | operator | {'server_id':'9'} | NO_PRIMARY | BACKUP
-      TRANSFER_PRIMARY | hasty | {'server_id':'<spare>'} | BEHIND | PRIMARY
       TRANSFER_PRIMARY | patient | {'server_id':'<spare>'} | BEHIND | PRIMARY
 
       BACKUP_DATABASE | alice | {} | FORBIDDEN

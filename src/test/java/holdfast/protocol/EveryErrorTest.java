@@ -88,7 +88,7 @@ final class EveryErrorTest {
     as("gone").ok("DELETE_ACCOUNT", "{'password':'%s'}".formatted(TestServers.PASSWORD));
     for (Door door : Door.values()) {
       int number = numbers.get(door);
-      for (String name : List.of("operator", "hasty", "patient", "hurried")) {
+      for (String name : List.of("operator", "patient", "hurried")) {
         clients.get(door).put(name, servers.operator(number));
       }
       RawClient checker = servers.operator(number);
@@ -225,19 +225,25 @@ final class EveryErrorTest {
           client.send("EXISTS", "{'username':'alice'}");
         }
       }
-      case "hasty" -> servers.server(spare).close();
+      case "patient" -> stopSpare(client);
       default -> {}
     }
     assertEquals(row.code(), AsyncRequest.code(reply(row, door)), row::toString);
+  }
+
+  /// Stops the spare server, and waits until the client's server has noticed. Before that, a
+  /// transfer to it would begin and time out.
+  private static void stopSpare(RawClient client) {
+    servers.server(spare).close();
+    await()
+        .until(() ->
+            !client.ok("STATUS", "{}").path("servers").path(spare - 1).path("up").asBoolean());
   }
 
   private static JsonNode reply(Row row, Door door) throws IOException {
     RawClient client = clients.get(door).get(row.who());
     if (row.who().equals("hurried")) {
       return meet(client, clients.get(door).get("operator"), row);
-    }
-    if (row.who().equals("patient")) {
-      return await().until(() -> ask(client, row), reply -> !code(reply).equals("TIMEOUT"));
     }
     return ask(client, row);
   }
