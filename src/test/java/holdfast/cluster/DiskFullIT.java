@@ -33,6 +33,15 @@ final class DiskFullIT {
           new Asked("REGISTER", credentials("bob")),
           new Asked("SET_PREFERENCE", "{'name':'a','value':'b'}"));
 
+  private static final List<Asked> READS =
+      List.of(
+          new Asked("LOGIN", credentials("alice")),
+          new Asked("HISTORY", HERE),
+          new Asked("CONVERSATIONS", "{}"),
+          new Asked("SEARCH", "{'query':'x'}"),
+          new Asked("USERS", "{}"),
+          new Asked("STATUS", "{}"));
+
   private record Asked(String type, String payload) {}
 
   private static boolean run(String... command) throws Exception {
@@ -156,17 +165,16 @@ final class DiskFullIT {
   }
 
   /// The server decides how long the disk stays full: a checkpoint may free space for some writes.
-  /// A write whose log entry is on disk is acknowledged before it is applied. Reads of its author
-  /// then get BEHIND until there is space; reads of others are answered all the time.
+  /// A write whose log entry is on disk is acknowledged, but the database may roll it back. Reads
+  /// then get BEHIND if they overlap the rollback, or if their connection has seen the write.
   private static void assertRefusals(ServerProcesses servers) throws Exception {
     servers.startAll();
     int port = servers.clientPort(servers.awaitPrimary());
     Path ballast = servers.directory(1).resolve("ballast");
     try (RawClient writer = RawClient.connect(port);
-        RawClient other = RawClient.connect(port);
-        RawClient reader = RawClient.connect(port)) {
+        RawClient other = RawClient.connect(port)) {
       writer.ok("REGISTER", credentials("alice"));
-      for (RawClient client : List.of(writer, other, reader)) {
+      for (RawClient client : List.of(writer, other)) {
         client.ok("LOGIN", credentials("alice"));
       }
       AtomicInteger number = new AtomicInteger(1);
@@ -178,7 +186,7 @@ final class DiskFullIT {
         if (reply.path("type").asString().equals("ERROR")) {
           RawClient.errorPayload("DISK_FULL", reply);
         }
-        assertReads(reader);
+        ServerProcesses.await("reads on a full disk", () -> servesReads(port));
       }
       Files.delete(ballast);
       assertTrue(servers.isAlive(1), "a server must outlive a full disk");
@@ -212,15 +220,24 @@ final class DiskFullIT {
         : reply.path("payload").path("code").asString();
   }
 
-  private static void assertReads(RawClient client) throws IOException {
-    client.ok("HISTORY", HERE);
-    assertEquals(1, client.ok("CONVERSATIONS", "{}").path("conversations").size());
-    client.ok("SEARCH", "{'query':'x'}");
-    client.ok("USERS", "{}");
-    client.ok("STATUS", "{}");
-    client.ok("LOGIN", credentials("alice"));
-    client.error("BAD_CREDENTIALS", "LOGIN", credentials("nobody-at-all"));
-    client.forgetEvents();
+  /// Reads on a new connection. Returns false if a rollback causes BEHIND; fails on other errors.
+  private static boolean servesReads(int port) throws IOException {
+    try (RawClient client = RawClient.connect(port)) {
+      for (Asked read : READS) {
+        JsonNode reply = client.ask(read.type(), read.payload());
+        if (reply.path("payload").path("code").asString("").equals("BEHIND")) {
+          return false;
+        }
+        JsonNode payload = RawClient.okPayload(reply);
+        if (read.type().equals("CONVERSATIONS")) {
+          assertEquals(1, payload.path("conversations").size());
+        }
+      }
+      JsonNode reply = client.ask("LOGIN", credentials("nobody-at-all"));
+      String code = reply.path("payload").path("code").asString("");
+      assertTrue(List.of("BAD_CREDENTIALS", "BEHIND").contains(code), reply::toString);
+      return code.equals("BAD_CREDENTIALS");
+    }
   }
 
   /// Fills the disk to the last byte.
