@@ -179,6 +179,8 @@ final class DiskFullIT {
       }
       AtomicInteger number = new AtomicInteger(1);
       assertEquals("OK", next(writer, number));
+      // A read commits the database's transaction, so the full disk cannot roll this message back.
+      writer.ok("HISTORY", HERE);
       fill(ballast);
       ServerProcesses.await("DISK_FULL", () -> next(writer, number).equals("DISK_FULL"));
       for (Asked kind : KINDS) {
