@@ -23,6 +23,7 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,6 +57,8 @@ public final class TestServers implements AutoCloseable {
   /// The defaults, except for cheap password hashes and small files.
   public static final Server.Surroundings CHEAP =
       with(InstantSource.system(), ChatLimits.defaults());
+
+  private static final Duration PORT_WAIT = Duration.ofSeconds(2);
 
   private static final AtomicInteger names = new AtomicInteger();
 
@@ -202,7 +205,7 @@ public final class TestServers implements AutoCloseable {
     cluster.config = ServerConfig.load(file, Map.of(), all);
     try {
       for (int i = 0; i < count; i++) {
-        cluster.servers.add(Server.start(cluster.config, new ServerId(i + 1), surroundings.get(i)));
+        cluster.servers.add(cluster.startServer(i + 1, surroundings.get(i)));
       }
       cluster.awaitPrimary();
       return cluster;
@@ -281,7 +284,22 @@ public final class TestServers implements AutoCloseable {
 
   /// Restarts server `number`, which has ended.
   void restart(int number) throws StartException {
-    servers.set(number - 1, Server.start(config, new ServerId(number), surroundings.getFirst()));
+    servers.set(number - 1, startServer(number, surroundings.getFirst()));
+  }
+
+  /// A server closes its peer port and binds it again while it starts. A process that another test
+  /// spawns at that moment inherits the socket for some milliseconds, so a taken port is awaited.
+  private Server startServer(int number, Server.Surroundings dependencies) throws StartException {
+    long deadline = System.nanoTime() + PORT_WAIT.toNanos();
+    while (true) {
+      try {
+        return Server.start(config, new ServerId(number), dependencies);
+      } catch (StartException e) {
+        if (!e.getMessage().contains("taken by another") || System.nanoTime() - deadline > 0) {
+          throw e;
+        }
+      }
+    }
   }
 
   int size() {
