@@ -141,7 +141,7 @@ final class WebPageAdminIT {
         .hasText(Pattern.compile("Büro Berlin\\s*#buro-berlin"));
     colleague.textbox("Message").fill("Guten Morgen");
     colleague.button("Send").tap();
-    colleague.sees("Guten Morgen");
+    colleague.seesConfirmed("Guten Morgen");
     colleague.log().getByText("Guten Morgen").tap();
     colleague.button("More").tap();
     colleague.page().getByText("Pin to the room").tap();
@@ -152,6 +152,8 @@ final class WebPageAdminIT {
     anna.button("Manage as an owner").tap();
     screenshot(anna, "room");
     anna.button("Manage as an owner").tap();
+    // The role arrives before the title, which would replace the selection that `fill` makes.
+    assertThat(anna.textbox("Title")).hasValue("Büro Berlin");
     anna.textbox("Title").fill("東京");
     anna.button("Rename").tap();
     anna.button("More about jorg.muller").tap();

@@ -282,12 +282,9 @@ final class WebPageIT {
 
       // The label begins above the fold, and its host is below it.
       alice.say(
-          "a\n".repeat(11)
-              + "["
-              + "\ufdfd".repeat(200)
-              + "](https://evil.example/)"
-              + "\na".repeat(30));
-      Locator link = alice.log().locator(".folded .text a");
+          "a\n".repeat(11) + "[" + "W".repeat(200) + "](https://evil.example/)" + "\na".repeat(30));
+      // The text of a pending message is replaced when it is confirmed.
+      Locator link = alice.log().locator(".folded[data-seq] .text a");
       assertEquals(
           false,
           link.evaluate(
