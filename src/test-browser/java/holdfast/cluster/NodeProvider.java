@@ -1,5 +1,6 @@
 package holdfast.cluster;
 
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class NodeProvider implements AutoCloseable {
                 redirectUri,
                 "CLIENT_SECRET",
                 SECRET));
-    process = node.start();
+    process = Processes.start(node);
   }
 
   /// Waits until the provider has printed `line`.

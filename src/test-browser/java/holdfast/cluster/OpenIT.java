@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.options.AriaRole;
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ final class OpenIT {
 
   /// Runs a command and returns what it printed.
   private static String run(String... words) throws Exception {
-    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    Process process = Processes.start(new ProcessBuilder(words).redirectErrorStream(true));
     process.getOutputStream().close();
     String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertTrue(process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES), printed);

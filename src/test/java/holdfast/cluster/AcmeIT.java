@@ -3,6 +3,7 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.protocol.FreePorts;
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -165,7 +166,7 @@ final class AcmeIT {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("PEBBLE_VA_NOSLEEP", "1");
     Path log = servers.folder().resolve(Path.of(command[0]).getFileName() + ".log");
-    programs.add(builder.redirectOutput(log.toFile()).start());
+    programs.add(Processes.start(builder.redirectOutput(log.toFile())));
   }
 
   /// Writes Pebble's configuration, and a certificate that servers trust it by.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.net.URI;
@@ -101,14 +102,14 @@ final class AlertsIT {
                   - targets: [%s]
             """
                 .formatted(targets));
-    return new ProcessBuilder(
-            program,
-            "--config.file=" + config,
-            "--storage.tsdb.path=" + folder.resolve("prometheus"),
-            "--web.listen-address=" + address(0))
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("prometheus.log").toFile())
-        .start();
+    return Processes.start(
+        new ProcessBuilder(
+                program,
+                "--config.file=" + config,
+                "--storage.tsdb.path=" + folder.resolve("prometheus"),
+                "--web.listen-address=" + address(0))
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("prometheus.log").toFile()));
   }
 
   /// The data of an answer of Prometheus.

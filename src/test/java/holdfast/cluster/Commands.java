@@ -3,6 +3,7 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ public final class Commands {
 
   static Said run(ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
-    Process process = start(servers, arguments).start();
+    Process process = Processes.start(start(servers, arguments));
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS), text);
     return new Said(process.exitValue(), text);

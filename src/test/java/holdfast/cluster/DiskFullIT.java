@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.protocol.RawClient;
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class DiskFullIT {
   private record Asked(String type, String payload) {}
 
   private static boolean run(String... command) throws Exception {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process process = Processes.start(new ProcessBuilder(command).redirectErrorStream(true));
     process.getInputStream().readAllBytes();
     return process.waitFor() == 0;
   }

@@ -12,6 +12,7 @@ import holdfast.config.ClusterSecret;
 import holdfast.operate.OperatorClient;
 import holdfast.protocol.FreePorts;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.util.Processes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -150,10 +151,10 @@ final class EncryptionIT {
       List<String> command = new ArrayList<>(TestJvm.command());
       command.addAll(List.of("server", Integer.toString(number), "--config", file.toString()));
       processes.add(
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve(number + ".log").toFile())
-              .start());
+          Processes.start(
+              new ProcessBuilder(command)
+                  .redirectErrorStream(true)
+                  .redirectOutput(folder.resolve(number + ".log").toFile())));
     }
   }
 

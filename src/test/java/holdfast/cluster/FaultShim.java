@@ -1,5 +1,6 @@
 package holdfast.cluster;
 
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -35,17 +36,17 @@ final class FaultShim {
     }
     try {
       Process compiler =
-          new ProcessBuilder(
-                  "gcc",
-                  "-O1",
-                  "-shared",
-                  "-fPIC",
-                  "-o",
-                  library.toString(),
-                  source.toString(),
-                  "-ldl")
-              .inheritIO()
-              .start();
+          Processes.start(
+              new ProcessBuilder(
+                      "gcc",
+                      "-O1",
+                      "-shared",
+                      "-fPIC",
+                      "-o",
+                      library.toString(),
+                      source.toString(),
+                      "-ldl")
+                  .inheritIO());
       return compiler.waitFor() == 0
           ? Optional.of(new FaultShim(folder, library))
           : Optional.empty();

@@ -1,5 +1,6 @@
 package holdfast.cluster;
 
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -63,9 +64,9 @@ record Interruption(Victim victim, int afterMs) {
   void interrupt(TortureCluster cluster, int subject, String... command)
       throws IOException, InterruptedException {
     Process process =
-        Commands.start(cluster.servers, command)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
+        Processes.start(
+            Commands.start(cluster.servers, command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
     Thread.sleep(afterMs);
     List<Integer> others = cluster.up().stream().filter(number -> number != subject).toList();
     if (victim == Victim.SERVER && !others.isEmpty()) {

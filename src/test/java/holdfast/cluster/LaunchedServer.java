@@ -7,6 +7,7 @@ import holdfast.operate.OperatorClient;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -89,10 +90,10 @@ public final class LaunchedServer implements AutoCloseable {
         new ArrayList<>(List.of(javaHome("java"), "--enable-native-access=ALL-UNNAMED"));
     command.addAll(arguments);
     Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(log(processes.size()).toFile())
-            .start();
+        Processes.start(
+            new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log(processes.size()).toFile()));
     processes.add(process);
     return process;
   }
@@ -146,9 +147,9 @@ public final class LaunchedServer implements AutoCloseable {
   /// The bytes of all objects in use, after a garbage collection.
   public long heapBytes() throws IOException {
     Process histogram =
-        new ProcessBuilder(javaHome("jcmd"), Long.toString(server.pid()), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
+        Processes.start(
+            new ProcessBuilder(javaHome("jcmd"), Long.toString(server.pid()), "GC.class_histogram")
+                .redirectErrorStream(true));
     String text = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(text);
     assertTrue(total.find(), text);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +133,7 @@ final class LifecycleIT {
       Path log = servers.folder().resolve("supervise.log");
       ProcessBuilder command = Commands.start(servers, "supervise").redirectOutput(log.toFile());
       command.environment().put("JDK_JAVA_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
-      Process supervisor = command.start();
+      Process supervisor = Processes.start(command);
       try {
         ServerProcesses.await(
             "the log names the reason for waiting",

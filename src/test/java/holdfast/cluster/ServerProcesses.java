@@ -3,6 +3,7 @@ package holdfast.cluster;
 import holdfast.demo.FaultProxy;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -292,7 +293,7 @@ public final class ServerProcesses implements AutoCloseable {
     }
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log(number).toFile()));
-    Process process = builder.start();
+    Process process = Processes.start(builder);
     process.getOutputStream().close();
     processes.put(number, process);
   }
@@ -331,7 +332,8 @@ public final class ServerProcesses implements AutoCloseable {
   public void signal(int number, String name) throws IOException, InterruptedException {
     long pid = processes.get(number).pid();
     int status =
-        new ProcessBuilder("kill", "-" + name, Long.toString(pid)).inheritIO().start().waitFor();
+        Processes.start(new ProcessBuilder("kill", "-" + name, Long.toString(pid)).inheritIO())
+            .waitFor();
     if (status != 0) {
       throw new IOException("kill -" + name + " " + pid + " failed");
     }

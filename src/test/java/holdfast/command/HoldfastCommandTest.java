@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -132,7 +133,7 @@ final class HoldfastCommandTest {
   void downEndsRecordedServer() throws Exception {
     Path directory = Files.createDirectories(folder.resolve("data/server-1"));
     Process process =
-        new ProcessBuilder("sh", "-c", "read line", "holdfast.jar", "server", "1").start();
+        Processes.start(new ProcessBuilder("sh", "-c", "read line", "holdfast.jar", "server", "1"));
     Files.writeString(directory.resolve("pid"), process.pid() + "\n");
     assertEquals(0, run("down", config), () -> out + "" + err);
     assertEquals("server 1 stopped\n", out.toString());

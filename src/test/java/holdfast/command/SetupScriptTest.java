@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -99,7 +100,7 @@ final class SetupScriptTest {
     variables.put("BUILDS", folder.resolve("builds").toString());
     builder.environment().remove("HOLDFAST_JAVA_OPTS");
     builder.environment().putAll(variables);
-    return builder.start();
+    return Processes.start(builder);
   }
 
   private static Result finish(Process process) throws IOException, InterruptedException {
@@ -319,8 +320,9 @@ final class SetupScriptTest {
     Path unused = programOfAnHourAgo("20260101-000000-1");
     Path used = programOfAnHourAgo("20260101-000000-2");
     Process user =
-        new ProcessBuilder("sh", "-c", "read line", "-jar", used.resolve("holdfast.jar").toString())
-            .start();
+        Processes.start(
+            new ProcessBuilder(
+                "sh", "-c", "read line", "-jar", used.resolve("holdfast.jar").toString()));
     try {
       isBuilt();
       Path now = jar(run("3"));
@@ -382,7 +384,8 @@ final class SetupScriptTest {
     shell.environment().putAll(environment);
     shell.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
     assertEquals(
-        "server 3 --config ~/project/servers.properties", arguments(finish(shell.start())));
+        "server 3 --config ~/project/servers.properties",
+        arguments(finish(Processes.start(shell))));
   }
 
   @Test

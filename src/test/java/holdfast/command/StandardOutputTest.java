@@ -3,6 +3,7 @@ package holdfast.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.util.Processes;
 import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ final class StandardOutputTest {
                 .formatted(
                     Path.of(System.getProperty("java.home"), "bin", "java"),
                     System.getProperty("java.class.path")));
-    Process process = shell.start();
+    Process process = Processes.start(shell);
     try {
       process.getOutputStream().close();
       assertEquals(true, process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), script);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ final class PidFileTest {
   private ProcessHandle process(String... words) throws IOException {
     List<String> command = new ArrayList<>(List.of("sh", "-c", "read line"));
     command.addAll(List.of(words));
-    Process process = new ProcessBuilder(command).start();
+    Process process = Processes.start(new ProcessBuilder(command));
     processes.add(process);
     return process.toHandle();
   }

@@ -2,6 +2,7 @@ package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +71,6 @@ final class FirstBotTest {
     for (int number = 1; number <= servers.size(); number++) {
       command.add("127.0.0.1:" + servers.port(number));
     }
-    return new ProcessBuilder(command).directory(folder.toFile()).inheritIO().start();
+    return Processes.start(new ProcessBuilder(command).directory(folder.toFile()).inheritIO());
   }
 }

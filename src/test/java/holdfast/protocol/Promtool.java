@@ -2,6 +2,7 @@ package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +21,7 @@ public final class Promtool {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(Programs.require("promtool").toString()));
     command.addAll(Arrays.asList(arguments));
-    Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process promtool = Processes.start(new ProcessBuilder(command).redirectErrorStream(true));
     try (OutputStream to = promtool.getOutputStream()) {
       to.write(input.getBytes(StandardCharsets.UTF_8));
     }

@@ -14,6 +14,7 @@ import holdfast.server.Preallocation;
 import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.service.push.PushSender;
+import holdfast.util.Processes;
 import holdfast.util.TempFolders;
 import java.io.File;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,8 +57,6 @@ public final class TestServers implements AutoCloseable {
   /// The defaults, except for cheap password hashes and small files.
   public static final Server.Surroundings CHEAP =
       with(InstantSource.system(), ChatLimits.defaults());
-
-  private static final Duration PORT_WAIT = Duration.ofSeconds(2);
 
   private static final AtomicInteger names = new AtomicInteger();
 
@@ -287,19 +285,8 @@ public final class TestServers implements AutoCloseable {
     servers.set(number - 1, startServer(number, surroundings.getFirst()));
   }
 
-  /// A server closes its peer port and binds it again while it starts. A process that another test
-  /// spawns at that moment inherits the socket for some milliseconds, so a taken port is awaited.
   private Server startServer(int number, Server.Surroundings dependencies) throws StartException {
-    long deadline = System.nanoTime() + PORT_WAIT.toNanos();
-    while (true) {
-      try {
-        return Server.start(config, new ServerId(number), dependencies);
-      } catch (StartException e) {
-        if (!e.getMessage().contains("taken by another") || System.nanoTime() - deadline > 0) {
-          throw e;
-        }
-      }
-    }
+    return Processes.withoutForks(() -> Server.start(config, new ServerId(number), dependencies));
   }
 
   int size() {

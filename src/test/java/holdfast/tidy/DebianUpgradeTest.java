@@ -3,6 +3,7 @@ package holdfast.tidy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.File;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class DebianUpgradeTest {
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectInput(new File("/dev/null")).redirectErrorStream(true);
     builder.environment().put("PATH", folder.resolve("bin") + ":/usr/sbin:/usr/bin:/sbin:/bin");
-    Process process = builder.start();
+    Process process = Processes.start(builder);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
   }

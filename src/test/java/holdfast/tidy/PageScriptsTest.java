@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.util.Cases;
+import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -106,10 +107,10 @@ final class PageScriptsTest {
   private static Result run(Path folder, String... command)
       throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(List.of(command))
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .start();
+        Processes.start(
+            new ProcessBuilder(List.of(command))
+                .directory(folder.toFile())
+                .redirectErrorStream(true));
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Result(process.waitFor(), output);

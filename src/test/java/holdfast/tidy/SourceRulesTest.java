@@ -55,6 +55,21 @@ class SourceRulesTest {
     assertEquals(List.of(), faults);
   }
 
+  /// See [holdfast.util.Processes]. The tools run alone.
+  @Test
+  void testsStartChildProcessesThroughProcesses() throws IOException {
+    List<Path> faults = new ArrayList<>();
+    for (Path file : files()) {
+      if (file.startsWith("src/test") && !file.startsWith("src/test/java/holdfast/tools")) {
+        String source = Files.readString(file);
+        if (source.contains("new Process" + "Builder(") && !source.contains("Processes.start(")) {
+          faults.add(file);
+        }
+      }
+    }
+    assertEquals(List.of(), faults);
+  }
+
   @Test
   void functionsAreShortAndPublicTypesAreDocumented() throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();

@@ -37,7 +37,9 @@ final class LogEncoderTest {
             Talker.class.getName());
     java.environment().put("HOLDFAST_LOG_FORMAT", format);
     java.environment().remove("HOLDFAST_LOG");
-    return new String(java.start().getErrorStream().readAllBytes(), UTF_8).lines().toList();
+    return new String(Processes.start(java).getErrorStream().readAllBytes(), UTF_8)
+        .lines()
+        .toList();
   }
 
   @Test

@@ -51,12 +51,12 @@ final class LogQueueTest {
   }
 
   private static Process start() throws IOException {
-    return new ProcessBuilder(
+    return Processes.start(
+        new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-cp",
             System.getProperty("java.class.path"),
-            Talker.class.getName())
-        .start();
+            Talker.class.getName()));
   }
 
   private static void awaitLogged(Process process) throws IOException {

@@ -46,7 +46,8 @@ final class ProcessEndTest {
   }
 
   private static Process start(String classPath, String... arguments) throws IOException {
-    return new ProcessBuilder(
+    return Processes.start(
+        new ProcessBuilder(
             Stream.concat(
                     Stream.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -54,8 +55,7 @@ final class ProcessEndTest {
                         classPath,
                         Victim.class.getName()),
                     Stream.of(arguments))
-                .toList())
-        .start();
+                .toList()));
   }
 
   private static String classPath() {

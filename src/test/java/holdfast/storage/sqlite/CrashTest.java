@@ -20,6 +20,7 @@ import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.util.Cases;
+import holdfast.util.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -149,16 +150,16 @@ final class CrashTest {
     long said = 0;
     for (int kill = 0; kill < KILLS; kill++) {
       Process writer =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "--enable-native-access=ALL-UNNAMED",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  Writer.class.getName(),
-                  data.toString(),
-                  Long.toString(Long.MAX_VALUE))
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start();
+          Processes.start(
+              new ProcessBuilder(
+                      Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                      "--enable-native-access=ALL-UNNAMED",
+                      "-cp",
+                      System.getProperty("java.class.path"),
+                      Writer.class.getName(),
+                      data.toString(),
+                      Long.toString(Long.MAX_VALUE))
+                  .redirectError(ProcessBuilder.Redirect.INHERIT));
       try (BufferedReader lines = writer.inputReader(StandardCharsets.UTF_8)) {
         assertEquals("open", lines.readLine());
         int enough = 20 + random.nextInt(300);

@@ -15,6 +15,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -377,16 +378,16 @@ final class DataDirectoryTest {
   void aDirectoryLockedByAnotherProcessIsRefused() throws Exception {
     open().close();
     Process holder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                CrashTest.Writer.class.getName(),
-                data().toString(),
-                "0")
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+        Processes.start(
+            new ProcessBuilder(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "--enable-native-access=ALL-UNNAMED",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    CrashTest.Writer.class.getName(),
+                    data().toString(),
+                    "0")
+                .redirectError(ProcessBuilder.Redirect.INHERIT));
     try {
       // It prints its first line once the store is open.
       assertEquals("open", holder.inputReader(StandardCharsets.UTF_8).readLine());
