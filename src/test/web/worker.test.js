@@ -8,21 +8,28 @@ const ORIGIN = 'http://s1';
 
 // A server with files of one version, and a browser that runs the worker.
 function begin() {
-  const site = { version: 1, isUp: true, missing: null, open: 0, openMax: 0, files: ['/index.html', '/cluster.html', '/main.js'] };
+  const site = { version: 'v1', isUp: true, hangs: false, lost: [], requests: [], open: 0, openMax: 0, names: ['main.js'] };
   const kept = new Map();
   const listeners = {};
   const fetch = async request => {
     const path = new URL(request.url ?? request, ORIGIN).pathname;
+    site.requests.push(path);
     site.openMax = Math.max(site.openMax, ++site.open);
-    await null;
+    await (site.hangs ? new Promise(() => {}) : null);
     site.open--;
+    if (site.lost[0] === path && site.lost.shift()) throw new TypeError('reset');
     if (!site.isUp) throw new TypeError('refused');
-    if (path === site.missing) return new Response('', { status: 404 });
-    return new Response(path === '/files.json' ? JSON.stringify({ version: `v${site.version}`, files: site.files }) : `${path} ${site.version}`);
+    // Behind a shared address, the servers take turns.
+    const version = site.versions?.[site.requests.length % site.versions.length] ?? site.version;
+    const files = ['/', '/cluster', ...site.names.map(name => `/assets/${version}/${name}`)];
+    if (path === '/files.json') return Response.json({ version, files });
+    if (!files.includes(path)) return new Response('', { status: 404 });
+    return new Response(`${path} ${version}`, { headers: version === '1.1' ? {} : { 'Holdfast-Web-Version': version } });
   };
   const caches = {
     keys: async () => [...kept.keys()],
     delete: async name => kept.delete(name),
+    match: async (path, { cacheName }) => kept.get(cacheName)?.get(path)?.clone(),
     open: async name => {
       if (!kept.has(name)) kept.set(name, new Map());
       const files = kept.get(name);
@@ -34,8 +41,14 @@ function begin() {
     showNotification: async (title, options) => void shown.push({ title, ...options }),
     getNotifications: async () => shown.filter(({ isClosed }) => !isClosed).slice(-1),
   };
-  const self = { registration, addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {}, clients: { claim() {} } };
-  const start = () => vm.runInNewContext(SCRIPT, { self, caches, fetch, URL, AbortSignal, Response, navigator: {}, location: { origin: ORIGIN } });
+  const reloaded = [];
+  const tabs = ['visible', 'hidden'].map(state => ({ url: state, visibilityState: state, navigate: async url => reloaded.push(url) }));
+  const clients = { claim() {}, matchAll: async () => tabs };
+  const self = { registration, clients, addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {} };
+  // Back-offs take no time, and the timeout of a navigation ends only if the server hangs.
+  const setTimeout = (run, ms, value) => (ms < 1000 || site.hangs) && setImmediate(run, value);
+  const start = (version = site.version) => vm.runInNewContext(SCRIPT.replace('%VERSION%', version),
+    { self, caches, fetch, setTimeout, URL, AbortSignal, Response, navigator: {}, location: { origin: ORIGIN } });
   const fire = async (type, event = {}) => {
     let answer;
     const waits = [];
@@ -44,62 +57,73 @@ function begin() {
     await Promise.all(waits);
     return text;
   };
-  const load = (path, { page, from } = {}) => fire('fetch', {
-    request: { method: 'GET', url: new URL(path, ORIGIN).href, mode: page ? 'navigate' : 'cors' },
-    resultingClientId: page ?? '',
-    clientId: from ?? '',
-  });
+  const load = path => fire('fetch', { request: { method: 'GET', url: new URL(path, ORIGIN).href } });
+  const install = () => fire('install').then(() => fire('activate'));
   start();
-  return { site, kept, start, load, shown, push: message => fire('push', { data: { json: () => message } }), install: () => fire('install') };
+  return { site, kept, start, load, shown, reloaded, install, push: message => fire('push', { data: { json: () => message } }) };
 }
 
-test('the page opens without its server', async () => {
-  const { site, start, load, install } = begin();
-  await install();
-  site.isUp = false;
-  start();
-  assert.equal(await load('/?x#/town', { page: 'p' }), '/index.html 1');
-  assert.equal(await load('/cluster', { page: 'q' }), '/cluster.html 1');
-  assert.equal(await load('/main.js', { from: 'p' }), '/main.js 1');
-});
+for (const fault of [{ isUp: false }, { hangs: true }]) {
+  test(`the page opens without its server: ${Object.keys(fault)}`, async () => {
+    const { site, start, load, install } = begin();
+    await install();
+    Object.assign(site, fault);
+    start();
+    assert.equal(await load('/?x#/town'), '/ v1');
+    assert.equal(await load('/cluster'), '/cluster v1');
+    assert.equal(await load('/assets/v1/main.js?retry=1'), '/assets/v1/main.js v1');
+  });
+}
 
 test('the time limit of a file does not run while others are loaded before it', async () => {
-  const { site, load, install } = begin();
-  site.files = Array.from({ length: 100 }, (_, i) => `/${i}.js`);
+  const { site, install } = begin();
+  site.names = Array.from({ length: 100 }, (_, i) => `${i}.js`);
   await install();
   assert.equal(site.openMax, 3);
+});
+
+test('one reload gets a new version, whose worker then replaces the cache', async () => {
+  const { site, kept, start, load, install, reloaded } = begin();
+  await install();
+  site.version = 'v2';
+  assert.equal(await load('/'), '/ v2');
+  assert.equal(await load('/assets/v2/main.js'), '/assets/v2/main.js v2');
   site.isUp = false;
-  assert.equal(await load('/99.js'), '/99.js 1');
+  assert.equal(await load('/'), '/ v1');
+  site.isUp = true;
+  start();
+  await install();
+  assert.deepEqual([[...kept.keys()], reloaded], [['assets-v2'], []]);
 });
 
-test('a page gets all files of the version that it began with', async () => {
+test('an installation survives a lost request, and a failed one is continued', async () => {
+  const { site, install } = begin();
+  site.lost = ['/files.json', ...Array(8).fill('/assets/v1/main.js')];
+  await assert.rejects(install());
+  site.requests = [];
+  await install();
+  assert.deepEqual(site.requests, ['/files.json', '/assets/v1/main.js']);
+});
+
+test('servers of two versions behind one address never leave a mixed cache', async () => {
   const { site, kept, load, install } = begin();
+  site.versions = ['v1', '1.1'];
   await install();
-  site.version = 2;
-  assert.equal(await load('/', { page: 'p' }), '/index.html 1');
-  assert.equal(await load('/main.js', { from: 'p' }), '/main.js 1');
-  assert.equal(await load('/', { page: 'q' }), '/index.html 2');
-  assert.equal(await load('/main.js', { from: 'q' }), '/main.js 2');
-  site.version = 3;
-  await load('/', { page: 'r' });
-  assert.deepEqual([...kept.keys()], ['holdfast-v2', 'holdfast-v3']);
+  for (const [path, response] of kept.get('assets-v1')) assert.equal(await response.clone().text(), `${path} v1`);
+  assert.deepEqual([await load('/'), await load('/')], ['/ v1', '/ v1']);
 });
 
-test('when a file of a new version is missing, the old one stays', async () => {
-  const { site, load, install } = begin();
+test('the successor of a worker of 1.1 reloads the tab that the user looks at', async () => {
+  const { kept, install, reloaded } = begin();
+  kept.set('holdfast-old', new Map()).set('notified', new Map());
   await install();
-  Object.assign(site, { version: 2, missing: '/main.js' });
-  await load('/', { page: 'p' });
-  assert.equal(await load('/', { page: 'q' }), '/index.html 1');
-  site.missing = null;
-  await load('/', { page: 'r' });
-  assert.equal(await load('/', { page: 's' }), '/index.html 2');
+  assert.deepEqual([[...kept.keys()], reloaded], [['notified', 'assets-v1'], ['visible']]);
 });
 
-test('health, chat and other origins are let through', async () => {
+test('health, chat, downloads and other origins are let through', async () => {
   const { load, install } = begin();
   await install();
-  for (const path of ['/readyz', '/ws', '/files.json', 'http://s2/main.js']) assert.equal(await load(path), undefined);
+  for (const path of ['/readyz', '/ws', '/files.json', '/f/x/icon.png', 'http://s2/']) assert.equal(await load(path), undefined);
 });
 
 test('a push message sounds once, even if it is repeated after it was dismissed', async () => {

@@ -17,15 +17,14 @@ function stayOnPage(event) {
   if (isFile || !isText) event.preventDefault();
 }
 
-['dragover', 'drop', 'paste'].forEach(type => addEventListener(type, stayOnPage));
-applyTheme();
-followKeyboard();
-leaveKeysToInputMethods();
-addEventListener('hashchange', askTicket);
-askTicket();
-finishSso();
-const app = document.getElementById('app');
-app.replaceChildren();
-render(html`<${App} />`, app);
-loadDeferredViews();
-registerWorker();
+pageLoader.start(() => {
+  ['dragover', 'drop', 'paste'].forEach(type => addEventListener(type, stayOnPage));
+  applyTheme();
+  followKeyboard();
+  leaveKeysToInputMethods();
+  addEventListener('hashchange', askTicket);
+  askTicket();
+  finishSso();
+  render(html`<${App} />`, document.getElementById('app'));
+  registerWorker(loadDeferredViews());
+});

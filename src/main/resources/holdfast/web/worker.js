@@ -1,113 +1,112 @@
-// Keeps the page's files, so that it opens while the server it came from is dead. `/files.json` of any server names them and
-// their version. A page gets all its files of one version: a new one is taken into use when it is complete.
-// Also shows push notifications.
+// Caches one version of the web client, so that it opens while its server is down. The server writes the version into
+// this script, so browsers install a new worker after an upgrade. Also shows push notifications.
 
-const PREFIX = 'holdfast-';
-const LIST = '/files.json';
-// Large, so it is not in the list: it is kept once a page has asked for it.
-const EMOJI = '/emoji.json';
-const PAGES = { '/': '/index.html', '/cluster': '/cluster.html' };
-const NEVER_KEPT = new Set(['/readyz', '/ws', LIST]);
+const VERSION = '%VERSION%';
+const VERSION_HEADER = 'Holdfast-Web-Version';
 
-// A server that hangs must not hold up anything for longer.
-const LIST_PATIENCE_MS = 5_000;
-const FILE_PATIENCE_MS = 20_000;
+const CACHE_PREFIX = 'assets-';
+const CACHE = CACHE_PREFIX + VERSION;
+// Workers of version 1.1 and older use this prefix. They may run again during a rolling upgrade.
+const LEGACY_CACHE_PREFIX = 'holdfast-';
+
+const PAGES = ['/', '/cluster'];
+const FILES = /^\/(assets\/.+|icon\.\w+|manifest\.webmanifest|emoji\.json)$/;
+
+// After this time a navigation gets the cached page.
+const PAGE_TIMEOUT_MS = 4_000;
+const FILE_TIMEOUT_MS = 20_000;
+
+// Behind a shared address, each attempt may reach a server of another version.
+const ATTEMPTS_MAX = 8;
+const BACKOFF_STEP_MS = 100;
 
 // Chromium allows an installing worker this many requests. Further ones would spend their time limit in its queue.
 const LOADS_MAX = 3;
 
-// The version that each page began with: its scripts may still be loading when the next one is there.
-const versions = new Map();
-
-let refreshing = null;
-
-self.addEventListener('install', event => event.waitUntil(refresh().then(() => self.skipWaiting())));
-
-self.addEventListener('activate', event => event.waitUntil(self.clients.claim()));
+self.addEventListener('install', event => event.waitUntil(install()));
+self.addEventListener('activate', event => event.waitUntil(activate()));
 
 self.addEventListener('fetch', event => {
-  const { request } = event;
-  const { origin, pathname } = new URL(request.url);
-  if (request.method !== 'GET' || origin !== location.origin || NEVER_KEPT.has(pathname) || pathname.startsWith('/f/'))
-    return;
-  event.respondWith(answer(event, PAGES[pathname] ?? pathname));
-  if (request.mode === 'navigate') event.waitUntil(refresh().catch(() => {}));
+  const { origin, pathname } = new URL(event.request.url);
+  if (event.request.method !== 'GET' || origin !== location.origin) return;
+  if (PAGES.includes(pathname)) event.respondWith(servePage(event, pathname));
+  else if (FILES.test(pathname)) event.respondWith(serveFile(event, pathname));
 });
 
-async function answer({ request, clientId, resultingClientId }, path) {
-  const version = versions.get(clientId) ?? (await newest());
-  if (resultingClientId) versions.set(resultingClientId, version);
-  const kept = version && (await (await caches.open(version)).match(path, { ignoreVary: true }));
-  if (kept) return kept;
-  const response = await fetch(request);
-  if (version && response.ok && path === EMOJI) await (await caches.open(version)).put(path, response.clone());
+// Most files come from the browser's HTTP cache. An attempt that fails keeps what it has stored for the next one.
+async function install() {
+  const list = await download('/files.json', async response => (await response.json()).version === VERSION);
+  const waiting = (await list.json()).files.values();
+  const cache = await caches.open(CACHE);
+  const storeNext = async () => {
+    for (const path of waiting) {
+      if (await cached(path)) continue;
+      const isOwn = response => !PAGES.includes(path) || response.headers.get(VERSION_HEADER) === VERSION;
+      await cache.put(path, await download(path, isOwn));
+    }
+  };
+  await Promise.all(Array.from({ length: LOADS_MAX }, storeNext));
+  await self.skipWaiting();
+}
+
+async function activate() {
+  const names = await caches.keys();
+  const legacy = names.filter(name => name.startsWith(LEGACY_CACHE_PREFIX));
+  const outdated = names.filter(name => name.startsWith(CACHE_PREFIX) && name !== CACHE);
+  await Promise.all([...legacy, ...outdated].map(name => caches.delete(name)));
+  await self.clients.claim();
+  if (legacy.length > 0) await reloadVisiblePages();
+}
+
+// A legacy worker answers a reload with the old version, which cannot offer the new one. Drafts survive a reload.
+async function reloadVisiblePages() {
+  for (const page of await self.clients.matchAll({ type: 'window' })) {
+    // Not awaited: the navigation waits until this worker is active.
+    if (page.visibilityState === 'visible') page.navigate(page.url).catch(() => {});
+  }
+}
+
+// Network first, so that one reload gets a new version.
+async function servePage(event, path) {
+  const fallback = await cached(path);
+  if (!fallback) return fetch(event.request);
+  const timeout = new Promise(resolve => setTimeout(resolve, PAGE_TIMEOUT_MS, null));
+  const response = await Promise.race([fetch(event.request).catch(() => null), timeout]);
+  if (!response || response.status >= 500) return fallback;
+  const version = response.headers.get(VERSION_HEADER);
+  // The page of a server that still runs 1.1 needs files that the upgraded servers lack.
+  if (response.ok && !version) return fallback;
+  // A page's security policy names the servers, which change without a new version.
+  if (response.ok && version === VERSION) event.waitUntil(store(path, response.clone()));
   return response;
 }
 
-// The names of the complete versions, oldest first. The list is kept last, so one without it is not complete.
-async function complete() {
-  const names = (await caches.keys()).filter(name => name.startsWith(PREFIX));
-  const lists = await Promise.all(names.map(async name => (await caches.open(name)).match(LIST, { ignoreVary: true })));
-  return names.filter((_, i) => lists[i]);
+async function serveFile(event, path) {
+  const hit = await cached(path);
+  if (hit) return hit;
+  const response = await fetch(event.request);
+  const isOtherVersion = path.startsWith('/assets/') && !path.startsWith(`/assets/${VERSION}/`);
+  if (response.ok && !isOtherVersion) event.waitUntil(store(path, response.clone()));
+  return response;
 }
 
-async function newest() {
-  return (await complete()).at(-1);
-}
-
-function refresh() {
-  refreshing ??= replace().finally(() => (refreshing = null));
-  return refreshing;
-}
-
-// Fetches all files of a new version. When one is missing, everything stays as it was.
-async function replace() {
-  const list = await load(LIST, LIST_PATIENCE_MS);
-  const { version, files } = await list.clone().json();
-  const name = PREFIX + version;
-  const before = await complete();
-  if (before.at(-1) === name) return renewPages(name, version);
-  const answers = await loadAll(files);
-  await checkVersion(version);
-  await caches.delete(name);
-  const cache = await caches.open(name);
-  await Promise.all(files.map((file, i) => cache.put(file, answers[i])));
-  await cache.put(LIST, list);
-  // Pages that are still loading need the version before.
-  const needed = new Set([name, before.at(-1)]);
-  const names = (await caches.keys()).filter(each => each.startsWith(PREFIX));
-  await Promise.all(names.filter(each => !needed.has(each)).map(each => caches.delete(each)));
-}
-
-// The pages' security policy names the servers, and these change without a new version.
-async function renewPages(name, version) {
-  const paths = Object.values(PAGES);
-  const pages = await loadAll(paths);
-  await checkVersion(version);
-  const cache = await caches.open(name);
-  await Promise.all(paths.map((path, i) => cache.put(path, pages[i])));
-}
-
-async function checkVersion(version) {
-  const list = await (await load(LIST, LIST_PATIENCE_MS)).json();
-  if (list.version !== version) throw new Error('the server has changed its version meanwhile');
-}
-
-async function loadAll(paths) {
-  const answers = [];
-  const waiting = paths.entries();
-  const loadNext = async () => {
-    for (const [i, path] of waiting) answers[i] = await load(path, FILE_PATIENCE_MS);
-  };
-  await Promise.all(Array.from({ length: LOADS_MAX }, loadNext));
-  return answers;
-}
+// The page works without the cache, for example if the disk is full.
+const cached = path => caches.match(path, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);
+const store = async (path, response) => (await caches.open(CACHE)).put(path, response);
 
 // Reads the whole body: an unread one holds its connection, and is aborted at the time limit.
-async function load(path, patience) {
-  const response = await fetch(path, { cache: 'no-cache', signal: AbortSignal.timeout(patience) });
-  if (!response.ok) throw new Error(`${path}: ${response.status}`);
-  return new Response(await response.arrayBuffer(), { headers: response.headers });
+async function download(path, isOwnVersion) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const response = await fetch(path, { signal: AbortSignal.timeout(FILE_TIMEOUT_MS) });
+      const complete = new Response(await response.arrayBuffer(), { headers: response.headers });
+      if (response.ok && (await isOwnVersion(complete.clone()))) return complete;
+      throw new Error(`${path} of version ${VERSION} is not available: status ${response.status}`);
+    } catch (error) {
+      if (attempt === ATTEMPTS_MAX) throw error;
+      await new Promise(resolve => setTimeout(resolve, attempt * BACKOFF_STEP_MS));
+    }
+  }
 }
 
 // The newest message of each conversation that this device has notified of. ui/notifications.js uses this cache, too.

@@ -26,7 +26,8 @@ final class SingleSignOnIT {
   private static final String SERVER =
       """
       async () => {
-        const { connection } = (await import('/ui/client.js')).client.state;
+        const main = document.querySelector('script[type=module]').src;
+        const { connection } = (await import(new URL('ui/client.js', main))).client.state;
         return connection.status === 'connected' ? Number(connection.server.id) : 0;
       }\
       """;

@@ -28,7 +28,7 @@ final class WebPageTeamIT {
       "() => { const now = Date.now; Date.now = () => now() + 3600e3; }";
 
   private static final String READ_SEQ =
-      "async () => (await import('/ui/client.js')).client.state.conversations.find(one => one.name === '#town').readSeq";
+      "async () => (await import(new URL('ui/client.js', document.querySelector('script[type=module]').src))).client.state.conversations.find(one => one.name === '#town').readSeq";
 
   /// Longer than the page waits before it marks a message as read.
   private static final double READ_DELAY_MS = 1_000;

@@ -86,6 +86,10 @@ final class WebPageTest {
     return found.group(1);
   }
 
+  private static String asset(String source) throws IOException {
+    return "/assets/" + header(get("/"), "Holdfast-Web-Version") + source;
+  }
+
   private static void assertStatus(int status, String answer) {
     assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
   }
@@ -96,7 +100,7 @@ final class WebPageTest {
     assertStatus(200, page);
     assertEquals("text/html; charset=utf-8", header(page, "Content-Type"));
     String policy = header(page, "Content-Security-Policy");
-    assertTrue(policy.startsWith("default-src 'none'; script-src 'self'; "), policy);
+    assertTrue(policy.startsWith("default-src 'none'; script-src 'self' 'sha256-"), policy);
     assertTrue(policy.contains(" ws" + web.substring("http".length()) + " "), policy);
     String again = get("/", "If-None-Match: " + header(page, "ETag"));
     assertStatus(304, again);
@@ -105,9 +109,22 @@ final class WebPageTest {
 
   @Test
   void filesAreCompressedForThoseWhoTakeThat() throws IOException {
-    String library = get("/lib/preact-core.js", "Accept-Encoding: br, gzip;q=0.5");
+    String library = get(asset("/lib/preact-core.js"), "Accept-Encoding: br, gzip;q=0.5");
     assertEquals("gzip", header(library, "Content-Encoding"));
-    assertTrue(library.length() < get("/lib/preact-core.js").length() / 2);
+    assertTrue(library.length() < get(asset("/lib/preact-core.js")).length() / 2);
+  }
+
+  @Test
+  void onlyTheServersOwnVersionIsServedAndCached() throws IOException {
+    assertEquals("no-cache", header(get("/"), "Cache-Control"));
+    assertEquals("no-cache", header(get("/worker.js"), "Cache-Control"));
+    assertTrue(get("/worker.js").contains(header(get("/"), "Holdfast-Web-Version")));
+    assertTrue(header(get(asset("/main.js")), "Cache-Control").endsWith("immutable"));
+    for (String path : List.of("/assets/0123456789abcdef/main.js", "/main.js", "/chat.css")) {
+      String response = get(path);
+      assertStatus(404, response);
+      assertEquals("no-store", header(response, "Cache-Control"));
+    }
   }
 
   @Test
@@ -125,7 +142,7 @@ final class WebPageTest {
   @ParameterizedTest
   @CsvSource({"/, /core/timers.js", "/cluster, /cluster/words.js"})
   void aPagePreloadsWhatItsModulesImport(String page, String module) throws IOException {
-    assertTrue(get(page).contains("<link rel=\"modulepreload\" href=\"" + module + "\">"));
+    assertTrue(get(page).contains("<link rel=\"modulepreload\" href=\"" + asset(module) + "\">"));
   }
 
   @Test

@@ -162,8 +162,7 @@ public final class Flood {
       }
       case HEADERS -> sendHeaders(socket);
       case FILES ->
-          repeat(
-              out, "GET /lib/preact-core.js HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
+          repeat(out, "GET /index.html HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
       case FRAGMENTS -> sendFragments(out);
     }
   }

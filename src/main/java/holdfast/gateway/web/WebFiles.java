@@ -16,8 +16,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
@@ -35,8 +36,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
-/// The page's files, by their paths. Each is read from the program's jar and compressed when it is
-/// first requested, in a pool. Thread-safe.
+/// The web client's files, by their URL paths. Each is read from the program's jar and compressed
+/// when it is first requested, in a pool. Thread-safe.
+///
+/// Scripts and styles are served only under `/assets/VERSION/`, where the version is a digest of
+/// all files. So browsers can cache them indefinitely, and no page loads files of two versions.
 final class WebFiles implements AutoCloseable {
   private static final String FOLDER = "holdfast/web/";
 
@@ -56,6 +60,16 @@ final class WebFiles implements AutoCloseable {
   private static final String JSON_IMPORT = ".json' with { type: 'json' }";
 
   private static final String JSON_MODULE = ".json.js";
+
+  /// Sources import libraries by this absolute path, which lacks the version.
+  private static final String LIBRARY_IMPORT = "'/lib/";
+
+  /// Stands for the version in the service worker's source.
+  private static final String VERSION_PLACEHOLDER = "%VERSION%";
+
+  /// A page's reference to a script or a style.
+  private static final Pattern ASSET_REFERENCE =
+      Pattern.compile("(?<=(?:src|href)=\")/[^\"]+\\.(?:js|css)(?=\")");
 
   /// A line of a page that loads a module.
   private static final Pattern ENTRY =
@@ -79,12 +93,36 @@ final class WebFiles implements AutoCloseable {
 
   private static final String FILE_LIST = "/files.json";
   private static final String EMOJI_LIST = "/emoji.json";
+  private static final String WORKER = "/worker.js";
+
+  /// Is inlined into the pages, because it must run even if every other request fails.
+  private static final String LOADER = "/loader.js";
+
+  /// The source of each page.
+  private static final Map<String, String> PAGES =
+      Map.of("/", "/index.html", "/cluster", "/cluster.html");
+
+  /// Browsers store these URLs with installed applications and notifications, so they never change.
+  private static final Set<String> UNVERSIONED =
+      Set.of("/icon.png", "/icon.svg", "/manifest.webmanifest");
+
+  private static final String REVALIDATE = "no-cache";
+  private static final String CACHE_ONE_DAY = "max-age=86400";
+  private static final String IMMUTABLE = "max-age=31536000, immutable";
 
   /// One file.
   ///
   /// @param tag changes with the content
   /// @param compressed empty if that would not make it smaller
-  record WebFile(String type, String tag, byte[] content, Optional<byte[]> compressed) {}
+  record WebFile(
+      String type, String tag, String cacheControl, byte[] content, Optional<byte[]> compressed) {}
+
+  /// What this program serves.
+  ///
+  /// @param version a digest of all files
+  /// @param loaderHash the inline script as a source of a Content-Security-Policy
+  /// @param sources the source file for each URL path
+  record Catalog(String version, String loaderHash, SortedMap<String, String> sources) {}
 
   private final Path program;
 
@@ -97,8 +135,8 @@ final class WebFiles implements AutoCloseable {
   private final WorkerPool loaders =
       new WorkerPool("web-files", THREADS, WAITING_REQUESTS_MAX, LOAD_TIMEOUT);
 
-  /// The paths of all files but the generated ones; empty until the first request. Written once.
-  private volatile SortedSet<String> paths = Collections.emptySortedSet();
+  /// Empty until the first request. Written once.
+  private volatile Optional<Catalog> catalog = Optional.empty();
 
   /// @throws IOException if the program's own file cannot be opened
   WebFiles() throws IOException {
@@ -107,61 +145,80 @@ final class WebFiles implements AutoCloseable {
         Files.isDirectory(program) ? Optional.empty() : Optional.of(new JarFile(program.toFile()));
   }
 
-  /// Returns the file at a path such as `/main.js`, or empty if there is none.
+  /// Returns the catalog, which the first call builds.
+  ///
+  /// @param origin the client's address
+  /// @throws RequestRefused BUSY if the files cannot be read in time
+  Catalog catalog(String origin) throws IOException, RequestRefused, InterruptedException {
+    return catalog.isPresent() ? catalog.get() : loaders.call(origin, this::buildCatalog);
+  }
+
+  /// Returns the file at a URL path, or empty if this version has none.
   ///
   /// @param origin the client's address
   /// @throws RequestRefused BUSY if the file cannot be loaded in time
   Optional<WebFile> find(String origin, String path)
       throws IOException, RequestRefused, InterruptedException {
-    boolean mayExist =
-        paths.isEmpty()
-            || paths.contains(path)
-            || path.equals(FILE_LIST)
-            || path.equals(EMOJI_LIST);
-    return mayExist && !loaded.containsKey(path)
-        ? loaders.call(origin, () -> load(path))
-        : Optional.ofNullable(loaded.get(path));
-  }
-
-  private Optional<WebFile> load(String path) throws IOException {
-    if (!loaded.containsKey(path)) {
-      Optional<byte[]> content = content(path);
-      if (content.isPresent()) {
-        loaded.putIfAbsent(path, file(path, content.get()));
-      }
+    Catalog served = catalog(origin);
+    if (served.sources().containsKey(path) && !loaded.containsKey(path)) {
+      return Optional.of(loaders.call(origin, () -> load(served, path)));
     }
     return Optional.ofNullable(loaded.get(path));
   }
 
-  private WebFile require(String path) throws IOException {
-    return load(path).orElseThrow(() -> new IOException("the page has no file " + path));
+  private WebFile load(Catalog served, String path) throws IOException {
+    if (!loaded.containsKey(path)) {
+      String source = served.sources().get(path);
+      loaded.putIfAbsent(path, file(source, content(served, source)));
+    }
+    return loaded.get(path);
   }
 
-  private Optional<byte[]> content(String path) throws IOException {
-    return switch (path) {
-      case FILE_LIST -> Optional.of(list());
-      case EMOJI_LIST -> Optional.of(EmojiList.json());
-      default -> paths().contains(path) ? Optional.of(forBrowsers(path)) : Optional.empty();
+  private static byte[] content(Catalog served, String source) throws IOException {
+    return switch (source) {
+      case FILE_LIST -> list(served);
+      case EMOJI_LIST -> EmojiList.json();
+      case WORKER -> bytes(text(read(source)).replace(VERSION_PLACEHOLDER, served.version()));
+      default -> PAGES.containsValue(source) ? page(served, source) : forBrowsers(source);
     };
   }
 
-  private byte[] forBrowsers(String path) throws IOException {
-    if (PageLibraries.paths().contains(path)) {
-      return PageLibraries.read(path);
+  private static byte[] forBrowsers(String source) throws IOException {
+    if (PageLibraries.paths().contains(source)) {
+      return PageLibraries.read(source);
     }
-    if (path.endsWith(JSON_MODULE)) {
-      return bytes("export default " + text(read(path.replace(JSON_MODULE, ".json"))));
+    if (source.endsWith(JSON_MODULE)) {
+      return bytes("export default " + text(read(source.replace(JSON_MODULE, ".json"))));
     }
-    byte[] content = read(path);
-    if (path.endsWith(".js")) {
-      return bytes(text(content).replace(JSON_IMPORT, JSON_MODULE + "'"));
+    if (!source.endsWith(".js")) {
+      return read(source);
     }
-    return path.endsWith(".html") ? bytes(withPreloads(text(content))) : content;
+    int depth = (int) source.chars().filter(character -> character == '/').count() - 1;
+    return bytes(
+        text(read(source))
+            .replace(JSON_IMPORT, JSON_MODULE + "'")
+            .replace(LIBRARY_IMPORT, "'./" + "../".repeat(depth) + "lib/"));
+  }
+
+  private static byte[] page(Catalog served, String source) throws IOException {
+    String page =
+        withPreloads(text(read(source)))
+            .replace("<script src=\"" + LOADER + "\">", "<script>" + loader());
+    return bytes(ASSET_REFERENCE.matcher(page).replaceAll(assetPath(served.version(), "$0")));
+  }
+
+  /// Browsers normalize line ends before they hash an inline script.
+  private static String loader() throws IOException {
+    return text(read(LOADER)).replace("\r\n", "\n");
+  }
+
+  private static String assetPath(String version, String source) {
+    return "/assets/" + version + source;
   }
 
   /// Lists, after each module that a page names, the modules that it imports. A browser would
   /// otherwise find them level by level, at a round trip each. `import()` is not followed.
-  private String withPreloads(String page) throws IOException {
+  private static String withPreloads(String page) throws IOException {
     StringBuilder result = new StringBuilder();
     Set<String> listed = new HashSet<>();
     for (String line : page.lines().toList()) {
@@ -170,7 +227,7 @@ final class WebFiles implements AutoCloseable {
       listed.addAll(modules);
       while (!modules.isEmpty()) {
         String module = modules.remove();
-        for (String specifier : matches(IMPORT, text(require(module).content()))) {
+        for (String specifier : matches(IMPORT, text(forBrowsers(module)))) {
           String imported = URI.create(module).resolve(specifier).getPath();
           if (listed.add(imported)) {
             modules.add(imported);
@@ -186,16 +243,39 @@ final class WebFiles implements AutoCloseable {
     return pattern.matcher(text).results().map(found -> found.group(1)).toList();
   }
 
-  private synchronized SortedSet<String> paths() throws IOException {
-    if (paths.isEmpty()) {
-      SortedSet<String> all = new TreeSet<>(PageLibraries.paths());
-      for (String name : names()) {
-        String path = "/" + name.substring(FOLDER.length());
-        all.add(path.endsWith(".json") ? path + ".js" : path);
-      }
-      paths = all;
+  private synchronized Catalog buildCatalog() throws IOException {
+    if (catalog.isPresent()) {
+      return catalog.get();
     }
-    return paths;
+    SortedSet<String> all = new TreeSet<>(PageLibraries.paths());
+    for (String name : names()) {
+      String source = "/" + name.substring(FOLDER.length());
+      all.add(source.endsWith(".json") ? source + ".js" : source);
+    }
+    StringBuilder tags = new StringBuilder();
+    for (String source : all) {
+      tags.append(source).append(tag(forBrowsers(source)));
+    }
+    String version = tag(bytes(tags.toString()));
+    all.remove(LOADER);
+    all.addAll(List.of(FILE_LIST, EMOJI_LIST));
+    SortedMap<String, String> sources = new TreeMap<>(PAGES);
+    all.forEach(
+        source -> sources.put(isAsset(source) ? assetPath(version, source) : source, source));
+    String loaderHash = Base64.getEncoder().encodeToString(sha256(bytes(loader())));
+    catalog = Optional.of(new Catalog(version, "'sha256-" + loaderHash + "'", sources));
+    return catalog.get();
+  }
+
+  private static boolean isAsset(String source) {
+    return cacheControl(source).equals(IMMUTABLE);
+  }
+
+  private static String cacheControl(String source) {
+    if (PAGES.containsValue(source) || source.equals(WORKER) || source.equals(FILE_LIST)) {
+      return REVALIDATE;
+    }
+    return UNVERSIONED.contains(source) || source.equals(EMOJI_LIST) ? CACHE_ONE_DAY : IMMUTABLE;
   }
 
   private List<String> names() throws IOException {
@@ -223,15 +303,16 @@ final class WebFiles implements AutoCloseable {
     }
   }
 
-  private static WebFile file(String path, byte[] content) throws IOException {
+  private static WebFile file(String source, byte[] content) throws IOException {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
       gzip.write(content);
     }
-    String ending = path.substring(path.lastIndexOf('.') + 1);
+    String ending = source.substring(source.lastIndexOf('.') + 1);
     return new WebFile(
         TYPES.getOrDefault(ending, "application/octet-stream"),
         tag(content),
+        cacheControl(source),
         content,
         compressed.size() < content.length
             ? Optional.of(compressed.toByteArray())
@@ -239,25 +320,28 @@ final class WebFiles implements AutoCloseable {
   }
 
   private static String tag(byte[] content) {
+    return HexFormat.of().formatHex(sha256(content)).substring(0, TAG_LENGTH);
+  }
+
+  private static byte[] sha256(byte[] content) {
     try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-      return HexFormat.of().formatHex(digest).substring(0, TAG_LENGTH);
+      return MessageDigest.getInstance("SHA-256").digest(content);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
 
-  /// Lists what the page's service worker keeps. Other contents have another version.
-  private byte[] list() throws IOException {
-    List<String> tags = new ArrayList<>();
-    for (String path : paths()) {
-      tags.add(path + require(path).tag());
-    }
-    return bytes(
-        "{\"version\":\"%s\",\"files\":[%s]}"
-            .formatted(
-                tag(bytes(String.join("\n", tags))),
-                paths().stream().map(path -> "\"" + path + "\"").collect(Collectors.joining(","))));
+  /// Lists what the service worker caches when it is installed. Workers of version 1.1 read it too.
+  private static byte[] list(Catalog served) {
+    String files =
+        served.sources().keySet().stream()
+            .filter(path ->
+                PAGES.containsKey(path)
+                    || UNVERSIONED.contains(path)
+                    || isAsset(served.sources().get(path)))
+            .map(path -> "\"" + path + "\"")
+            .collect(Collectors.joining(","));
+    return bytes("{\"version\":\"%s\",\"files\":[%s]}".formatted(served.version(), files));
   }
 
   private static String text(byte[] bytes) {

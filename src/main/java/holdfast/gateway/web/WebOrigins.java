@@ -80,12 +80,14 @@ public final class WebOrigins {
   }
 
   /// The Content-Security-Policy of the page. Some browsers do not count WebSockets as `'self'`.
-  String policy(String host) {
-    String policy = policyNaming(host);
-    return policy.length() <= POLICY_CHARACTERS_MAX ? policy : policyNaming("");
+  ///
+  /// @param inlineScript the hash of the only inline script that may run
+  String policy(String host, String inlineScript) {
+    String policy = policyNaming(host, inlineScript);
+    return policy.length() <= POLICY_CHARACTERS_MAX ? policy : policyNaming("", inlineScript);
   }
 
-  private String policyNaming(String host) {
+  private String policyNaming(String host, String inlineScript) {
     List<String> sources = new ArrayList<>();
     if (HostCheck.name(host).isPresent()) {
       sources.add("ws://" + host);
@@ -97,13 +99,14 @@ public final class WebOrigins {
           sources.add("ws" + known.substring("http".length()));
         });
     return """
-    default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: %1$s; \
+    default-src 'none'; script-src 'self' %3$s; style-src 'self'; img-src 'self' data: blob: %1$s; \
     media-src 'self' %1$s; manifest-src 'self'; worker-src 'self'; connect-src 'self' %2$s; base-uri 'none'; \
     form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
     trusted-types worker\
     """
         .formatted(
             all(host).distinct().collect(Collectors.joining(" ")),
-            sources.stream().distinct().collect(Collectors.joining(" ")));
+            sources.stream().distinct().collect(Collectors.joining(" ")),
+            inlineScript);
   }
 }

@@ -4,6 +4,7 @@ import holdfast.api.service.ChatService;
 import holdfast.api.service.RequestRefused;
 import holdfast.gateway.http.Exchange;
 import holdfast.gateway.http.HttpServer;
+import holdfast.gateway.web.WebFiles.Catalog;
 import holdfast.gateway.web.WebFiles.WebFile;
 import holdfast.node.status.ServerHealth;
 import holdfast.service.token.FileLinks;
@@ -11,7 +12,6 @@ import holdfast.session.limits.WorkerPool;
 import holdfast.util.LogThrottle;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -30,11 +30,12 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   /// At most one line about refused pages in this time.
   private static final Duration REFUSAL_LOG_PAUSE = Duration.ofMinutes(1);
 
-  private static final Map<String, String> SHORT_PATHS =
-      Map.of("/", "/index.html", "/cluster", "/cluster.html");
+  /// The header with the version of the web client that this server has.
+  private static final String WEB_VERSION = "Holdfast-Web-Version";
 
   /// Files that a security policy applies to. Modules and styles follow that of their page.
-  private static final Pattern WITH_POLICY = Pattern.compile(".*\\.(?:html|svg)|/worker\\.js");
+  private static final Pattern WITH_POLICY =
+      Pattern.compile("/|/cluster|.*\\.(?:html|svg)|/worker\\.js");
 
   /// 16 bytes in base64 (RFC 6455, section 4.1).
   private static final Pattern WEBSOCKET_KEY = Pattern.compile("[A-Za-z0-9+/]{22}(?:==)?");
@@ -91,7 +92,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       exchange.respondText(
           200, "This browser trusts the server now. Close this tab, and go on where you were.");
     } else {
-      file(exchange, SHORT_PATHS.getOrDefault(path, path));
+      file(exchange, path);
     }
   }
 
@@ -110,8 +111,10 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   }
 
   private void file(Exchange exchange, String path) throws InterruptedException {
+    Catalog catalog;
     Optional<WebFile> found;
     try {
+      catalog = files.catalog(exchange.connection().origin());
       found = files.find(exchange.connection().origin(), path);
     } catch (IOException | RequestRefused e) {
       exchange.respondText(503, "the page cannot be read: " + e.getMessage());
@@ -126,9 +129,14 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
         file.compressed().filter(_ -> exchange.has("Accept-Encoding", "gzip"));
     byte[] body = compressed.orElse(file.content());
     String tag = "\"" + file.tag() + (compressed.isPresent() ? "-gzip\"" : "\"");
-    exchange.with("ETag", tag).with("Cache-Control", "no-cache").with("Vary", "Accept-Encoding");
+    exchange
+        .with("ETag", tag)
+        .with("Cache-Control", file.cacheControl())
+        .with("Vary", "Accept-Encoding");
     if (WITH_POLICY.matcher(path).matches()) {
-      exchange.with("Content-Security-Policy", origins.policy(exchange.host()));
+      exchange
+          .with("Content-Security-Policy", origins.policy(exchange.host(), catalog.loaderHash()))
+          .with(WEB_VERSION, catalog.version());
     }
     if (exchange.has("If-None-Match", tag) || exchange.has("If-None-Match", "W/" + tag)) {
       exchange.begin(304, body.length);

@@ -11,14 +11,16 @@ const DRAW_MS = 250;
 
 const model = emptyModel();
 
-pollServers(model, {
-  fetch: (address, options) => fetch(address, options),
-  WebSocket,
-  storage: deviceStorage,
-  location,
-  setTimeout: (run, ms) => setTimeout(run, ms),
-  now: () => Date.now(),
-});
+function poll() {
+  pollServers(model, {
+    fetch: (address, options) => fetch(address, options),
+    WebSocket,
+    storage: deviceStorage,
+    location,
+    setTimeout: (run, ms) => setTimeout(run, ms),
+    now: () => Date.now(),
+  });
+}
 
 function draw() {
   const now = Date.now();
@@ -26,6 +28,9 @@ function draw() {
   render(html`<${ClusterView} model=${model} now=${now} />`, document.getElementById('app'));
 }
 
-applyTheme();
-setInterval(draw, DRAW_MS);
-draw();
+pageLoader.start(() => {
+  poll();
+  applyTheme();
+  setInterval(draw, DRAW_MS);
+  draw();
+});

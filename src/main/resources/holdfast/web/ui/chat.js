@@ -13,6 +13,7 @@ import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
 import { Sidebar } from './sidebar.js';
+import { UpdateOffer } from './update.js';
 
 const LAST_OPEN = 'last-open'; // Storage key: the conversation to begin with.
 
@@ -74,10 +75,10 @@ export function Chat({ address }) {
   return html`
     <div class="app ${page === 'list' ? 'shows-list' : 'shows-main'}">
       <${Sidebar} current=${page === 'conversation' ? name : null} page=${page}>
-        ${showsOnlyList && html`<${Announcement} />`}
+        ${showsOnlyList && html`<${UpdateOffer} /><${Announcement} />`}
       <//>
       <div class="main">
-        ${!showsOnlyList && html`<${Announcement} />`}
+        ${!showsOnlyList && html`<${UpdateOffer} /><${Announcement} />`}
         <${Offer} />
         ${page === 'conversation' && html`<${Conversation} key=${name} name=${name} address=${address} />`}
         ${page === 'search' && html`<${Search} query=${address.query} />`}

@@ -7,54 +7,76 @@ import { Logo } from './logo.js';
 const loaders = [];
 
 /**
- * Returns a component that stands for the one that `load` resolves with.
+ * Returns a component that stands for the one that `load` resolves with. If loading has failed by the time that the
+ * view is needed, the page reloads: browsers never ask again for a module's failed dependency.
  *
  * @template T
- * @param {() => Promise<T>} load
- * @param {() => unknown} [placeholder] what is shown until then
+ * @param {(suffix: string) => Promise<T>} load gets a suffix for the module's URL
+ * @param {object} [options]
+ * @param {() => unknown} [options.placeholder] what is shown until then
+ * @param {boolean} [options.isInAddress] whether a reload leads back to the view
  * @returns {T}
  */
-function deferred(load, placeholder = () => null) {
+function deferred(load, { placeholder = () => null, isInAddress = true } = {}) {
   let View = null;
   let loading = null;
   const start = () =>
-    (loading ??= load().then(
+    (loading ??= pageLoader.retry(load).then(
       loaded => (View = loaded),
-      () => (View = Missing),
+      () => (loading = null),
     ));
   loaders.push(start);
   return /** @type {T} */ (
     function Deferred(props) {
-      const [isLoaded, setLoaded] = useState(View !== null);
+      const [, setLoaded] = useState(false);
+      const [problem, setProblem] = useState(null);
+      const isMissing = View === null;
       useEffect(() => {
-        if (!isLoaded) start().then(() => setLoaded(true));
+        if (!isMissing) return undefined;
+        const recovery = pageLoader.watch(setProblem, { mayReload: isInAddress });
+        start().then(() => {
+          if (!View) return recovery.fail();
+          recovery.stop();
+          setLoaded(true);
+        });
+        return recovery.stop;
       }, []);
-      return View ? h(View, props) : placeholder();
+      return View ? h(View, props) : problem ? html`<${Missing} problem=${problem} />` : placeholder();
     }
   );
 }
 
-const Missing = () =>
-  html`<section class="empty"><p role="alert">This part of the page did not load. Reload the page.</p></section>`;
+const Missing = ({ problem }) =>
+  html`
+  <section class="empty"><p role="alert">${problem}</p>
+    <button type="button" class="button" onClick=${() => location.reload()}>Reload</button></section>`;
 
 const splash = () => html`<p class="splash"><${Logo} size=${44} /></p>`;
 
 /** Requests all of the chat's modules at once, which the server has listed in the page. */
-function loadChat() {
+function loadChat(suffix) {
   document.head.append(/** @type {HTMLTemplateElement} */ (document.getElementById('chat-modules')).content);
-  return import('./chat.js');
+  return import(`./chat.js${suffix}`);
 }
 
-export const Chat = deferred(async () => (await loadChat()).Chat, splash);
-export const About = deferred(async () => (await import('./about.js')).About);
-export const Admin = deferred(async () => (await import('./admin/admin.js')).Admin);
-export const Search = deferred(async () => (await import('./search.js')).Search);
-export const Settings = deferred(async () => (await import('./settings.js')).Settings);
-export const ThreadPanel = deferred(async () => (await import('./thread.js')).ThreadPanel);
+/** @type {typeof import('./chat.js').Chat} */
+export const Chat = deferred(async suffix => (await loadChat(suffix)).Chat, { placeholder: splash });
+/** @type {typeof import('./about.js').About} */
+export const About = deferred(async suffix => (await import(`./about.js${suffix}`)).About);
+/** @type {typeof import('./admin/admin.js').Admin} */
+export const Admin = deferred(async suffix => (await import(`./admin/admin.js${suffix}`)).Admin);
+/** @type {typeof import('./search.js').Search} */
+export const Search = deferred(async suffix => (await import(`./search.js${suffix}`)).Search);
+/** @type {typeof import('./settings.js').Settings} */
+export const Settings = deferred(async suffix => (await import(`./settings.js${suffix}`)).Settings, {
+  isInAddress: false,
+});
+/** @type {typeof import('./thread.js').ThreadPanel} */
+export const ThreadPanel = deferred(async suffix => (await import(`./thread.js${suffix}`)).ThreadPanel);
 
 /** Loads the chat, and then the other views, which would compete with it on a slow line. */
 export async function loadDeferredViews() {
   const [chat, ...others] = loaders;
   await chat();
-  others.forEach(start => start());
+  await Promise.all(others.map(start => start()));
 }

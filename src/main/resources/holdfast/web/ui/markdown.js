@@ -21,8 +21,9 @@ let lex = null;
 let loading = null;
 
 /** Loads the parser. It is not among the page's first files, so that a slow line shows the page sooner. */
-export async function loadParser() {
-  const { Lexer, Marked } = await import('/lib/marked.js');
+export async function loadParser(suffix = '') {
+  /** @type {typeof import('/lib/marked.js')} */
+  const { Lexer, Marked } = await import('/lib/marked.js' + suffix);
   const tokenizer = Object.fromEntries(UNUSED_RULES.map(rule => [rule, () => undefined]));
   const { defaults } = new Marked({ gfm: false, tokenizer });
   lex = lines => new Lexer(defaults).blockTokens(lines);
@@ -32,7 +33,7 @@ export async function loadParser() {
 export function useParser() {
   const [isLoaded, setLoaded] = useState(lex !== null);
   useEffect(() => {
-    if (!isLoaded) (loading ??= loadParser().catch(() => {})).then(() => setLoaded(lex !== null));
+    if (!isLoaded) (loading ??= pageLoader.retry(loadParser, Infinity)).then(() => setLoaded(lex !== null));
   }, []);
   return isLoaded;
 }

@@ -1,27 +1,50 @@
 // Registers the service worker, which opens the page when its server is gone and shows notifications. It needs a trusted
 // certificate or this machine.
 
-const RETRY_MS = 30_000;
+import { toast } from './layers.js';
+
+const BACKOFF_MIN_MS = 1_000;
+const BACKOFF_MAX_MS = 5 * 60_000;
 const PATIENCE_MS = 20_000;
+
+// The user is told once, after this many failed installations.
+const QUIET_FAILURES = 3;
+const NOT_INSTALLED =
+  'Holdfast could not store its files in this browser, and will try again. Until then, push notifications do not work.';
 
 const identity = { createScriptURL: address => address };
 const policy = globalThis.trustedTypes?.createPolicy('worker', identity) ?? identity;
 
 /** @type {Promise<boolean>} */
-let isRegistered = Promise.resolve(false);
+let isSupported = Promise.resolve(false);
 
-/** Registers the worker, and retries if it could not load all files. The page also works without it. */
-export function registerWorker() {
-  isRegistered = register().catch(() => false);
+/**
+ * Registers the worker, and retries until it is installed. The page also works without it.
+ *
+ * @param {Promise<unknown>} loaded resolves when the page has its files, so that the worker finds them in the HTTP cache
+ */
+export function registerWorker(loaded) {
+  isSupported = loaded.then(() => register(0));
 }
 
-async function register() {
-  const registration = await navigator.serviceWorker.register(policy.createScriptURL('/worker.js'));
-  const worker = registration.installing;
-  worker?.addEventListener('statechange', () => {
-    if (worker.state === 'redundant' && !registration.active) setTimeout(registerWorker, RETRY_MS);
-  });
-  return true;
+async function register(failures) {
+  const retry = () => {
+    if (failures + 1 === QUIET_FAILURES) toast(NOT_INSTALLED);
+    setTimeout(register, Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** failures), failures + 1);
+  };
+  let container;
+  try {
+    container = navigator.serviceWorker;
+    const registration = await container.register(policy.createScriptURL('/worker.js'));
+    const worker = registration.installing;
+    worker?.addEventListener('statechange', () => worker.state === 'redundant' && !registration.active && retry());
+    return true;
+  } catch (error) {
+    // A failed request is a TypeError or an AbortError. An untrusted certificate or blocked storage is permanent.
+    const isTransient = container !== undefined && ['TypeError', 'AbortError', 'NetworkError'].includes(error.name);
+    if (isTransient) retry();
+    return isTransient;
+  }
 }
 
 /**
@@ -32,6 +55,6 @@ async function register() {
 export async function activeWorker() {
   const known = await navigator.serviceWorker?.getRegistration().catch(() => null);
   if (known?.active) return known;
-  if (!(await isRegistered)) return null;
+  if (!(await isSupported)) return null;
   return Promise.race([navigator.serviceWorker.ready, new Promise(end => setTimeout(end, PATIENCE_MS, null))]);
 }

@@ -86,7 +86,7 @@ final class WebSiteTest {
   /// With TLS any valid name is answered, and each server of this machine repeats it six times.
   @Test
   void theLongestHostNameKeepsThePolicyWithinAProxysBuffer() {
-    assertTrue(ORIGINS.policy("a".repeat(253) + ":8191").length() <= 3_000);
+    assertTrue(ORIGINS.policy("a".repeat(253) + ":8191", "'sha256-'").length() <= 3_000);
   }
 
   /// The servers know each other as 127.0.0.1, a phone does not.
@@ -124,13 +124,15 @@ final class WebSiteTest {
           client.send(server.request("/").build(), HttpResponse.BodyHandlers.ofByteArray());
       assertEquals(HttpClient.Version.HTTP_2, page.version());
       String text = new String(page.body(), ISO_8859_1);
-      assertFalse(text.contains("href=\"/cluster/"), text);
+      assertFalse(text.contains("/cluster/"), text);
       List<String> modules =
           text.lines()
               .filter(line -> line.contains("modulepreload"))
               .map(line -> line.split("\"", -1)[3])
               .toList();
-      assertTrue(modules.containsAll(List.of("/lib/preact.js", "/core/errors.json.js")), text);
+      for (String name : List.of("/lib/preact.js", "/core/errors.json.js")) {
+        assertTrue(modules.stream().anyMatch(path -> path.endsWith(name)), text);
+      }
       modules.stream()
           .map(path ->
               client.sendAsync(server.request(path).build(), HttpResponse.BodyHandlers.ofString()))
@@ -138,6 +140,7 @@ final class WebSiteTest {
           .forEach(module -> {
             assertEquals(200, module.join().statusCode());
             assertFalse(module.join().body().contains("with { type:"), module.join()::toString);
+            assertFalse(module.join().body().contains("from '/"), module.join()::toString);
           });
     }
     await().until(() -> server.budget().used() == 0);

@@ -1,0 +1,37 @@
+// Notices that the page's server has another version of the web client.
+
+const VERSION_HEADER = 'Holdfast-Web-Version';
+
+const FIRST_CHECK_MS = 60_000;
+const INTERVAL_MIN_MS = 1_000;
+const INTERVAL_MAX_MS = 10 * 60_000;
+// While the server is down: it is probably being upgraded.
+const INTERVAL_UNREACHABLE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
+
+/**
+ * Polls the page's server at growing intervals. Returns a function that starts again with the shortest one.
+ *
+ * @param {Pick<import('./environment.js').Environment, 'fetch' | 'setTimeout' | 'clearTimeout'>} env
+ * @param {string} ownVersion
+ * @param {(version: string) => void} onOtherVersion
+ */
+export function watchVersion(env, ownVersion, onOtherVersion) {
+  let timer;
+  let interval;
+  const schedule = ms => {
+    interval = ms;
+    env.clearTimeout(timer);
+    timer = env.setTimeout(check, ms);
+  };
+  const check = async () => {
+    const options = { method: 'HEAD', cache: 'no-store', signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const response = await env.fetch('/', options).catch(() => null);
+    // Servers of version 1.1 do not send the header.
+    const version = response?.ok && response.headers.get(VERSION_HEADER);
+    if (version && version !== ownVersion) onOtherVersion(version);
+    schedule(Math.min(2 * interval, response?.ok ? INTERVAL_MAX_MS : INTERVAL_UNREACHABLE_MS));
+  };
+  schedule(FIRST_CHECK_MS);
+  return () => schedule(INTERVAL_MIN_MS);
+}

@@ -1,0 +1,167 @@
+// Recovers from failed requests for scripts and styles. The server inlines this script, so that it cannot be lost itself.
+// Browsers remember a failed module until the page is reloaded. Files that did arrive are in the HTTP cache by then.
+
+const pageLoader = (() => {
+  const RELOADS_MAX = 4;
+  const RELOADS_EXPIRY_MS = 60_000;
+  const IMPORT_ATTEMPTS = 3;
+  const BACKOFF_MIN_MS = 250;
+  const BACKOFF_MAX_MS = 8_000;
+
+  // Loading counts as stalled if no request has ended for this long.
+  const STALL_MS = 15_000;
+
+  // Prefetching ends after this many consecutive rounds without progress.
+  const IDLE_ROUNDS_MAX = 5;
+
+  const SLOW = 'Loading is taking longer than usual.';
+  const UNREACHABLE = 'The server cannot be reached. Trying again…';
+  const FAILED = 'Some files of Holdfast did not load. Check your connection, and reload.';
+
+  const backOff = attempt =>
+    new Promise(resolve => setTimeout(resolve, Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** attempt)));
+
+  // The count is kept in the window's name, which survives a reload even where storage is blocked.
+  function recentReloads() {
+    const [, count, time] = /^reloads (\d+) (\d+)$/.exec(window.name) ?? [];
+    return Date.now() - Number(time) < RELOADS_EXPIRY_MS ? Number(count) : 0;
+  }
+
+  async function isAvailable(url, signal = AbortSignal.timeout(STALL_MS)) {
+    try {
+      const response = await fetch(url, { signal });
+      await response.arrayBuffer();
+      return response.ok;
+    } catch {
+      return false;
+    }
+  }
+
+  // Fills the HTTP cache. During a rolling upgrade, only some of the servers behind a shared address have this version.
+  async function prefetch() {
+    const signal = AbortSignal.timeout(STALL_MS);
+    const elements = [document, ...[...document.querySelectorAll('template')].map(each => each.content)].flatMap(
+      root => [...root.querySelectorAll('script[src], link[href^="/assets/"]')],
+    );
+    let missing = elements.map(each => each.getAttribute('src') ?? each.getAttribute('href'));
+    for (let idle = 0; missing.length > 0 && idle < IDLE_ROUNDS_MAX;) {
+      const results = await Promise.all(missing.map(url => isAvailable(url, signal)));
+      idle = results.includes(true) ? 0 : idle + 1;
+      missing = missing.filter((_, i) => !results[i]);
+    }
+  }
+
+  /**
+   * Watches the loading of something that the user waits for. Reloads the page if that stalls, or after `fail()`.
+   *
+   * @param {(problem: string) => void} show
+   */
+  function watch(show, { mayReload = true } = {}) {
+    let isStopped = false;
+    let isRecovering = false;
+    let timer;
+    const recover = async isStalled => {
+      if (isStopped || isRecovering) return;
+      const reloads = recentReloads();
+      const isFinal = !mayReload || reloads >= RELOADS_MAX;
+      if (isStalled || isFinal) show(isStalled ? SLOW : FAILED);
+      if (!isStalled) stopTimer();
+      if (isFinal) return;
+      isRecovering = true;
+      // Without a server, a reload would end on the browser's error page.
+      for (let attempt = reloads; ; attempt++) {
+        await backOff(attempt);
+        const isReachable = !isStopped && (await isAvailable(location.pathname));
+        if (isStopped) return;
+        if (isReachable) break;
+        show(UNREACHABLE);
+      }
+      if (!isStalled) await prefetch();
+      if (isStopped) return;
+      window.name = `reloads ${reloads + 1} ${Date.now()}`;
+      location.reload();
+    };
+    const restartTimer = () => {
+      clearTimeout(timer);
+      timer = setTimeout(() => recover(true), STALL_MS);
+    };
+    const progress = new PerformanceObserver(list => {
+      if (list.getEntries().some(({ name }) => name.includes('/assets/'))) restartTimer();
+    });
+    const stopTimer = () => {
+      progress.disconnect();
+      clearTimeout(timer);
+    };
+    progress.observe({ type: 'resource' });
+    restartTimer();
+    return {
+      fail: () => recover(false),
+      stop() {
+        isStopped = true;
+        stopTimer();
+      },
+    };
+  }
+
+  function showInPage(problem) {
+    const app = document.getElementById('app');
+    if (!app) return void addEventListener('DOMContentLoaded', () => isStarted || showInPage(problem));
+    const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
+    const section = element('section', { className: 'empty whole-page' });
+    section.append(
+      element('p', { textContent: problem, role: 'alert' }),
+      element('button', { textContent: 'Reload', className: 'button', onclick: () => location.reload() }),
+    );
+    app.replaceChildren(section);
+  }
+
+  let isStarted = false;
+  let hasFailed = false;
+  const firstScreen = watch(showInPage);
+
+  // A module's script element also gets the errors of its imports.
+  function onError(event) {
+    if (isStarted) return;
+    if (event.target.matches?.('script[src^="/assets/"], link[rel=stylesheet][href^="/assets/"]')) {
+      hasFailed = true;
+      firstScreen.fail();
+    } else if (event.filename?.includes('/assets/')) {
+      firstScreen.stop();
+      showInPage(`Holdfast could not start. Update your browser, and reload. (${event.message})`);
+    }
+  }
+  addEventListener('error', onError, true);
+
+  let retries = 0;
+
+  return {
+    watch,
+
+    /** Runs the page's main function, unless a file is missing. */
+    start(main) {
+      if (hasFailed) return;
+      firstScreen.stop();
+      document.getElementById('app').replaceChildren();
+      main();
+      isStarted = true;
+    },
+
+    /**
+     * Calls `load` until it succeeds, each time with a new suffix for the URL that it imports.
+     *
+     * @template T
+     * @param {(suffix: string) => Promise<T>} load
+     * @returns {Promise<T>}
+     */
+    async retry(load, attempts = IMPORT_ATTEMPTS) {
+      for (let attempt = 0; ; attempt++) {
+        try {
+          return await load(attempt === 0 ? '' : `?retry=${++retries}`);
+        } catch (error) {
+          if (attempt + 1 >= attempts) throw error;
+          await backOff(attempt);
+        }
+      }
+    },
+  };
+})();

@@ -1,0 +1,180 @@
+package holdfast.cluster;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.WaitUntilState;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The web client loads despite failed requests, downloads each file once, and follows an upgrade.
+@Tag("browser")
+final class WebPageLoadingIT {
+  private static final String IS_UPGRADED =
+      "() => getComputedStyle(document.body).getPropertyValue('--upgraded') !== ''";
+
+  @Test
+  void theClientAlwaysLoadsAndOneReloadUpgradesIt() throws Exception {
+    try (ServerProcesses servers = WebPageIT.cluster(1);
+        Browsers browsers = Browsers.start();
+        RecordingProxy proxy = new RecordingProxy()) {
+      proxy.forwardTo(WebPageIT.address(servers, 1));
+      lostRequestsAreRetried(browsers.visitor(), proxy.address());
+      aFileThatNeverArrivesIsReported(browsers.visitor(), proxy.address());
+      browsers.reset();
+      ChatPage alice = eachFileIsDownloadedOnce(browsers, proxy);
+
+      Path next = withChangedStyle(servers.folder().resolve("next.jar"));
+      alice.textbox("Message").fill("a draft");
+      servers.kill(1);
+      servers.use(next);
+      servers.start(1);
+      servers.awaitPrimary();
+      proxy.forwardTo(WebPageIT.address(servers, 1));
+      alice.button("Reload").click();
+      alice.page().waitForFunction(IS_UPGRADED);
+      assertThat(alice.textbox("Message")).hasValue("a draft");
+      servers.passed();
+    }
+  }
+
+  /// Loses a module of the first screen, a style, a dependency of the chat, and a view.
+  private static void lostRequestsAreRetried(BrowserContext visitor, String address) {
+    for (String file : List.of("core/timers.js", "chat.css", "ui/composer.js")) {
+      visitor.route("**/" + file, Route::abort, new BrowserContext.RouteOptions().setTimes(1));
+    }
+    visitor.route("**/ui/settings.js", Route::abort);
+    Page page = visitor.newPage();
+    page.navigate(address, new Page.NavigateOptions().setWaitUntil(WaitUntilState.COMMIT));
+    ChatPage bob = new ChatPage(page);
+    bob.createAccount("bob");
+    bob.button("Settings of bob").click();
+    page.getByLabel("On this device").waitFor();
+  }
+
+  private static void aFileThatNeverArrivesIsReported(BrowserContext visitor, String address) {
+    // As if the page had reloaded itself several times just now.
+    visitor.addInitScript("window.name = `reloads 4 ${Date.now()}`");
+    visitor.route("**/main.js", Route::abort);
+    Page page = visitor.newPage();
+    page.navigate(address);
+    new ChatPage(page).button("Reload").waitFor();
+  }
+
+  private static ChatPage eachFileIsDownloadedOnce(Browsers browsers, RecordingProxy proxy) {
+    String address = proxy.address().replace("127.0.0.1", "localhost");
+    ChatPage alice = new ChatPage(browsers.open(browsers.visitor(), address));
+    alice.createAccount("alice");
+    alice.enterRoom("#town");
+    alice.page().waitForFunction("() => navigator.serviceWorker.controller !== null");
+    List<String> assets = proxy.paths("localhost", "/assets/");
+    assertTrue(assets.size() > 50, assets::toString);
+    assertEquals(assets.stream().distinct().toList(), assets);
+
+    alice.page().reload();
+    alice.textbox("Message").waitFor();
+    assertEquals(assets, proxy.paths("localhost", "/assets/"));
+    assertEquals(List.of(), browsers.problems());
+    return alice;
+  }
+
+  private static Path withChangedStyle(Path copy) throws IOException {
+    Files.copy(Path.of(System.getProperty("holdfast.jar")), copy);
+    try (FileSystem jar = FileSystems.newFileSystem(copy)) {
+      Files.writeString(
+          jar.getPath("holdfast/web/style.css"),
+          "body { --upgraded: 1; }",
+          StandardOpenOption.APPEND);
+    }
+    return copy;
+  }
+
+  /// Forwards connections to a web port, and records the requests that really reach the network.
+  private static final class RecordingProxy implements AutoCloseable {
+    private static final Pattern REQUEST = Pattern.compile("GET (\\S+) HTTP/1.1\r\nHost: ([^:]+)");
+
+    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final List<MatchResult> requests = new CopyOnWriteArrayList<>();
+    private volatile int targetPort;
+
+    RecordingProxy() throws IOException {
+      Thread.startVirtualThread(this::accept);
+    }
+
+    String address() {
+      return "http://127.0.0.1:" + listener.getLocalPort();
+    }
+
+    void forwardTo(String address) {
+      targetPort = URI.create(address).getPort();
+    }
+
+    /// Returns the requested paths. The host name tells one visitor from the others.
+    List<String> paths(String host, String prefix) {
+      return requests.stream()
+          .filter(request -> request.group(2).equals(host) && request.group(1).startsWith(prefix))
+          .map(request -> request.group(1))
+          .toList();
+    }
+
+    private void accept() {
+      try {
+        while (true) {
+          Socket browser = listener.accept();
+          Thread.startVirtualThread(() -> forward(browser));
+        }
+      } catch (IOException _) {
+        // The proxy is closed.
+      }
+    }
+
+    private void forward(Socket browser) {
+      try (browser;
+          Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort)) {
+        Thread.startVirtualThread(() -> copyResponses(server, browser));
+        byte[] buffer = new byte[8_192];
+        for (int count; (count = browser.getInputStream().read(buffer)) > 0; ) {
+          REQUEST
+              .matcher(new String(buffer, 0, count, ISO_8859_1))
+              .results()
+              .forEach(requests::add);
+          server.getOutputStream().write(buffer, 0, count);
+        }
+      } catch (IOException _) {
+        // The server is down, or one side has closed.
+      }
+    }
+
+    private static void copyResponses(Socket server, Socket browser) {
+      try (browser) {
+        server.getInputStream().transferTo(browser.getOutputStream());
+      } catch (IOException _) {
+        // One side has closed.
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      listener.close();
+    }
+  }
+}
