@@ -232,7 +232,8 @@ final class AccountRules {
       return taken.get();
     }
     boolean isFirst = !state.hasPasswords();
-    add(change, register.username(), register.identity().credential(), false);
+    add(change, register.username(), Account.SSO_PASSWORD_HASH, false);
+    state.setIdentity(change.id(), register.identity());
     if (!register.name().isEmpty()) {
       Profile.Changes changes = new Profile.Changes(change.time(), 0, 0);
       state.putProfile(
@@ -250,7 +251,7 @@ final class AccountRules {
     if (!matchesPassword(account, link.verified())) {
       return passwordChanged(change);
     }
-    state.setPassword(account, link.identity().credential());
+    state.setIdentity(account, link.identity());
     state.setInvited(account);
     invalidateTokens(change, account, change.id(), false);
     return change.done();
@@ -306,7 +307,8 @@ final class AccountRules {
             0,
             0,
             0,
-            uninvited));
+            uninvited,
+            Optional.empty()));
   }
 
   Outcome logoutAll(ChatChange change, long account) {

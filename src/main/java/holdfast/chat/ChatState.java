@@ -58,6 +58,7 @@ public interface ChatState {
   /// The newest version of commands that every member can read; 1 at first.
   int commandVersion();
 
+  /// Raises the command version, and runs the migrations of the schema that belong to it.
   void setCommandVersion(int version);
 
   Optional<Account> account(long id);
@@ -67,6 +68,7 @@ public interface ChatState {
   /// The account that signs in as `identity`.
   Optional<Account> accountOf(Identity identity);
 
+  /// Adds an account, which has no identity yet.
   void addAccount(Account account);
 
   /// Whether there is an account with a password.
@@ -93,7 +95,10 @@ public interface ChatState {
 
   void removeLoginSession(long account, long id);
 
-  /// Sets a password that the user has chosen.
+  /// Replaces the account's password with an identity.
+  void setIdentity(long account, Identity identity);
+
+  /// Sets a password that the user has chosen. Every change of the password removes the identity.
   void setPassword(long account, String passwordHash);
 
   /// Sets a one-time password at `time`.

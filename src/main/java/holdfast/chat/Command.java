@@ -25,8 +25,8 @@ public sealed interface Command {
   /// The version of commands that release 1.1 introduced. See [Since].
   int VERSION_1_1 = 2;
 
-  /// The version that release 1.2 introduced. It has no new commands, but changes how some are
-  /// applied: see `CredentialRules` and `AdministratorRules`.
+  /// The version that release 1.2 introduced. It migrates the schema, and changes how some commands
+  /// are applied: see `CredentialRules` and `AdministratorRules`.
   int VERSION_1_2 = 3;
 
   /// The first entry of a term; changes nothing.
@@ -45,7 +45,8 @@ public sealed interface Command {
   /// A membership, which the replication core reads. `outside`: a member has no vote and may return
   /// with writes of its own, or has not submitted all of them yet, so requests and log entries must
   /// be kept for it (`DedupFreeze`). `commandVersion`: every member can read commands up to this
-  /// version, so they may be logged from now on; it never decreases.
+  /// version, so they may be logged from now on; it never decreases. Raising it migrates the
+  /// schema.
   record Members(long time, boolean outside, int commandVersion) implements Command {
     /// A membership that says nothing about versions.
     public Members(long time, boolean outside) {
@@ -552,9 +553,9 @@ public sealed interface Command {
       long time, RequestKey request, long source, long item, ConversationId conversation)
       implements ImportWrite {}
 
-  /// Appends the message `seq` to a locked conversation. Its request key has the sender's account,
-  /// and the original time (`Message.importedRequestId`). `replyTo` is a seq, because the answered
-  /// message may have no id yet when this one is proposed.
+  /// Appends the message `seq` to a locked conversation. Its request key has the sender's account
+  /// and a `Message.importedRequestId`. `replyTo` is a seq, because the answered message may have
+  /// no id yet when this one is proposed. `originalTime` and `broadcast` as in `Message`.
   @Since(VERSION_1_1)
   record ImportMessage(
       long time,
@@ -567,7 +568,9 @@ public sealed interface Command {
       @As(UNLESS_ZERO) boolean deleted,
       @As(UNLESS_ZERO) boolean notice,
       @As(UNLESS_ZERO) List<ImportedReaction> reactions,
-      @As(UNLESS_ZERO) List<Attachment> files)
+      @As(UNLESS_ZERO) List<Attachment> files,
+      @Since(VERSION_1_2) @As(UNLESS_ZERO) long originalTime,
+      @Since(VERSION_1_2) @As(UNLESS_ZERO) boolean broadcast)
       implements ImportWrite {}
 
   /// A reaction in an `ImportMessage`.

@@ -181,7 +181,9 @@ public final class IdTranslation {
         c.deleted(),
         c.notice(),
         reactions,
-        c.files());
+        c.files(),
+        c.originalTime(),
+        c.broadcast());
   }
 
   /// Keeps commands that lock an account out, and those that users' writes depend on. The operator

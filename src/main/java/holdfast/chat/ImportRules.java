@@ -165,7 +165,9 @@ final class ImportRules {
             command.edited(),
             command.deleted(),
             command.notice() ? Message.Kind.NOTICE : Message.Kind.PLAIN,
-            command.files()));
+            command.files(),
+            command.originalTime(),
+            command.broadcast()));
     // Negative ids sort before those of later reactions, and cannot collide with them.
     long id = -command.reactions().size();
     for (Command.ImportedReaction reaction : command.reactions()) {

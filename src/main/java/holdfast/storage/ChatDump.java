@@ -202,34 +202,40 @@ public final class ChatDump implements AutoCloseable {
   /// Passes on all messages in the order in which they were sent, or only those of the conversation
   /// `of`, which is named as in `ConversationSummary`.
   public void messages(Optional<String> of, Consumer<StoredMessage> taker) {
-    PreparedQuery step =
-        sqlite.prepare(
-            "SELECT m.low, a.username, b.username, r.name, m.id, m.seq, s.username, m.time,"
-                + " m.reply_to_seq, m.text, m.request_id FROM message m LEFT JOIN account s ON s.id = m.sender"
-                + NAMES
-                + " WHERE m.id > ? ORDER BY m.id LIMIT "
-                + STEP_ROWS);
     long[] last = {0};
     List<StoredMessage> found;
     do {
-      found =
-          step.with(last[0])
-              .list(row -> {
-                last[0] = row.getLong(5);
-                return new StoredMessage(
-                    name(row, 1),
-                    row.getLong(6),
-                    orUnknown(row.getString(7)),
-                    Message.sentAt(row.getString(11), row.getLong(8)),
-                    row.getLong(9) == 0 ? Optional.empty() : Optional.of(row.getLong(9)),
-                    row.getString(10));
-              });
+      found = sqlite.inSnapshot(() -> messagesAfter(last));
       for (StoredMessage message : found) {
         if (of.isEmpty() || of.get().equals(message.conversation())) {
           taker.accept(message);
         }
       }
     } while (found.size() == STEP_ROWS);
+  }
+
+  /// Reads the next messages after the id `last[0]`, and advances that id.
+  private List<StoredMessage> messagesAfter(long[] last) {
+    return sqlite
+        .query(
+            "SELECT m.low, a.username, b.username, r.name, m.id, m.seq, s.username, m.time,"
+                + " m.reply_to_seq, m.text, m.request_id, "
+                + (Schema.MAIN.isCurrent(sqlite) ? "m.original_time" : "0")
+                + " FROM message m LEFT JOIN account s ON s.id = m.sender"
+                + NAMES
+                + " WHERE m.id > ? ORDER BY m.id LIMIT "
+                + STEP_ROWS)
+        .with(last[0])
+        .list(row -> {
+          last[0] = row.getLong(5);
+          return new StoredMessage(
+              name(row, 1),
+              row.getLong(6),
+              orUnknown(row.getString(7)),
+              Message.sentAt(row.getString(11), row.getLong(8), row.getLong(12)),
+              row.getLong(9) == 0 ? Optional.empty() : Optional.of(row.getLong(9)),
+              row.getString(10));
+        });
   }
 
   /// The name of the conversation whose `low` is in column `first`, followed by its names.

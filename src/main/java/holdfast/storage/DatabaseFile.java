@@ -81,7 +81,7 @@ public final class DatabaseFile {
     throw DataDirectory.damaged(data.file(DataDirectory.LOG), "it is missing");
   }
 
-  /// Leaves a readable database of the present version, without a write-ahead log.
+  /// Leaves a readable database of at least the base version, without a write-ahead log.
   ///
   /// @throws StoreException also if a single server has no room to rebuild its damaged database
   static void prepare(DataDirectory data, MembershipReader memberships)
@@ -226,8 +226,10 @@ public final class DatabaseFile {
               .update();
         });
       }
-      Schema.MAIN.upgrade(main, data.main());
+      Schema.MAIN.verifyKnown(main, data.main());
+      // Before the upgrade, which a wrong bit in the version would repeat.
       Schema.MAIN.checkDefinitions(main);
+      Schema.MAIN.upgrade(main, data.main());
       if (readsAll || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
         main.checkPages();
       }

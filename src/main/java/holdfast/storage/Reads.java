@@ -230,7 +230,7 @@ public final class Reads {
 
   /// The account that signs in as `identity`.
   public Optional<Account> accountOf(Identity identity) {
-    return read(main -> new ChatRows(main).accountOf(identity));
+    return read(main -> main.inSnapshot(() -> new ChatRows(main).accountOf(identity)));
   }
 
   /// The room with this id, open or closed.

@@ -1,23 +1,25 @@
 package holdfast.storage;
 
 import holdfast.chat.model.Digest;
-import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.RawRow;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /// Hashes slices of the replicated tables, so that servers can be compared. A slice is a range of
 /// the first column of the primary key, which is an integer in every table. For one thread at a
 /// time.
+///
+/// A column that a migration has added counts only where it differs from its default. Adding it
+/// therefore changes no digest, and servers on either side of the migration can compare messages.
 public final class TableDigests implements AutoCloseable {
   /// A slice ends at the next key after this many bytes: about 2,000 messages.
   static final long SLICE_BYTES = 1L << 20;
@@ -28,7 +30,6 @@ public final class TableDigests implements AutoCloseable {
   private static final int PENDING_BYTES = 8 << 10;
 
   private final Sqlite sqlite;
-  private final Map<String, PreparedQuery> queries = new HashMap<>();
 
   /// A hashed range of rows.
   ///
@@ -66,21 +67,31 @@ public final class TableDigests implements AutoCloseable {
 
   /// @param isEnd whether the table is taken to end before a key
   Slice read(String table, long from, long bytesMax, LongPredicate isEnd) {
-    Hasher hasher = new Hasher(bytesMax);
-    queries
-        .computeIfAbsent(table, this::rowsFrom)
+    // The columns are looked up each time, because this connection may outlive a migration.
+    List<String> key = keyColumns(table);
+    List<String> selected = new ArrayList<>(List.of(key.getFirst()));
+    List<String> added = new ArrayList<>();
+    for (String column : hashedColumns(table)) {
+      Schema.MAIN
+          .defaultOfAdded(table, column)
+          .ifPresentOrElse(
+              value -> added.add(unlessDefault(column, value)), () -> selected.add(column));
+    }
+    Hasher hasher = new Hasher(bytesMax, selected.size() + 1);
+    selected.addAll(added);
+    sqlite
+        .query(
+            "SELECT %s FROM %s WHERE %s >= ? ORDER BY %s"
+                .formatted(
+                    String.join(", ", selected), table, key.getFirst(), String.join(", ", key)))
         .with(from)
         .visit(row -> RawRow.read(row, raw -> !isEnd.test(raw.integer(1)) && hasher.add(raw)));
     return hasher.slice();
   }
 
-  /// Selects the first column of the key, then the hashed columns.
-  private PreparedQuery rowsFrom(String table) {
-    List<String> key = keyColumns(table);
-    List<String> all = hashedColumns(table);
-    return sqlite.prepare(
-        "SELECT %1$s, %2$s FROM %3$s WHERE %1$s >= ? ORDER BY %4$s"
-            .formatted(key.getFirst(), String.join(", ", all), table, String.join(", ", key)));
+  /// An SQL expression with the name and value of a column; NULL if it has the default.
+  private static String unlessDefault(String column, String defaultValue) {
+    return "iif(%1$s IS %2$s, NULL, concat('%1$s=', %1$s))".formatted(column, defaultValue);
   }
 
   Sqlite sqlite() {
@@ -115,12 +126,16 @@ public final class TableDigests implements AutoCloseable {
     /// Collects short values, for each of which a call of `sha` would cost more than hashing it.
     private final ByteBuffer pending = ByteBuffer.allocate(PENDING_BYTES);
 
+    /// The number of the first selected column that a migration has added.
+    private final int firstAdded;
+
     private long bytesLeft;
     private long rows;
     private long lastKey;
     private OptionalLong next = OptionalLong.empty();
 
-    Hasher(long bytesMax) {
+    Hasher(long bytesMax, int firstAdded) {
+      this.firstAdded = firstAdded;
       bytesLeft = bytesMax;
     }
 
@@ -133,9 +148,13 @@ public final class TableDigests implements AutoCloseable {
         return false;
       }
       for (int i = row.columns(); i > 1; i--) {
+        RawRow.Type type = row.type(i);
+        if (i >= firstAdded && type == RawRow.Type.NULL) {
+          continue;
+        }
         // SQLite would write the same digits, but more slowly.
         byte[] value =
-            row.type(i) == RawRow.Type.INTEGER
+            type == RawRow.Type.INTEGER
                 ? Long.toString(row.integer(i)).getBytes(StandardCharsets.ISO_8859_1)
                 : row.bytes(i);
         add(value.length);

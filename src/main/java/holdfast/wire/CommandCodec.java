@@ -188,7 +188,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       long time, String clusterId, byte[] tokenKey, List<Member> members, int version) {
     FoundFields fields =
         new FoundFields(clusterId, ScalarTypes.base64Url(tokenKey), members, stated(version));
-    return stamp(body(1, "FOUND", fields), time);
+    return stamp(body(versionToRaiseTo(version), "FOUND", fields), time);
   }
 
   /// A list of members that says nothing about versions.
@@ -204,7 +204,13 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     List<Integer> retired = membership.retired().stream().map(ServerId::value).toList();
     MembersFields fields =
         new MembersFields(membership.members(), Optional.of(retired), outside, stated(version));
-    return stamp(body(1, "MEMBERS", fields), time);
+    return stamp(body(versionToRaiseTo(version), "MEMBERS", fields), time);
+  }
+
+  /// The version of an entry that raises the command version. From version 3 on, that migrates the
+  /// schema and changes rules, so a server that was downgraded must not be able to apply the entry.
+  private static int versionToRaiseTo(int version) {
+    return version >= Command.VERSION_1_2 ? version : 1;
   }
 
   /// Version 1 is not stated.

@@ -33,7 +33,18 @@ final class ChatMachineTest {
     assertEquals(new Outcome.Done(3), applied.outcome());
     assertEquals(
         Optional.of(
-            new Account(3, "carol", "hash of carol", 0, chat.now(), chat.now(), 0, 0, 0, true)),
+            new Account(
+                3,
+                "carol",
+                "hash of carol",
+                0,
+                chat.now(),
+                chat.now(),
+                0,
+                0,
+                0,
+                true,
+                Optional.empty())),
         chat.state.accountNamed("carol"));
     assertEquals(List.of(), applied.events());
   }

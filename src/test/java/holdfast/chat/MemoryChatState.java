@@ -218,7 +218,7 @@ public final class MemoryChatState extends MemorySmallRows {
   @Override
   public Optional<Account> accountOf(Identity identity) {
     return accounts.values().stream()
-        .filter(account -> account.passwordHash().equals(identity.credential()))
+        .filter(account -> account.identity().equals(Optional.of(identity)))
         .findFirst();
   }
 
@@ -258,7 +258,8 @@ public final class MemoryChatState extends MemorySmallRows {
             old.deleted(),
             old.disabled(),
             0,
-            old.uninvited()));
+            old.uninvited(),
+            Optional.empty()));
     removeBlocksAgainst(account);
   }
 
@@ -309,7 +310,8 @@ public final class MemoryChatState extends MemorySmallRows {
             old.deleted(),
             disabled,
             reset,
-            old.uninvited()));
+            old.uninvited(),
+            old.identity().filter(_ -> passwordHash.equals(old.passwordHash()))));
   }
 
   @Override
@@ -328,7 +330,28 @@ public final class MemoryChatState extends MemorySmallRows {
             old.deleted(),
             old.disabled(),
             old.reset(),
-            false));
+            false,
+            old.identity()));
+  }
+
+  @Override
+  public void setIdentity(long account, Identity identity) {
+    Account old = active(account);
+    put(
+        accounts,
+        account,
+        new Account(
+            account,
+            old.username(),
+            Account.SSO_PASSWORD_HASH,
+            old.generation(),
+            old.created(),
+            old.lastSeen(),
+            old.deleted(),
+            old.disabled(),
+            0,
+            old.uninvited(),
+            Optional.of(identity)));
   }
 
   @Override
@@ -359,7 +382,8 @@ public final class MemoryChatState extends MemorySmallRows {
             deleted,
             old.disabled(),
             0,
-            old.uninvited()));
+            old.uninvited(),
+            Optional.empty()));
     removeSmallRowsOf(account);
   }
 

@@ -218,7 +218,9 @@ public class CommandCodecTest {
             false,
             true,
             List.of(new Command.ImportedReaction("+", 3)),
-            List.of()),
+            List.of(),
+            0,
+            false),
         new Command.ImportMember(TIME, BY_OPERATOR, ConversationId.room(9), 3, true),
         new Command.EndImport(TIME, BY_OPERATOR, 2, List.of(1L), false),
         new Command.IssueClaim(TIME, BY_OPERATOR, 3, "?1-2"),
@@ -422,6 +424,11 @@ public class CommandCodecTest {
     assertEquals(
         new Command.Members(TIME, true, 2),
         CommandCodec.decode(CommandCodec.members(TIME, members, true, 2)));
+    assertEquals(1, CommandCodec.versionOf(CommandCodec.members(TIME, members, true, 2)));
+    assertEquals(
+        3,
+        CommandCodec.versionOf(CommandCodec.members(TIME, members, true, 3)),
+        "release 1.1 must not apply the entry that migrates the schema");
     assertFalse(text(CommandCodec.members(TIME, members, true, 1)).contains("command_version"));
   }
 

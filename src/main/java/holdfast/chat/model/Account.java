@@ -1,10 +1,12 @@
 package holdfast.chat.model;
 
+import java.util.Optional;
+
 /// A user account.
 ///
 /// @param id the id of its REGISTER
 /// @param username folded to lower case, never assigned again; a guest's name is free after its end
-/// @param passwordHash Argon2id string, or `Identity.credential`; empty if deleted, and for a guest
+/// @param passwordHash Argon2id string, or `SSO_PASSWORD_HASH`; empty if deleted, and for a guest
 /// @param generation raised to invalidate all tokens, each of which carries the generation it was
 ///   made in; never above the id of the command that raised it
 /// @param created time of the REGISTER
@@ -14,6 +16,7 @@ package holdfast.chat.model;
 /// @param reset when an operator set the password, which is then good only for choosing another one
 ///   (`ChatLimits.ONE_TIME_PASSWORD_MS`); 0: it is the user's own
 /// @param uninvited whether neither an operator nor an invitation has let the user in
+/// @param identity the identity for single sign-on; an account has either this or a password
 public record Account(
     long id,
     String username,
@@ -24,12 +27,17 @@ public record Account(
     long deleted,
     long disabled,
     long reset,
-    boolean uninvited) {
+    boolean uninvited,
+    Optional<Identity> identity) {
   /// Separates the name of a guest who has left from what makes it unique. In no other name.
   private static final char LEFT = '~';
 
   /// The provider does not report whom it has disabled, so single sign-on is repeated this often.
   public static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
+
+  /// The password hash of an account with an identity. No password matches it. It is not empty, so
+  /// such an account never counts as a guest.
+  public static final String SSO_PASSWORD_HASH = "*";
 
   /// The password hash of an imported account, and the beginning of its `claimHash`.
   public static final String UNCLAIMED = "?";
@@ -60,7 +68,18 @@ public record Account(
       long created,
       long lastSeen,
       long deleted) {
-    this(id, username, passwordHash, generation, created, lastSeen, deleted, 0, 0, false);
+    this(
+        id,
+        username,
+        passwordHash,
+        generation,
+        created,
+        lastSeen,
+        deleted,
+        0,
+        0,
+        false,
+        Optional.empty());
   }
 
   /// An account that is not deleted.
@@ -80,7 +99,7 @@ public record Account(
 
   /// Whether the user signs in through single sign-on, and has no password.
   public boolean isSso() {
-    return passwordHash.startsWith(Identity.PREFIX);
+    return identity.isPresent();
   }
 
   /// The lifetime of this account's login tokens, given the setting `token.lifetime`.
@@ -140,8 +159,9 @@ public record Account(
                 : ChatLimits.ONE_TIME_PASSWORD_MS);
   }
 
-  /// Distinguishes this password from the account's earlier and later ones.
+  /// Distinguishes this password or identity from the account's earlier and later ones. Commands
+  /// contain it, so it must not depend on the schema version.
   public Digest passwordDigest() {
-    return Digest.of(Digest.bytesOf(passwordHash));
+    return Digest.of(Digest.bytesOf(identity.map(Identity::credential).orElse(passwordHash)));
   }
 }

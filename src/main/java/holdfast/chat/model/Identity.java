@@ -1,5 +1,7 @@
 package holdfast.chat.model;
 
+import java.util.Optional;
+
 /// A person as an OpenID provider identifies them. Only this pair is unique and stable: names and
 /// e-mail addresses are not (OpenID Connect Core, §5.7).
 ///
@@ -7,11 +9,31 @@ package holdfast.chat.model;
 /// @param subject the provider's id of the person
 public record Identity(String issuer, String subject) {
   /// Starts every [#credential].
-  public static final String PREFIX = "oidc ";
+  private static final String CREDENTIAL_PREFIX = "oidc ";
 
-  /// Returns what an account stores in place of a password hash. An account therefore has either a
-  /// password or an identity, and resetting its password or deleting it removes the identity.
+  /// Parses the result of [#text]. Empty for an empty text.
+  public static Optional<Identity> ofText(String text) {
+    int space = text.indexOf(' ');
+    return space < 0
+        ? Optional.empty()
+        : Optional.of(new Identity(text.substring(0, space), text.substring(space + 1)));
+  }
+
+  /// Parses the result of [#credential]. Empty for a password hash.
+  public static Optional<Identity> ofCredential(String credential) {
+    return credential.startsWith(CREDENTIAL_PREFIX)
+        ? ofText(credential.substring(CREDENTIAL_PREFIX.length()))
+        : Optional.empty();
+  }
+
+  /// Returns the issuer and the subject, as an account stores them.
+  public String text() {
+    return issuer + " " + subject;
+  }
+
+  /// Returns what `Account.passwordDigest` covers. Before schema version 3, an account stores it in
+  /// place of a password hash.
   public String credential() {
-    return PREFIX + issuer + " " + subject;
+    return CREDENTIAL_PREFIX + text();
   }
 }

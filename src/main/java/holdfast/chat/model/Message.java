@@ -13,6 +13,8 @@ import java.util.Optional;
 /// @param request identifies a repeat of the SEND
 /// @param edited time of the last EDIT; 0: never edited
 /// @param deleted whether only a tombstone without text and files is left
+/// @param originalTime when an imported message was sent; 0 if its request id has that (`sentAt`)
+/// @param broadcast whether a reply is also shown outside its thread
 public record Message(
     long id,
     ConversationId conversation,
@@ -26,7 +28,9 @@ public record Message(
     long edited,
     boolean deleted,
     Message.Kind kind,
-    List<Attachment> files) {
+    List<Attachment> files,
+    long originalTime,
+    boolean broadcast) {
   /// Begins the request id of an imported message. Clients cannot send a tab in a request id.
   public static final String IMPORTED_ID_PREFIX = "import\t";
 
@@ -49,6 +53,39 @@ public record Message(
     public boolean isToAll() {
       return this == TO_ALL || this == NOTICE_TO_ALL;
     }
+  }
+
+  /// A message without an original time that is no broadcast.
+  public Message(
+      long id,
+      ConversationId conversation,
+      long seq,
+      long sender,
+      long time,
+      String text,
+      Optional<Long> replyTo,
+      Optional<Long> replyToSeq,
+      RequestKey request,
+      long edited,
+      boolean deleted,
+      Message.Kind kind,
+      List<Attachment> files) {
+    this(
+        id,
+        conversation,
+        seq,
+        sender,
+        time,
+        text,
+        replyTo,
+        replyToSeq,
+        request,
+        edited,
+        deleted,
+        kind,
+        files,
+        0,
+        false);
   }
 
   /// A plain message that was not edited.
@@ -83,12 +120,17 @@ public record Message(
     return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);
   }
 
-  /// Returns the request id for an imported message, which holds its original time. A column for
-  /// that would change the digests and snapshots that servers of version 1.0.0 compare.
+  /// Returns the request id for an imported message.
   ///
-  /// @param nonce makes the id unique
-  public static String importedRequestId(long sentAt, String nonce) {
-    return IMPORTED_ID_PREFIX + sentAt + "\t" + nonce;
+  /// @param nonce makes the id unique; has no tab
+  public static String importedRequestId(String nonce) {
+    return IMPORTED_ID_PREFIX + nonce;
+  }
+
+  /// Returns the request id for a message that is imported before command version 3. There is no
+  /// column for its original time yet, so the id contains it.
+  public static String importedRequestId(long originalTime, String nonce) {
+    return importedRequestId(originalTime + "\t" + nonce);
   }
 
   /// Whether the message was sent in another chat.
@@ -98,16 +140,19 @@ public record Message(
 
   /// The time at which the message was sent, here or in another chat.
   public long sentAt() {
-    return sentAt(request.requestId(), time);
+    return sentAt(request.requestId(), time, originalTime);
   }
 
   /// Returns the `sentAt` of a row. A damaged request id yields `time`.
-  public static long sentAt(String requestId, long time) {
+  public static long sentAt(String requestId, long time, long originalTime) {
     if (!requestId.startsWith(IMPORTED_ID_PREFIX)) {
       return time;
     }
+    int end = requestId.indexOf('\t', IMPORTED_ID_PREFIX.length());
     try {
-      return Long.parseLong(requestId.split("\t", -1)[1]);
+      return end < 0
+          ? originalTime
+          : Long.parseLong(requestId.substring(IMPORTED_ID_PREFIX.length(), end));
     } catch (NumberFormatException e) {
       return time;
     }
@@ -128,7 +173,9 @@ public record Message(
         time,
         false,
         kind,
-        files);
+        files,
+        originalTime,
+        broadcast);
   }
 
   /// This message with other descriptions of its files.
@@ -146,7 +193,29 @@ public record Message(
         edited,
         deleted,
         kind,
-        newFiles);
+        newFiles,
+        originalTime,
+        broadcast);
+  }
+
+  /// This reply, also shown outside its thread. It can be stored from command version 3 on.
+  public Message asBroadcast() {
+    return new Message(
+        id,
+        conversation,
+        seq,
+        sender,
+        time,
+        text,
+        replyTo,
+        replyToSeq,
+        request,
+        edited,
+        deleted,
+        kind,
+        files,
+        originalTime,
+        true);
   }
 
   /// The tombstone of this message.
@@ -164,7 +233,9 @@ public record Message(
         0,
         true,
         kind,
-        List.of());
+        List.of(),
+        originalTime,
+        broadcast);
   }
 
   /// An account's emoji on a message.

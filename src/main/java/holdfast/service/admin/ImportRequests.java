@@ -24,6 +24,7 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
+import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
 import holdfast.service.write.WriteFuture;
 import holdfast.session.ClientConnection;
@@ -57,6 +58,7 @@ final class ImportRequests {
 
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
+  private final ClusterViews views;
   private final Reads reads;
   private final FileService files;
   private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
@@ -64,10 +66,12 @@ final class ImportRequests {
   ImportRequests(
       ReplicaExecutor replicaExecutor,
       ReadConsistency consistency,
+      ClusterViews views,
       Reads reads,
       FileService files) {
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
+    this.views = views;
     this.reads = reads;
     this.files = files;
   }
@@ -261,7 +265,11 @@ final class ImportRequests {
       ImportedMessage message, ConversationId conversation, Map<String, Long> accounts)
       throws RequestRefused, InterruptedException {
     long sender = accounts.get(message.sender());
-    String requestId = Message.importedRequestId(message.time(), nonce());
+    boolean isMigrated = views.mayLog(Command.VERSION_1_2);
+    String requestId =
+        isMigrated
+            ? Message.importedRequestId(nonce())
+            : Message.importedRequestId(message.time(), nonce());
     return new Command.ImportMessage(
         UNSTAMPED,
         new RequestKey(sender, Optional.empty(), requestId, NO_PAYLOAD),
@@ -275,7 +283,9 @@ final class ImportRequests {
         message.reactions().stream()
             .map(one -> new Command.ImportedReaction(one.emoji(), accounts.get(one.by())))
             .toList(),
-        message.files().isEmpty() ? List.of() : files.attach(sender, message.files()));
+        message.files().isEmpty() ? List.of() : files.attach(sender, message.files()),
+        isMigrated ? message.time() : 0,
+        false);
   }
 
   private List<Command.Write> commands(ImportAdmin.ImportMembers request)

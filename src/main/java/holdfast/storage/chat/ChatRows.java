@@ -15,6 +15,8 @@ import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.FilesColumn;
+import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -28,13 +30,11 @@ import java.util.regex.Pattern;
 /// Look-ups of chat rows by key through one connection, and the conversion of rows and
 /// enumerations.
 public sealed class ChatRows permits AccountRelations {
-  static final String ACCOUNT_COLUMNS =
-      "id, username, password_hash, generation, created, last_seen, deleted, disabled, reset,"
-          + " uninvited";
+  /// The columns that `readAccount` reads. Naming them would fail before the migration that adds
+  /// one, and SQLite expands the asterisk anew when the schema has changed.
+  static final String ACCOUNT_COLUMNS = "*";
+
   static final String ROOM_COLUMNS = "id, name, topic, private, closed, pins";
-  static final String MESSAGE_COLUMNS =
-      "id, low, high, seq, sender, time, text, reply_to, reply_to_seq, request_id,"
-          + " payload_high, payload_low, notice";
 
   static final String SESSIONS =
       "SELECT account, id, client, begin, last_seen, ended, asker, push_endpoint, push_p256dh,"
@@ -45,9 +45,12 @@ public sealed class ChatRows permits AccountRelations {
 
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
-  /// The columns that `readMessage` reads: those that SEND writes, and those that it leaves at
-  /// their defaults.
-  static final String MESSAGE_NOW = MESSAGE_COLUMNS + ", edited, deleted, files";
+  /// The columns that `readMessage` reads: see `ACCOUNT_COLUMNS`. The query must select no others.
+  static final String MESSAGE_NOW = "*";
+
+  // The number of columns before schema version 3.
+  private static final int ACCOUNT_COLUMNS_BEFORE_3 = 10;
+  private static final int MESSAGE_COLUMNS_BEFORE_3 = 16;
 
   /// In the order of their numbers on disk, which must not change.
   private static final List<RoomRole> ROLES =
@@ -105,15 +108,19 @@ public sealed class ChatRows permits AccountRelations {
         .orElse(RoomOptions.DEFAULT);
   }
 
-  /// Compares the row, too: one wrong bit in the index must not sign a person in as another.
+  /// Compares the row, too: one wrong bit in the index must not sign a person in as another. Must
+  /// be called in a transaction.
   public Optional<Account> accountOf(Identity identity) {
-    return main.query(
-            "SELECT id FROM account INDEXED BY account_by_identity"
-                + " WHERE password_hash = ? AND password_hash GLOB 'oidc *'")
-        .set(1, identity.credential())
+    String select = "SELECT id FROM account INDEXED BY account_by_identity WHERE ";
+    PreparedQuery query =
+        Schema.MAIN.isCurrent(main)
+            ? main.query(select + "identity = ? AND identity <> ''").set(1, identity.text())
+            : main.query(select + "password_hash = ? AND password_hash GLOB 'oidc *'")
+                .set(1, identity.credential());
+    return query
         .first(row -> row.getLong(1))
         .flatMap(this::account)
-        .filter(found -> found.passwordHash().equals(identity.credential()));
+        .filter(found -> found.identity().map(Identity::text).equals(Optional.of(identity.text())));
   }
 
   public Optional<Room> room(long id) {
@@ -226,17 +233,23 @@ public sealed class ChatRows permits AccountRelations {
   }
 
   static Account readAccount(ResultSet row) throws SQLException {
+    String passwordHash = row.getString(3);
+    Optional<Identity> identity =
+        row.getMetaData().getColumnCount() > ACCOUNT_COLUMNS_BEFORE_3
+            ? Identity.ofText(row.getString(11))
+            : Identity.ofCredential(passwordHash);
     return new Account(
         row.getLong(1),
         row.getString(2),
-        row.getString(3),
+        identity.isPresent() ? Account.SSO_PASSWORD_HASH : passwordHash,
         row.getLong(4),
         row.getLong(5),
         row.getLong(6),
         row.getLong(7),
         row.getLong(8),
         row.getLong(9),
-        row.getBoolean(10));
+        row.getBoolean(10),
+        identity);
   }
 
   static Room readRoom(ResultSet row) throws SQLException {
@@ -269,6 +282,7 @@ public sealed class ChatRows permits AccountRelations {
 
   static Message readMessage(ResultSet row) throws SQLException {
     long sender = row.getLong(5);
+    boolean isMigrated = row.getMetaData().getColumnCount() > MESSAGE_COLUMNS_BEFORE_3;
     return new Message(
         row.getLong(1),
         new ConversationId(row.getLong(2), row.getLong(3)),
@@ -283,10 +297,12 @@ public sealed class ChatRows permits AccountRelations {
             Optional.empty(),
             row.getString(10),
             new Digest(row.getLong(11), row.getLong(12))),
-        row.getLong(14),
-        row.getBoolean(15),
-        KINDS.get(row.getInt(13)),
-        FilesColumn.decode(row.getString(16)));
+        row.getLong(13),
+        row.getBoolean(14),
+        KINDS.get(row.getInt(15)),
+        FilesColumn.decode(row.getString(16)),
+        isMigrated ? row.getLong(17) : 0,
+        isMigrated && row.getBoolean(18));
   }
 
   /// The number of a role on disk; higher roles have higher numbers.

@@ -6,6 +6,7 @@ import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Identity;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
@@ -22,6 +23,7 @@ import holdfast.storage.index.DedupTableLoader;
 import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
 import java.util.LinkedHashMap;
@@ -36,6 +38,13 @@ import java.util.stream.Collectors;
 public final class SqliteChatState extends AccountRelations {
   private static final String GUESTS =
       "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
+
+  private static final String INTO_MESSAGE =
+      "INSERT INTO message(id, low, high, seq, sender, time, text, reply_to, reply_to_seq,"
+          + " request_id, payload_high, payload_low, notice, files, edited, deleted";
+  private static final String ADD_MESSAGE = INTO_MESSAGE + ") VALUES (?" + ", ?".repeat(15) + ")";
+  private static final String ADD_MESSAGE_3 =
+      INTO_MESSAGE + ", original_time, broadcast) VALUES (?" + ", ?".repeat(17) + ")";
 
   private static final int ACCOUNTS_MAX = 16_384;
   private static final int NAMES_MAX = 16_384;
@@ -117,6 +126,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setCommandVersion(int version) {
+    Schema.MAIN.migrate(main, version);
     state.setCommandVersion(version);
   }
 
@@ -132,12 +142,12 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addAccount(Account account) {
+    Check.that(!account.isSso(), "account %d is added with an identity", account.id());
     names.forget(account.username());
     accounts.forget(account.id());
     main.query(
-            "INSERT INTO account("
-                + ChatRows.ACCOUNT_COLUMNS
-                + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
+            "INSERT INTO account(id, username, password_hash, generation, created, last_seen, deleted,"
+                + " disabled, reset, uninvited) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
         .set(1, account.id())
         .set(2, account.username())
         .set(3, account.passwordHash())
@@ -181,6 +191,16 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
+  public void setIdentity(long account, Identity identity) {
+    if (Schema.MAIN.isCurrent(main)) {
+      setPassword(account, Account.SSO_PASSWORD_HASH);
+      mustChange(updateAccount(account, "identity = ?2").set(2, identity.text()));
+    } else {
+      setPassword(account, identity.credential());
+    }
+  }
+
+  @Override
   public void setPassword(long account, String passwordHash) {
     setPassword(account, passwordHash, 0, 0);
   }
@@ -217,8 +237,9 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
+    String noIdentity = Schema.MAIN.isCurrent(main) ? ", identity = ''" : "";
     mustChange(
-        updateAccount(account, "password_hash = ?2, deleted = ?3, reset = ?4")
+        updateAccount(account, "password_hash = ?2, deleted = ?3, reset = ?4" + noIdentity)
             .set(2, passwordHash)
             .set(3, deleted)
             .set(4, reset));
@@ -377,11 +398,13 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void addMessage(Message message) {
     ConversationId conversation = message.conversation();
+    // Only commands of version 3 set these columns, which do not exist before.
     PreparedQuery addMessage =
-        main.query(
-            "INSERT INTO message("
-                + ChatRows.MESSAGE_COLUMNS
-                + ", files, edited, deleted) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
+        message.originalTime() != 0 || message.broadcast()
+            ? main.query(ADD_MESSAGE_3)
+                .set(17, message.originalTime())
+                .set(18, message.broadcast() ? 1 : 0)
+            : main.query(ADD_MESSAGE);
     addMessage
         .with(
             message.id(),

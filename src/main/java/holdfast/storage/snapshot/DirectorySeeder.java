@@ -131,8 +131,8 @@ public final class DirectorySeeder {
         .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
         .set(1, Command.SetReadOnly.PREFERENCE)
         .update();
-    // The new members agree on it again.
-    sqlite.run("UPDATE state SET command_version = 1");
+    // The new members agree on it again, and then run the migrations that the copy lacks.
+    sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
     correctTimes(sqlite, time - cluster.begun(), cluster.begun());
   }
 

@@ -147,7 +147,7 @@ public final class Salvage {
   public static List<String> run(Path source, Path target) throws IOException, StoreException {
     int version =
         Schema.MAIN
-            .versionInHeader(source)
+            .versionOfCorrupt(source)
             .orElseThrow(() -> StoreException.refused(source + " is no database of Holdfast"));
     DataDirectory.delete(target);
     List<String> losses;

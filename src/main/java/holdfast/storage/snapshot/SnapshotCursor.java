@@ -1,7 +1,6 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.model.EntryId;
-import holdfast.storage.sqlite.Schema;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -13,7 +12,7 @@ import java.util.function.LongFunction;
 ///
 /// @param sender the member key of the server that sent the last part
 /// @param term its term then
-/// @param schema the version of the tables
+/// @param schema the version of the copy's tables; a sender with another version starts over
 /// @param begunId the sender's last applied command when the copy began: the copy has every change
 ///   of a message up to it
 /// @param id the copy has the rows of all commands up to this one
@@ -80,12 +79,8 @@ public record SnapshotCursor(
   /// @param self the primary's member key
   public boolean canBeContinuedBy(
       String self, long inTerm, LongFunction<Optional<byte[]>> digestAt) {
-    return schema == Schema.MAIN.version()
-        && ((sender.equals(self) && term == inTerm)
-            || digestAt
-                .apply(readIndex)
-                .map(HexFormat.of()::formatHex)
-                .equals(Optional.of(digest)));
+    return (sender.equals(self) && term == inTerm)
+        || digestAt.apply(readIndex).map(HexFormat.of()::formatHex).equals(Optional.of(digest));
   }
 
   /// Whether a primary in this term will have applied everything that the copy has, although it has

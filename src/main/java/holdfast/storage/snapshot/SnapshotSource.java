@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 ///   with the row of `message_change` that names them.
 /// - When little is left, it follows together with the small tables, as of one moment.
 ///
-/// A message that the index contradicts ends the copy (`RowVerifier`).
+/// A message that the index contradicts ends the copy (`RowVerifier`). A migration restarts it.
 ///
 /// A copy carries the `LogSummary` up to its last command, and the entries, too, if servers may
 /// have to move to a later timeline. For one thread at a time, except `yieldRoom`.
@@ -199,16 +199,18 @@ final class SnapshotSource implements SnapshotStore.Source {
     }
   }
 
-  private Optional<Unpacked> read(String reached, SnapshotCursor cursor, IndexRows indexed) {
+  private Optional<Unpacked> read(String reached, SnapshotCursor asked, IndexRows indexed) {
     Now now =
         sqlite
             .query("SELECT applied_index, applied_id, running_digest FROM state")
             .first(row ->
                 new Now(row.getLong(1), row.getLong(2), HexFormat.of().formatHex(row.getBytes(3))))
             .orElseThrow();
-    if (now.index() < cursor.readIndex()) {
+    if (now.index() < asked.readIndex()) {
       return Optional.empty();
     }
+    int schema = Schema.versionOf(sqlite);
+    SnapshotCursor cursor = asked.schema() == schema ? asked : SnapshotCursor.START;
     boolean begins = cursor.equals(SnapshotCursor.START);
     long begunId = begins ? now.id() : cursor.begunId();
     long copied = EntryId.indexOf(cursor.id());
@@ -227,15 +229,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     rows.cutAfter(upTo);
     SnapshotCursor to =
         new SnapshotCursor(
-            log.memberKey(),
-            term,
-            Schema.MAIN.version(),
-            begunId,
-            upTo,
-            now.index(),
-            now.digest(),
-            withLog,
-            0);
+            log.memberKey(), term, schema, begunId, upTo, now.index(), now.digest(), withLog, 0);
     if (upTo < now.id()) {
       return Optional.of(compresses -> part(reached, to, begins, false, rows.packed(compresses)));
     }
@@ -367,8 +361,7 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   private SnapshotPart part(
       String reached, SnapshotCursor to, boolean begins, boolean last, byte[] rows) {
-    return new SnapshotPart(
-        reached, to.toString(), begins ? Schema.MAIN.version() : 0, last, bytes, rows);
+    return new SnapshotPart(reached, to.toString(), begins ? to.schema() : 0, last, bytes, rows);
   }
 
   /// Gives back the room that it takes on the disk. For any thread.

@@ -7,22 +7,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tables of the database files, and the numbers in a file's header that identify them. Files
-/// of older versions are upgraded step by step; there are no downgrades.
+/// The tables of the database files, and the numbers in a file's header that identify them. There
+/// are no downgrades.
+///
+/// A file is created with the *base* version, or upgraded to it when it is opened. Each later
+/// version is a [Migration], which the log applies. Code must therefore read every version from the
+/// base on.
 public final class Schema {
   /// `holdfast.db`, snapshots and backups. "HOL1".
-  public static final Schema MAIN = new Schema(0x484F4C31, SchemaSteps.MAIN);
+  public static final Schema MAIN =
+      new Schema(0x484F4C31, SchemaSteps.MAIN, SchemaSteps.MAIN_MIGRATIONS);
 
   /// The full-text index, which can be rebuilt. "HOLX".
-  public static final Schema SEARCH = new Schema(0x484F4C58, SchemaSteps.SEARCH);
+  public static final Schema SEARCH = new Schema(0x484F4C58, SchemaSteps.SEARCH, List.of());
 
   /// Writes of a lost timeline. "HOLR".
-  public static final Schema RESCUED = new Schema(0x484F4C52, SchemaSteps.RESCUED);
+  public static final Schema RESCUED = new Schema(0x484F4C52, SchemaSteps.RESCUED, List.of());
 
   /// The application id of builds before version 1. "HOLD".
   private static final int BEFORE_VERSION_1 = 0x484F4C44;
@@ -39,28 +46,83 @@ public final class Schema {
 
   private final int applicationId;
   private final List<String> steps;
+  private final List<Migration> migrations;
 
-  private Schema(int applicationId, List<String> steps) {
+  private Schema(int applicationId, List<String> steps, List<Migration> migrations) {
     this.applicationId = applicationId;
     this.steps = steps;
+    this.migrations = migrations;
   }
 
-  /// The version that this program reads and writes.
+  /// The newest version that this program reads and writes.
   public int version() {
+    return baseVersion() + migrations.size();
+  }
+
+  private int baseVersion() {
     return steps.size();
   }
 
-  /// Creates the tables and sets the numbers in the header, in the open transaction. Runs all
-  /// steps, so that a new file equals an upgraded one.
-  public void create(Sqlite sqlite) {
-    create(sqlite, version());
+  /// The version of a database. Outside a transaction, a migration may raise it at any time.
+  public static int versionOf(Sqlite sqlite) {
+    return Math.toIntExact(sqlite.query("PRAGMA user_version").number());
   }
 
-  /// Creates the tables of this or an earlier version.
+  /// Whether a database has had all migrations. See [#versionOf].
+  public boolean isCurrent(Sqlite sqlite) {
+    return versionOf(sqlite) == version();
+  }
+
+  /// Creates the tables of the base version and sets the numbers in the header, in the open
+  /// transaction. Runs all steps, so that a new file equals an upgraded one.
+  public void create(Sqlite sqlite) {
+    create(sqlite, baseVersion());
+  }
+
   private void create(Sqlite sqlite, int version) {
-    steps.subList(0, version).forEach(step -> run(sqlite, step));
     sqlite.run("PRAGMA application_id=" + applicationId);
+    for (int next = 1; next <= version; next++) {
+      advance(sqlite, next);
+    }
+  }
+
+  /// Turns the version before `version` into that one, in the open transaction.
+  private void advance(Sqlite sqlite, int version) {
+    if (version <= baseVersion()) {
+      sqlite.runAll(steps.get(version - 1));
+    } else {
+      migrationTo(version).run(sqlite);
+    }
     sqlite.run("PRAGMA user_version=" + version);
+  }
+
+  private Migration migrationTo(int version) {
+    return migrations.get(version - baseVersion() - 1);
+  }
+
+  /// Runs the migrations up to `commandVersion` that the database lacks, in the open transaction.
+  public void migrate(Sqlite sqlite, int commandVersion) {
+    for (int next = versionOf(sqlite) + 1;
+        next <= version() && migrationTo(next).commandVersion() <= commandVersion;
+        next++) {
+      log.info("{}: migrating schema from version {} to {}", sqlite.file(), next - 1, next);
+      advance(sqlite, next);
+    }
+  }
+
+  /// The command version that a server must know to use this database.
+  public int commandVersionNeeded(Sqlite sqlite) {
+    int version = versionOf(sqlite);
+    return version > baseVersion() ? migrationTo(version).commandVersion() : 1;
+  }
+
+  /// The default of a column as an SQL literal, if a migration adds that column.
+  public Optional<String> defaultOfAdded(String table, String column) {
+    return migrations.stream()
+        .flatMap(migration -> migration.columns().stream())
+        .filter(added -> added.table().equals(table) && added.name().equals(column))
+        .map(Migration.Column::defaultValue)
+        .findFirst();
   }
 
   /// Creates the tables as another server has them, in the open transaction.
@@ -73,15 +135,6 @@ public final class Schema {
               .formatted(version, version()));
     }
     create(sqlite, version);
-  }
-
-  /// Adds the indexes of `holdfast.db` that belong to no version, unless it has them.
-  public static void addUnversionedIndexes(Sqlite main) {
-    run(main, SchemaSteps.MAIN_UNVERSIONED_INDEXES);
-  }
-
-  private static void run(Sqlite sqlite, String step) {
-    Stream.of(step.split(";\n")).forEach(sqlite::run);
   }
 
   public static boolean isBeforeVersion1(Sqlite sqlite) {
@@ -137,26 +190,54 @@ public final class Schema {
   ///
   /// @throws DiskFailedException if it does not
   public void checkDefinitions(Sqlite sqlite) {
-    List<Definition> found = definitions(sqlite);
-    try (Sqlite model = Sqlite.inMemory(sqlite)) {
-      create(model, (int) sqlite.number("PRAGMA user_version"));
-      for (Definition wanted : definitions(model)) {
-        if (!found.contains(wanted)) {
-          throw new DiskFailedException(
-              sqlite.file(), "the definition of %s is invalid".formatted(wanted.name));
-        }
-      }
+    List<Definition> missing = missing(sqlite, versionOf(sqlite));
+    if (!missing.isEmpty()) {
+      throw new DiskFailedException(
+          sqlite.file(), "the definition of %s is invalid".formatted(missing.getFirst().name));
     }
   }
 
-  /// Upgrades a file of an older version, each step in one transaction. Rejects a file of another
+  /// The definitions of `version` that a database lacks.
+  private List<Definition> missing(Sqlite sqlite, int version) {
+    List<Definition> found = definitions(sqlite);
+    return definitions(sqlite, version).stream().filter(one -> !found.contains(one)).toList();
+  }
+
+  /// The tables and indexes of `version`. Failures name the file of `beside`.
+  private List<Definition> definitions(Sqlite beside, int version) {
+    try (Sqlite model = Sqlite.inMemory(beside)) {
+      create(model, version);
+      return definitions(model);
+    }
+  }
+
+  /// The version of a file that may be corrupt: the one with which it has the most definitions in
+  /// common. Its header may be wrong, or older than a migration in the write-ahead log, so it
+  /// decides only if the definitions cannot be read. Empty as for [#versionInHeader].
+  public OptionalInt versionOfCorrupt(Path file) throws IOException {
+    OptionalInt inHeader = versionInHeader(file);
+    if (inHeader.isEmpty()) {
+      return inHeader;
+    }
+    try (Sqlite sqlite = Sqlite.openUntouchedTolerantly(file)) {
+      List<Definition> found = definitions(sqlite);
+      IntToLongFunction inCommon =
+          version -> definitions(sqlite, version).stream().filter(found::contains).count();
+      return IntStream.concat(inHeader.stream(), IntStream.rangeClosed(1, version()))
+          .reduce((best, other) ->
+              inCommon.applyAsLong(other) > inCommon.applyAsLong(best) ? other : best);
+    } catch (DiskFailedException e) {
+      return inHeader;
+    }
+  }
+
+  /// Upgrades a file to the base version, each step in one transaction. Rejects a file of another
   /// program or of an unknown version and leaves it unchanged.
   public void upgrade(Sqlite sqlite, Path file) throws StoreException {
-    for (int from = knownVersion(sqlite, file); from < version(); from++) {
+    for (int from = knownVersion(sqlite, file); from < baseVersion(); from++) {
       log.info("{}: upgrading schema from version {} to {}", file, from, from + 1);
       sqlite.run("BEGIN IMMEDIATE");
-      run(sqlite, steps.get(from));
-      sqlite.run("PRAGMA user_version=" + (from + 1));
+      advance(sqlite, from + 1);
       sqlite.run("COMMIT");
     }
   }

@@ -1,9 +1,12 @@
 package holdfast.storage.sqlite;
 
+import holdfast.chat.Command;
+import holdfast.storage.sqlite.Migration.Column;
 import java.util.List;
 
 /// The SQL of each schema version, from 1. A released step is never changed, because files made by
 /// it exist. A step may use only the rows that it finds, so that every server gets the same result.
+/// From version 3 on, each version of the main file is a [Migration].
 final class SchemaSteps {
   /// Times are ms since the epoch. An id or a time of 0, and an empty text, mean none. `low` and
   /// `high` are a `ConversationId` or a `Digest`.
@@ -171,13 +174,23 @@ final class SchemaSteps {
           AND reply.root_seq <> tree.root_seq;
       """;
 
-  /// Indexes that belong to no step, because release 1.1 can use a file with or without them. Its
-  /// servers can therefore still install snapshots from this version.
-  static final String MAIN_UNVERSIONED_INDEXES =
-      """
-      CREATE INDEX IF NOT EXISTS invitation_event ON room_event(room, account, id, by)
-        WHERE change = 'INVITED';
-      """;
+  /// Release 1.2. See `Message` and `Account` for the columns.
+  private static final Migration MAIN_3 =
+      new Migration(
+          Command.VERSION_1_2,
+          List.of(
+              new Column("message", "original_time", "INTEGER", "0"),
+              new Column("message", "broadcast", "INTEGER", "0"),
+              new Column("account", "identity", "TEXT", "''")),
+          """
+          -- As a blob, because substr ends a text at a NUL. '*': see Account.SSO_PASSWORD_HASH.
+          UPDATE account SET identity = CAST(substr(CAST(password_hash AS BLOB), 6) AS TEXT),
+            password_hash = '*' WHERE password_hash GLOB 'oidc *';
+          DROP INDEX account_by_identity;
+          CREATE INDEX account_by_identity ON account(identity) WHERE identity <> '';
+          CREATE INDEX IF NOT EXISTS invitation_event ON room_event(room, account, id, by)
+            WHERE change = 'INVITED';
+          """);
 
   private static final String SEARCH_1 =
       """
@@ -207,6 +220,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.ProgressHandler;
@@ -107,13 +108,27 @@ public final class Sqlite implements AutoCloseable {
   /// Opens `file` without ever changing it: a write-ahead log left by a crashed process is not
   /// copied into it either. Large results go to temporary files.
   public static Sqlite openUntouched(Path file, int cacheKib) {
+    return openUntouched(file, "cache_size=-" + cacheKib);
+  }
+
+  /// As `openUntouched`, but tolerates invalid definitions of tables and indexes.
+  static Sqlite openUntouchedTolerantly(Path file) {
+    return openUntouched(file, "writable_schema=ON");
+  }
+
+  private static Sqlite openUntouched(Path file, String pragma) {
     SQLiteConfig config = new SQLiteConfig();
     config.setBusyTimeout(BUSY_TIMEOUT_MS);
     config.setReadOnly(true);
     loadLibrary(file);
     try {
       Sqlite sqlite = new Sqlite(file, config.createConnection(url(file)));
-      sqlite.run("PRAGMA cache_size=-" + cacheKib);
+      try {
+        sqlite.run("PRAGMA " + pragma);
+      } catch (RuntimeException e) {
+        sqlite.close();
+        throw e;
+      }
       return sqlite;
     } catch (SQLException e) {
       throw failure(file, e);
@@ -196,6 +211,11 @@ public final class Sqlite implements AutoCloseable {
     } catch (SQLException e) {
       throw failure(file, e);
     }
+  }
+
+  /// Runs statements, each of which ends with a semicolon at the end of a line.
+  void runAll(String script) {
+    Stream.of(script.split(";\n")).forEach(this::run);
   }
 
   /// Begins a transaction that writes. As long as another program has one open, this thread waits:

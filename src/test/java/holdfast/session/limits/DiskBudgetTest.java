@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.Account;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -21,11 +22,11 @@ final class DiskBudgetTest {
   private final DiskBudget budget = new DiskBudget(() -> now, () -> diskFree);
 
   private static Account guest(long id) {
-    return new Account(id, "g" + id, "", 0, 1, 1, 0, 0, 0, true);
+    return new Account(id, "g" + id, "", 0, 1, 1, 0, 0, 0, true, Optional.empty());
   }
 
   private static Account member(long id, boolean uninvited) {
-    return new Account(id, "m" + id, "hash", 0, 1, 1, 0, 0, 0, uninvited);
+    return new Account(id, "m" + id, "hash", 0, 1, 1, 0, 0, 0, uninvited, Optional.empty());
   }
 
   private void write(Account account, int bytes) {
