@@ -222,6 +222,13 @@ abstract class Laws {
 
   /// Called before the entries are written.
   final void appends(ServerProcess process, List<LogEntry> added) {
+    for (LogEntry entry : added) {
+      Violation.unless(
+          CommandCodec.versionOf(entry.command()) <= process.commandVersion(),
+          "server %s is sent %s, which its version cannot read",
+          process.id(),
+          entry);
+    }
     LogEntry first = added.getFirst();
     LogPosition last = process.disk().last();
     boolean truncates = first.index() <= last.index();
@@ -352,15 +359,6 @@ abstract class Laws {
   final void applied(ServerProcess process, AppliedEntry told) {
     LogEntry entry = process.entry(told.index());
     ApplyResult applied = told.applied();
-    boolean allowsUnreadable =
-        told.command() instanceof Command.Members members
-            && members.commandVersion() > process.commandVersion()
-            && new CommandCodec()
-                .membershipOf(entry)
-                .flatMap(list -> list.member(process.id()))
-                .isPresent();
-    Violation.unless(
-        !allowsUnreadable, "server %s cannot read the version that %s allows", process.id(), entry);
     if (told.command() instanceof Command.Found found) {
       cluster = cluster.or(() -> Optional.of(found.clusterId()));
       Violation.unless(

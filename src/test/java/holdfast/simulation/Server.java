@@ -12,8 +12,8 @@ import java.util.Optional;
 /// A machine: a disk and a clock that stay, and the process that runs on it, or none. It may lose
 /// the disk; then it has another, empty one with another key.
 final class Server {
-  /// A made-up version of commands, to which servers are upgraded.
-  static final int NEXT_VERSION = CommandCodec.VERSION + 1;
+  /// The version of commands to which servers are upgraded. Raising it migrates the schema.
+  static final int NEXT_VERSION = CommandCodec.VERSION;
 
   private final World world;
   private final ServerId id;
@@ -48,7 +48,7 @@ final class Server {
     this.configured = configured;
     this.clockAheadMs = clockAheadMs;
     this.disk = world.newDisk(newKey(), this);
-    this.commandVersion = world.plan().upgrades() ? CommandCodec.VERSION : NEXT_VERSION;
+    this.commandVersion = world.plan().upgrades() ? NEXT_VERSION - 1 : NEXT_VERSION;
   }
 
   int commandVersion() {

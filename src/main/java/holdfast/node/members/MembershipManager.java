@@ -277,7 +277,8 @@ public final class MembershipManager {
   }
 
   private Event proposalOf(Membership next) {
-    int version = versions.common(next);
+    // A member that leaves must still read this entry, and its vote may be needed to commit it.
+    int version = Math.min(versions.common(next), versions.common(replica.membership()));
     if (!next.equals(replica.membership())) {
       log.debug("proposing a membership change: {}", describe(next));
     } else if (version > versions.inUse()) {
