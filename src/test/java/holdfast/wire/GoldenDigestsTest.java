@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Digests that version 1.0.0 has computed. Servers of different versions compare them, so they
-/// must never change. Each line of a file is a digest and its input.
+/// Digests that versions 1.0.0 and 1.1.0 have computed. Servers of all versions compare them, so
+/// they must never change. Each line of a file is a digest and its input.
 final class GoldenDigestsTest {
   private record Golden(String digest, String json) {
     byte[] bytes() {
