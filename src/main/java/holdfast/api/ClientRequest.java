@@ -1,11 +1,18 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import holdfast.chat.Command;
 import holdfast.chat.model.InviteCode;
-import holdfast.util.As;
-import holdfast.util.InEnvelope;
+import holdfast.util.Secret;
 import holdfast.util.Since;
 import java.util.Base64;
 import java.util.List;
@@ -20,7 +27,7 @@ import java.util.Optional;
 /// add one.
 ///
 /// Every constructor throws InvalidRequestException, which names the field that breaks its rule.
-@InEnvelope("header")
+@JsonIgnoreProperties(value = "header", allowSetters = true)
 public sealed interface ClientRequest {
   /// The longest text of a message, in characters.
   int TEXT_CHARACTERS_MAX = 8_192;
@@ -48,6 +55,7 @@ public sealed interface ClientRequest {
 
   long SILENCE_MS_MAX = 86_400_000;
 
+  @JacksonInject(useInput = OptBoolean.FALSE)
   RequestHeader header();
 
   /// Needs no login.
@@ -118,9 +126,9 @@ public sealed interface ClientRequest {
   record Register(
       RequestHeader header,
       String username,
-      @As(secret = true) String password,
-      @As(secret = true) Optional<String> inviteCode,
-      @As(UNLESS_ZERO) boolean general)
+      @Secret String password,
+      @Secret Optional<String> inviteCode,
+      @JsonInclude(NON_DEFAULT) boolean general)
       implements AccountWrite, Open {
     public Register {
       username = Rules.newAccount("username", username);
@@ -136,15 +144,14 @@ public sealed interface ClientRequest {
   }
 
   /// Who invites to which room with an invite code; before signing up, so without login.
-  record Invitation(RequestHeader header, @As(secret = true) String inviteCode) implements Open {
+  record Invitation(RequestHeader header, @Secret String inviteCode) implements Open {
     public Invitation {
       inviteCode = Rules.inviteCode(inviteCode);
     }
   }
 
   /// Enters the room of an invite code.
-  record UseInviteCode(RequestHeader header, @As(secret = true) String inviteCode)
-      implements AccountWrite {
+  record UseInviteCode(RequestHeader header, @Secret String inviteCode) implements AccountWrite {
     public UseInviteCode {
       inviteCode = Rules.inviteCode(inviteCode);
     }
@@ -158,7 +165,7 @@ public sealed interface ClientRequest {
       Optional<String> token,
       Optional<String> ticket,
       Optional<String> cursor,
-      @As(UNLESS_ZERO) boolean guest)
+      @JsonInclude(NON_DEFAULT) boolean guest)
       implements Open {
     public Login {
       username =
@@ -213,10 +220,10 @@ public sealed interface ClientRequest {
   /// @param reauthenticate the provider must ask for credentials, even if it has a session
   record SsoUrl(
       RequestHeader header,
-      @As(secret = true) String state,
-      @As(secret = true) String verifier,
+      @Secret String state,
+      @Secret String verifier,
       String redirectUri,
-      @As(UNLESS_ZERO) boolean reauthenticate)
+      @JsonInclude(NON_DEFAULT) boolean reauthenticate)
       implements SingleSignOn, Open {
     public SsoUrl {
       Rules.ssoState(state);
@@ -231,12 +238,12 @@ public sealed interface ClientRequest {
   /// @param password the account's, which `link` requires
   record SsoToken(
       RequestHeader header,
-      @As(secret = true) String code,
-      @As(secret = true) String verifier,
+      @Secret String code,
+      @Secret String verifier,
       String redirectUri,
       Optional<String> username,
-      @As(UNLESS_ZERO) boolean link,
-      @Since(Command.VERSION_1_2) @As(secret = true) Optional<String> password)
+      @JsonInclude(NON_DEFAULT) boolean link,
+      @Since(Command.VERSION_1_2) @Secret Optional<String> password)
       implements SingleSignOn, Open {
     public SsoToken {
       Rules.ssoCode(code);
@@ -252,7 +259,9 @@ public sealed interface ClientRequest {
   /// With neither `all` nor `end` it concerns this connection only and is no write. `end` voids the
   /// token of this login, `all` those of all.
   record Logout(
-      RequestHeader header, @As(absent = "false") boolean all, @As(UNLESS_ZERO) boolean end)
+      RequestHeader header,
+      @JsonProperty(defaultValue = "false") boolean all,
+      @JsonInclude(NON_DEFAULT) boolean end)
       implements AccountWrite {}
 
   /// `session`: its id as SESSIONS has it.
@@ -265,9 +274,9 @@ public sealed interface ClientRequest {
   /// With `username` it needs no login.
   record SetPassword(
       RequestHeader header,
-      @As(secret = true) Optional<String> username,
-      @As(secret = true) String old,
-      @As(name = "new", secret = true) String password)
+      @Secret Optional<String> username,
+      @Secret String old,
+      @Secret @JsonProperty("new") String password)
       implements AccountWrite, Open {
     public SetPassword {
       username = username.map(name -> Rules.account("username", name));
@@ -277,7 +286,7 @@ public sealed interface ClientRequest {
   }
 
   /// With single sign-on, a recent sign-in replaces `password`.
-  record DeleteAccount(RequestHeader header, @As(secret = true) Optional<String> password)
+  record DeleteAccount(RequestHeader header, @Secret Optional<String> password)
       implements AccountWrite {
     public DeleteAccount {
       password.ifPresent(given -> Rules.oldPassword("password", given));
@@ -339,8 +348,8 @@ public sealed interface ClientRequest {
       String to,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<SentFile> files)
+      @JsonInclude(NON_DEFAULT) boolean notice,
+      @JsonInclude(NON_EMPTY) List<SentFile> files)
       implements MessageWrite {
     public Send {
       to = Rules.conversation("to", to);
@@ -368,8 +377,8 @@ public sealed interface ClientRequest {
       String file,
       String name,
       Optional<String> preview,
-      @As(UNLESS_ZERO) int width,
-      @As(UNLESS_ZERO) int height) {
+      @JsonInclude(NON_DEFAULT) int width,
+      @JsonInclude(NON_DEFAULT) int height) {
     public SentFile {
       Rules.fileId("file", file);
       Rules.fileName(name);
@@ -380,7 +389,11 @@ public sealed interface ClientRequest {
   /// A piece of a file, from the offset `at`, as base64. Without `data` it asks how far the upload
   /// is. Not a write: others see nothing before a SEND names the file.
   record Upload(
-      RequestHeader header, String file, long size, @As(UNLESS_ZERO) long at, Optional<String> data)
+      RequestHeader header,
+      String file,
+      long size,
+      @JsonInclude(NON_DEFAULT) long at,
+      Optional<String> data)
       implements ClientRequest {
     public Upload {
       Rules.fileId("file", file);
@@ -435,7 +448,7 @@ public sealed interface ClientRequest {
       String conversation,
       long seq,
       String emoji,
-      @As(absent = "false") boolean remove)
+      @JsonProperty(defaultValue = "false") boolean remove)
       implements MessageWrite {
     public React {
       conversation = Rules.conversation("conversation", conversation);
@@ -453,7 +466,10 @@ public sealed interface ClientRequest {
 
   /// Adds a message to the account's private list, or removes it.
   record Save(
-      RequestHeader header, String conversation, long seq, @As(absent = "false") boolean remove)
+      RequestHeader header,
+      String conversation,
+      long seq,
+      @JsonProperty(defaultValue = "false") boolean remove)
       implements MessageWrite {
     public Save {
       conversation = Rules.conversation("conversation", conversation);
@@ -480,7 +496,10 @@ public sealed interface ClientRequest {
 
   /// Stops notifications of replies in the thread that has the message `seq`, or resumes them.
   record MuteThread(
-      RequestHeader header, String conversation, long seq, @As(absent = "false") boolean remove)
+      RequestHeader header,
+      String conversation,
+      long seq,
+      @JsonProperty(defaultValue = "false") boolean remove)
       implements MessageWrite {
     public MuteThread {
       conversation = Rules.conversation("conversation", conversation);
@@ -491,8 +510,8 @@ public sealed interface ClientRequest {
   record CreateRoom(
       RequestHeader header,
       String room,
-      @As(absent = "") String topic,
-      @As(name = "private", absent = "false") boolean isPrivate)
+      @JsonSetter(nulls = AS_EMPTY) String topic,
+      @JsonProperty(value = "private", defaultValue = "false") boolean isPrivate)
       implements RoomWrite {
     public CreateRoom {
       room = Rules.room("room", room);
@@ -596,7 +615,7 @@ public sealed interface ClientRequest {
   }
 
   /// Decides whether one needs an invitation to join.
-  record SetPrivate(RequestHeader header, String room, @As(name = "private") boolean isPrivate)
+  record SetPrivate(RequestHeader header, String room, @JsonProperty("private") boolean isPrivate)
       implements RoomWrite {
     public SetPrivate {
       room = Rules.room("room", room);
@@ -621,10 +640,10 @@ public sealed interface ClientRequest {
   /// Makes an invite code for a room, or changes it; with 0 `uses` it ends, also by its id.
   record SetInviteCode(
       RequestHeader header,
-      @As(secret = true) String inviteCode,
+      @Secret String inviteCode,
       String room,
-      @As(absent = "1") long uses,
-      @As(absent = "" + InviteCode.DAYS_DEFAULT) long days)
+      @JsonProperty(defaultValue = "1") long uses,
+      @JsonProperty(defaultValue = "" + InviteCode.DAYS_DEFAULT) long days)
       implements RoomWrite {
     public SetInviteCode {
       inviteCode = Rules.inviteCode(inviteCode);
@@ -634,8 +653,7 @@ public sealed interface ClientRequest {
   }
 
   /// Makes a webhook for a room. The client chooses the secret at random, as for an invite code.
-  record CreateWebhook(
-      RequestHeader header, String room, @As(secret = true) String secret, String name)
+  record CreateWebhook(RequestHeader header, String room, @Secret String secret, String name)
       implements RoomWrite {
     public CreateWebhook {
       room = Rules.room("room", room);
@@ -656,9 +674,9 @@ public sealed interface ClientRequest {
   /// room.
   record PostWebhook(
       RequestHeader header,
-      @As(secret = true) String secret,
+      @Secret String secret,
       String text,
-      @Since(Command.VERSION_1_1) @As(UNLESS_ZERO) boolean all)
+      @Since(Command.VERSION_1_1) @JsonInclude(NON_DEFAULT) boolean all)
       implements Open {
     public PostWebhook {
       checkSecret(secret);
@@ -687,9 +705,9 @@ public sealed interface ClientRequest {
   /// `name`: only accounts whose real name contains it.
   record Users(
       RequestHeader header,
-      @As(absent = "*") String pattern,
+      @JsonProperty(defaultValue = "*") String pattern,
       Optional<String> after,
-      @As(absent = "50") int limit,
+      @JsonProperty(defaultValue = "50") int limit,
       Optional<String> name)
       implements AccountRead {
     public Users {
@@ -706,7 +724,8 @@ public sealed interface ClientRequest {
   }
 
   /// `faces`: with the pictures themselves.
-  record Profiles(RequestHeader header, List<String> usernames, @As(UNLESS_ZERO) boolean faces)
+  record Profiles(
+      RequestHeader header, List<String> usernames, @JsonInclude(NON_DEFAULT) boolean faces)
       implements AccountRead {
     public Profiles {
       usernames = ProfileRules.usernames(usernames, faces);
@@ -721,21 +740,21 @@ public sealed interface ClientRequest {
   record Push(RequestHeader header) implements Read {}
 
   /// `password` as in `DeleteAccount`.
-  record Ticket(RequestHeader header, @As(secret = true) Optional<String> password)
-      implements Read {
+  record Ticket(RequestHeader header, @Secret Optional<String> password) implements Read {
     public Ticket {
       password.ifPresent(given -> Rules.oldPassword("password", given));
     }
   }
 
   /// Asks for the QR code of a text, such as a link with a ticket.
-  record QrCode(RequestHeader header, @As(secret = true) String text) implements Read {
+  record QrCode(RequestHeader header, @Secret String text) implements Read {
     public QrCode {
       Rules.qrText(text);
     }
   }
 
-  record Conversations(RequestHeader header, Optional<String> after, @As(absent = "50") int limit)
+  record Conversations(
+      RequestHeader header, Optional<String> after, @JsonProperty(defaultValue = "50") int limit)
       implements MessageRead {
     public Conversations {
       after = after.map(name -> Rules.conversation("after", name));
@@ -749,7 +768,7 @@ public sealed interface ClientRequest {
       String conversation,
       Optional<Long> before,
       Optional<Long> after,
-      @As(absent = "50") int limit)
+      @JsonProperty(defaultValue = "50") int limit)
       implements MessageRead {
     public History {
       conversation = Rules.conversation("conversation", conversation);
@@ -765,7 +784,7 @@ public sealed interface ClientRequest {
       long seq,
       Optional<Long> before,
       Optional<Long> after,
-      @As(absent = "50") int limit)
+      @JsonProperty(defaultValue = "50") int limit)
       implements MessageRead {
     public Replies {
       conversation = Rules.conversation("conversation", conversation);
@@ -781,9 +800,9 @@ public sealed interface ClientRequest {
   /// @param before the `next` of the previous page
   record Mentions(
       RequestHeader header,
-      @As(UNLESS_ZERO) boolean unread,
+      @JsonInclude(NON_DEFAULT) boolean unread,
       Optional<String> before,
-      @As(absent = "50") int limit)
+      @JsonProperty(defaultValue = "50") int limit)
       implements MessageRead {
     public Mentions {
       before.ifPresent(SearchToken::parse);
@@ -797,7 +816,7 @@ public sealed interface ClientRequest {
       String query,
       Optional<String> conversation,
       Optional<String> before,
-      @As(absent = "50") int limit)
+      @JsonProperty(defaultValue = "50") int limit)
       implements MessageRead {
     public Search {
       Rules.query(query);
@@ -824,9 +843,9 @@ public sealed interface ClientRequest {
 
   record Rooms(
       RequestHeader header,
-      @As(absent = "*") String pattern,
+      @JsonProperty(defaultValue = "*") String pattern,
       Optional<String> after,
-      @As(absent = "50") int limit)
+      @JsonProperty(defaultValue = "50") int limit)
       implements RoomRead {
     public Rooms {
       pattern = Rules.pattern(pattern, true);
@@ -836,7 +855,10 @@ public sealed interface ClientRequest {
   }
 
   record Members(
-      RequestHeader header, String room, Optional<String> after, @As(absent = "50") int limit)
+      RequestHeader header,
+      String room,
+      Optional<String> after,
+      @JsonProperty(defaultValue = "50") int limit)
       implements RoomRead {
     public Members {
       room = Rules.room("room", room);
@@ -846,7 +868,10 @@ public sealed interface ClientRequest {
   }
 
   record Bans(
-      RequestHeader header, String room, Optional<String> after, @As(absent = "50") int limit)
+      RequestHeader header,
+      String room,
+      Optional<String> after,
+      @JsonProperty(defaultValue = "50") int limit)
       implements RoomRead {
     public Bans {
       room = Rules.room("room", room);
@@ -857,7 +882,10 @@ public sealed interface ClientRequest {
 
   /// `after`: the id of the last one on the page before.
   record InviteCodes(
-      RequestHeader header, String room, Optional<String> after, @As(absent = "50") int limit)
+      RequestHeader header,
+      String room,
+      Optional<String> after,
+      @JsonProperty(defaultValue = "50") int limit)
       implements RoomRead {
     public InviteCodes {
       room = Rules.room("room", room);
@@ -866,7 +894,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  record Sync(RequestHeader header, String cursor, @As(absent = "200") int limit) implements Read {
+  record Sync(RequestHeader header, String cursor, @JsonProperty(defaultValue = "200") int limit)
+      implements Read {
     public Sync {
       EventCursor.check(cursor);
       Rules.syncPage(limit);

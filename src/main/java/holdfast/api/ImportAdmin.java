@@ -1,10 +1,15 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
-import holdfast.util.As;
+import holdfast.util.Secret;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,7 +49,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   }
 
   /// Lists the items of `source`, and the locked ones of all sources, from the item `after` on.
-  record ImportStatus(RequestHeader header, long source, @As(UNLESS_ZERO) long after)
+  record ImportStatus(RequestHeader header, long source, @JsonInclude(NON_DEFAULT) long after)
       implements ImportAdmin {
     public ImportStatus {
       Rules.count("source", source);
@@ -66,9 +71,9 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       long source,
       long item,
       String username,
-      @As(absent = "") String name,
-      @As(UNLESS_ZERO) boolean disabled,
-      @As(UNLESS_ZERO) boolean existing)
+      @JsonSetter(nulls = AS_EMPTY) String name,
+      @JsonInclude(NON_DEFAULT) boolean disabled,
+      @JsonInclude(NON_DEFAULT) boolean existing)
       implements ImportAdmin {
     public ImportAccount {
       Rules.count("source", source);
@@ -87,10 +92,10 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       long source,
       long item,
       String room,
-      @As(absent = "") String title,
-      @As(absent = "") String topic,
-      @As(name = "private") boolean isPrivate,
-      @As(UNLESS_ZERO) boolean archived)
+      @JsonSetter(nulls = AS_EMPTY) String title,
+      @JsonSetter(nulls = AS_EMPTY) String topic,
+      @JsonProperty("private") boolean isPrivate,
+      @JsonInclude(NON_DEFAULT) boolean archived)
       implements ImportAdmin {
     public ImportRoom {
       Rules.count("source", source);
@@ -118,7 +123,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       String sender,
       String file,
       long size,
-      @As(UNLESS_ZERO) long at,
+      @JsonInclude(NON_DEFAULT) long at,
       Optional<String> data)
       implements ImportAdmin {
     public ImportFile {
@@ -147,11 +152,11 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       long time,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) long edited,
-      @As(UNLESS_ZERO) boolean deleted,
-      @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<ImportedReaction> reactions,
-      @As(UNLESS_ZERO) List<ClientRequest.SentFile> files) {
+      @JsonInclude(NON_DEFAULT) long edited,
+      @JsonInclude(NON_DEFAULT) boolean deleted,
+      @JsonInclude(NON_DEFAULT) boolean notice,
+      @JsonInclude(NON_EMPTY) List<ImportedReaction> reactions,
+      @JsonInclude(NON_EMPTY) List<ClientRequest.SentFile> files) {
     public ImportedMessage {
       Rules.seq("item", item);
       Rules.seq("seq", seq);
@@ -197,7 +202,10 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   /// Adds members to a locked room, with all its messages marked as read. An account that is at a
   /// limit is skipped.
   record ImportMembers(
-      RequestHeader header, long item, List<String> usernames, @As(UNLESS_ZERO) boolean owners)
+      RequestHeader header,
+      long item,
+      List<String> usernames,
+      @JsonInclude(NON_DEFAULT) boolean owners)
       implements ImportAdmin {
     public ImportMembers {
       Rules.seq("item", item);
@@ -209,7 +217,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   }
 
   /// Counts the stored messages of an item after the seq `after`, at most up to `last`.
-  record ImportTally(RequestHeader header, long item, @As(UNLESS_ZERO) long after, long last)
+  record ImportTally(
+      RequestHeader header, long item, @JsonInclude(NON_DEFAULT) long after, long last)
       implements ImportAdmin {
     public ImportTally {
       Rules.seq("item", item);
@@ -223,8 +232,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   record EndImport(
       RequestHeader header,
       long item,
-      @As(UNLESS_ZERO) List<Long> pins,
-      @As(UNLESS_ZERO) boolean abandon)
+      @JsonInclude(NON_EMPTY) List<Long> pins,
+      @JsonInclude(NON_DEFAULT) boolean abandon)
       implements ImportAdmin {
     public EndImport {
       Rules.seq("item", item);
@@ -235,7 +244,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
 
   /// Makes `code` the one-time password of an imported account that has not been claimed. It must
   /// be random, since it is stored with a fast hash.
-  record IssueClaim(RequestHeader header, String username, @As(secret = true) String code)
+  record IssueClaim(RequestHeader header, String username, @Secret String code)
       implements ImportAdmin {
     private static final int CODE_CHARACTERS_MIN = 22;
     private static final int CODE_CHARACTERS_MAX = 64;

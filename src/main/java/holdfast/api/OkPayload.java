@@ -1,16 +1,21 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.FLAT;
-import static holdfast.util.As.Form.NULLABLE;
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 
+import com.fasterxml.jackson.annotation.JsonGetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
-import holdfast.util.As;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,11 +43,11 @@ public sealed interface OkPayload {
       String serverId,
       String role,
       long term,
-      @As(NULLABLE) Optional<String> primary,
+      @JsonInclude(ALWAYS) Optional<String> primary,
       List<ServerAddress> servers,
       boolean solo,
       Optional<String> index,
-      @As(UNLESS_ZERO) boolean guests,
+      @JsonInclude(NON_DEFAULT) boolean guests,
       Optional<String> registration,
       Optional<String> sso)
       implements OkPayload {
@@ -83,15 +88,15 @@ public sealed interface OkPayload {
   /// @param fault why the server cannot serve clients, whether or not another one can
   record Status(
       List<ServerStatus> servers,
-      @As(NULLABLE) Optional<String> primary,
+      @JsonInclude(ALWAYS) Optional<String> primary,
       long term,
       int quorum,
       int failuresTolerated,
       boolean solo,
       Optional<String> why,
       Optional<String> warning,
-      @As(UNLESS_ZERO) boolean avoided,
-      @As(UNLESS_ZERO) int failuresAwaitingFiles,
+      @JsonInclude(NON_DEFAULT) boolean avoided,
+      @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       Optional<String> fault)
       implements OkPayload {
     /// The status of a server that does not send its clients away.
@@ -168,7 +173,7 @@ public sealed interface OkPayload {
       long time,
       List<String> votes,
       Optional<Long> gapMs,
-      @As(FLAT) Optional<PrimaryLoss> loss) {
+      @JsonUnwrapped Optional<PrimaryLoss> loss) {
     public Election {
       votes = List.copyOf(votes);
     }
@@ -204,9 +209,9 @@ public sealed interface OkPayload {
       long lastSeen,
       boolean reset,
       Optional<List<Announcement>> announcements,
-      @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean administrator,
-      @As(UNLESS_ZERO) boolean sso)
+      @JsonInclude(NON_DEFAULT) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean administrator,
+      @JsonInclude(NON_DEFAULT) boolean sso)
       implements OkPayload {
     /// An account's login without announcements.
     public LoggedIn(
@@ -252,7 +257,7 @@ public sealed interface OkPayload {
   /// The last used first.
   ///
   /// @param resets every reset of the password by an administrator, newest first
-  record Sessions(List<SessionInfo> sessions, @As(UNLESS_ZERO) List<ActionInfo> resets)
+  record Sessions(List<SessionInfo> sessions, @JsonInclude(NON_EMPTY) List<ActionInfo> resets)
       implements OkPayload {
     public Sessions {
       sessions = List.copyOf(sessions);
@@ -281,7 +286,11 @@ public sealed interface OkPayload {
   /// @param begin when the password was given, ms since the epoch, as is `lastSeen`
   /// @param current whether it is the asking connection's
   record SessionInfo(
-      long session, String client, long begin, long lastSeen, @As(UNLESS_ZERO) boolean current) {}
+      long session,
+      String client,
+      long begin,
+      long lastSeen,
+      @JsonInclude(NON_DEFAULT) boolean current) {}
 
   record Users(List<User> users, boolean more) implements OkPayload {}
 
@@ -291,8 +300,8 @@ public sealed interface OkPayload {
       String username,
       boolean online,
       long lastSeen,
-      @As(UNLESS_ZERO) boolean blocked,
-      @As(UNLESS_ZERO) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean blocked,
+      @JsonInclude(NON_DEFAULT) boolean guest,
       Optional<String> name) {
     /// A user with a password and without a real name.
     public User(String username, boolean online, long lastSeen, boolean blocked) {
@@ -320,13 +329,13 @@ public sealed interface OkPayload {
       String username,
       long created,
       long lastSeen,
-      @As(UNLESS_ZERO) boolean disabled,
-      @As(UNLESS_ZERO) boolean oneTimePassword,
-      @As(UNLESS_ZERO) boolean unclaimed,
-      @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean online,
-      @As(UNLESS_ZERO) boolean administrator,
-      @As(UNLESS_ZERO) boolean sso,
+      @JsonInclude(NON_DEFAULT) boolean disabled,
+      @JsonInclude(NON_DEFAULT) boolean oneTimePassword,
+      @JsonInclude(NON_DEFAULT) boolean unclaimed,
+      @JsonInclude(NON_DEFAULT) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean online,
+      @JsonInclude(NON_DEFAULT) boolean administrator,
+      @JsonInclude(NON_DEFAULT) boolean sso,
       Optional<String> name) {}
 
   /// `invited`: the rooms that the account is invited to.
@@ -346,10 +355,10 @@ public sealed interface OkPayload {
       long readSeq,
       long unread,
       long mentions,
-      @As(NULLABLE) Optional<LastMessage> last,
+      @JsonInclude(ALWAYS) Optional<LastMessage> last,
       Optional<Long> peerReadSeq,
-      @As(name = "private", value = UNLESS_ZERO) boolean isPrivate,
-      @As(FLAT) RoomOptionsInfo options) {
+      @JsonProperty("private") @JsonInclude(NON_DEFAULT) boolean isPrivate,
+      @JsonUnwrapped RoomOptionsInfo options) {
     /// A conversation of which that is not known.
     public Conversation(
         String conversation,
@@ -375,9 +384,16 @@ public sealed interface OkPayload {
   record LastMessage(
       long seq,
       String sender,
-      @As(NULLABLE) String text,
+      @JsonSetter(nulls = AS_EMPTY) String text,
       long time,
-      @As(UNLESS_ZERO) boolean deleted) {
+      @JsonInclude(NON_DEFAULT) boolean deleted) {
+    /// The text of a deleted message is written as `null`.
+    @JsonGetter("text")
+    @JsonInclude(ALWAYS)
+    private Optional<String> textUnlessDeleted() {
+      return Optional.of(text).filter(_ -> !text.isEmpty());
+    }
+
     /// A message that is not deleted.
     public LastMessage(long seq, String sender, String text, long time) {
       this(seq, sender, text, time, false);
@@ -395,7 +411,7 @@ public sealed interface OkPayload {
       Optional<HistoryMessage> first,
       List<HistoryMessage> messages,
       boolean more,
-      @As(UNLESS_ZERO) boolean muted)
+      @JsonInclude(NON_DEFAULT) boolean muted)
       implements OkPayload {}
 
   /// The replies to a message.
@@ -410,12 +426,14 @@ public sealed interface OkPayload {
   /// @param next to be given as `before` for the next page
   /// @param unread the number of unread ones on all pages
   record Mentions(
-      List<Mention> messages, @As(NULLABLE) Optional<String> next, boolean more, long unread)
+      List<Mention> messages, @JsonInclude(ALWAYS) Optional<String> next, boolean more, long unread)
       implements OkPayload {}
 
   /// A message that notified the caller. It is `unread` until MARK_SEEN names it.
   record Mention(
-      String conversation, @As(FLAT) HistoryMessage message, @As(UNLESS_ZERO) boolean unread) {}
+      String conversation,
+      @JsonUnwrapped HistoryMessage message,
+      @JsonInclude(NON_DEFAULT) boolean unread) {}
 
   /// `senderDeleted`, which is left out when false: the sender's account is gone. `requestId` only
   /// on one's own messages. `text` is null on the wire, and empty here, when `deleted`.
@@ -425,21 +443,28 @@ public sealed interface OkPayload {
   record HistoryMessage(
       long seq,
       String sender,
-      @As(NULLABLE) String text,
+      @JsonSetter(nulls = AS_EMPTY) String text,
       long time,
-      @As(NULLABLE) Optional<Long> edited,
+      @JsonInclude(ALWAYS) Optional<Long> edited,
       boolean deleted,
-      @As(NULLABLE) Optional<Long> replyTo,
+      @JsonInclude(ALWAYS) Optional<Long> replyTo,
       Map<String, List<String>> reactions,
       Optional<String> requestId,
-      @As(UNLESS_ZERO) boolean senderDeleted,
-      @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<FileInfo> files,
-      @As(UNLESS_ZERO) boolean all,
+      @JsonInclude(NON_DEFAULT) boolean senderDeleted,
+      @JsonInclude(NON_DEFAULT) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean notice,
+      @JsonInclude(NON_EMPTY) List<FileInfo> files,
+      @JsonInclude(NON_DEFAULT) boolean all,
       Optional<Long> root,
-      @As(UNLESS_ZERO) List<String> notifies,
+      @JsonInclude(NON_EMPTY) List<String> notifies,
       Optional<ThreadInfo> thread) {
+    /// The text of a deleted message is written as `null`.
+    @JsonGetter("text")
+    @JsonInclude(ALWAYS)
+    private Optional<String> textUnlessDeleted() {
+      return Optional.of(text).filter(_ -> !text.isEmpty());
+    }
+
     /// A message of somebody who is no guest.
     public HistoryMessage(
         long seq,
@@ -499,9 +524,9 @@ public sealed interface OkPayload {
   /// `next` is to be given as `before` for the next page; null when there is none.
   record Found(
       List<FoundMessage> messages,
-      @As(NULLABLE) Optional<String> next,
+      @JsonInclude(ALWAYS) Optional<String> next,
       boolean more,
-      @As(UNLESS_ZERO) boolean unfinished)
+      @JsonInclude(NON_DEFAULT) boolean unfinished)
       implements OkPayload {}
 
   /// A file of a message. `file` and `preview` are ids, for LINKS. `removed`: they are deleted.
@@ -511,9 +536,9 @@ public sealed interface OkPayload {
       String type,
       long size,
       Optional<String> preview,
-      @As(UNLESS_ZERO) int width,
-      @As(UNLESS_ZERO) int height,
-      @As(UNLESS_ZERO) boolean removed) {
+      @JsonInclude(NON_DEFAULT) int width,
+      @JsonInclude(NON_DEFAULT) int height,
+      @JsonInclude(NON_DEFAULT) boolean removed) {
     /// The files of a message as clients see them.
     public static List<FileInfo> of(List<Attachment> files) {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
@@ -602,11 +627,11 @@ public sealed interface OkPayload {
       long source,
       long item,
       String name,
-      @As(UNLESS_ZERO) long lastSeq,
-      @As(UNLESS_ZERO) int members,
-      @As(UNLESS_ZERO) int pins,
-      @As(UNLESS_ZERO) boolean locked,
-      @As(UNLESS_ZERO) boolean needsClaim) {}
+      @JsonInclude(NON_DEFAULT) long lastSeq,
+      @JsonInclude(NON_DEFAULT) int members,
+      @JsonInclude(NON_DEFAULT) int pins,
+      @JsonInclude(NON_DEFAULT) boolean locked,
+      @JsonInclude(NON_DEFAULT) boolean needsClaim) {}
 
   /// To IMPORT_LOOKUP. `person`: an imported person can become the account with that name.
   record ImportName(boolean taken, boolean person) implements OkPayload {}
@@ -639,7 +664,7 @@ public sealed interface OkPayload {
   record BackupPiece(String data) implements OkPayload {}
 
   /// A message where it was found.
-  record FoundMessage(String conversation, @As(FLAT) HistoryMessage message) {}
+  record FoundMessage(String conversation, @JsonUnwrapped HistoryMessage message) {}
 
   record Rooms(List<RoomInfo> rooms, boolean more) implements OkPayload {}
 
@@ -647,11 +672,11 @@ public sealed interface OkPayload {
   record RoomInfo(
       String room,
       String topic,
-      @As(name = "private") boolean isPrivate,
+      @JsonProperty("private") boolean isPrivate,
       long members,
       boolean member,
-      @As(UNLESS_ZERO) boolean invited,
-      @As(FLAT) RoomOptionsInfo options) {
+      @JsonInclude(NON_DEFAULT) boolean invited,
+      @JsonUnwrapped RoomOptionsInfo options) {
     /// The title, who may post, and the topic, for clients that show one text per room.
     public String description() {
       Optional<String> state =
@@ -679,7 +704,8 @@ public sealed interface OkPayload {
   record Members(List<MemberInfo> members, boolean more) implements OkPayload {}
 
   /// `role`: owner, moderator or member.
-  record MemberInfo(String username, String role, boolean online, @As(UNLESS_ZERO) boolean guest) {
+  record MemberInfo(
+      String username, String role, boolean online, @JsonInclude(NON_DEFAULT) boolean guest) {
     /// A member with a password.
     public MemberInfo(String username, String role, boolean online) {
       this(username, role, online, false);
@@ -710,13 +736,13 @@ public sealed interface OkPayload {
       String id,
       String sender,
       String by,
-      @As(UNLESS_ZERO) long used,
-      @As(UNLESS_ZERO) boolean stopped) {}
+      @JsonInclude(NON_DEFAULT) long used,
+      @JsonInclude(NON_DEFAULT) boolean stopped) {}
 
   record BanInfo(String username, String by, long time) {}
 
   /// `cursor` is null when `reset`.
-  record Synced(@As(NULLABLE) Optional<String> cursor, boolean more, boolean reset)
+  record Synced(@JsonInclude(ALWAYS) Optional<String> cursor, boolean more, boolean reset)
       implements OkPayload {}
 
   /// What an operator proves the key over; good for one attempt. The key is derived with `salt`.
@@ -726,7 +752,7 @@ public sealed interface OkPayload {
   record PrimaryMoved(String primary, long term) implements OkPayload {}
 
   /// A part of a copy of the database.
-  record BackupPart(@As(FLAT) SnapshotPart part) implements OkPayload {}
+  record BackupPart(@JsonUnwrapped SnapshotPart part) implements OkPayload {}
 
   /// Some of what an account wrote and received.
   ///
@@ -744,7 +770,7 @@ public sealed interface OkPayload {
       String username,
       long created,
       long lastSeen,
-      @As(UNLESS_ZERO) boolean disabled,
+      @JsonInclude(NON_DEFAULT) boolean disabled,
       Map<String, String> preferences,
       List<String> blocked,
       List<ExportedRoom> rooms) {}
@@ -760,7 +786,7 @@ public sealed interface OkPayload {
   record Checked(
       long logIndex,
       long digestIndex,
-      @As(NULLABLE) Optional<String> digest,
+      @JsonInclude(ALWAYS) Optional<String> digest,
       List<TableCheck> tables,
       List<String> faults)
       implements OkPayload {}

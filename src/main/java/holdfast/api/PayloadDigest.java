@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import holdfast.chat.model.Digest;
-import holdfast.util.As;
 import holdfast.util.RecordShape;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.Optional;
 
 /// The digest of what a write asks for, by which a repeat is told from another request under the
 /// same request_id. Made of the request's components, so that the order of fields, defaults written
-/// out and the case of names make no difference; without those that `As` calls secret.
+/// out and the case of names make no difference; without those that are `@Secret`.
 ///
 /// Digests are stored and compared across versions. So a component that is added later must have
 /// `Since`: it then counts only where it is given, also in a nested record.
@@ -41,8 +40,7 @@ public final class PayloadDigest {
       boolean counts =
           !component.secret()
               && !(value instanceof RequestHeader)
-              && !(component.form() == As.Form.UNLESS_ZERO
-                  && component.absent().equals(Optional.of(value)));
+              && !(component.omitsEmpty() && component.isDefault(value));
       if (counts && !isAddedAndAbsent(component, value)) {
         if (component.since() > 0) {
           parts.add(component.name().getBytes(UTF_8));
@@ -60,7 +58,7 @@ public final class PayloadDigest {
   }
 
   private static boolean isAddedAndAbsent(RecordShape.Component component, Object value) {
-    return component.since() > 0 && component.absent().equals(Optional.of(value));
+    return component.since() > 0 && component.isDefault(value);
   }
 
   /// Returns what `toString` returned in version 1.0.0.

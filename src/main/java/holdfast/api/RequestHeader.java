@@ -1,6 +1,7 @@
 package holdfast.api;
 
 import holdfast.chat.Command;
+import java.util.Locale;
 import java.util.Optional;
 
 /// What every request can say besides what it asks for.
@@ -50,7 +51,26 @@ public record RequestHeader(
     /// Every voter that answered a heartbeat within the election timeout.
     ALL,
     /// The primary's alone: acknowledged before it is committed, and lost with that disk.
-    PRIMARY
+    PRIMARY;
+
+    private final String text = name().toLowerCase(Locale.ROOT);
+
+    /// Returns the name in the protocol.
+    public String text() {
+      return text;
+    }
+
+    /// Parses the name in the protocol.
+    ///
+    /// @throws InvalidRequestException if no level has it
+    public static AckLevel of(String text) {
+      return switch (text) {
+        case "majority" -> MAJORITY;
+        case "all" -> ALL;
+        case "primary" -> PRIMARY;
+        default -> throw new InvalidRequestException("`ack` must be majority, all or primary");
+      };
+    }
   }
 
   /// What a read must see.

@@ -28,12 +28,16 @@ public final class RequestTypes {
   /// Returns a copy of `request` with another header.
   public static ClientRequest with(ClientRequest request, RequestHeader header) {
     RecordShape shape = RecordShape.of(request.getClass());
-    return (ClientRequest)
-        shape.create(
-            shape.components().stream()
-                .map(component -> component.of(request))
-                .map(value -> value instanceof RequestHeader ? header : value)
-                .toArray());
+    Object[] values =
+        shape.components().stream()
+            .map(component -> component.of(request))
+            .map(value -> value instanceof RequestHeader ? header : value)
+            .toArray();
+    try {
+      return (ClientRequest) shape.constructor().newInstance(values);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot copy a valid " + shape.typeName(), e);
+    }
   }
 
   /// All names, in a fixed order.

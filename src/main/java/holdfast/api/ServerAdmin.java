@@ -1,11 +1,11 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.util.As;
 import java.util.Optional;
 
 /// An operator's request about servers: one of them, or which the cluster has.
@@ -30,7 +30,7 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// Asks for the piece of a file that begins at the offset `at`.
   ///
   /// @param key see `StoredFile.key`; the copy of the database has it
-  record BackupFile(RequestHeader header, String key, @As(UNLESS_ZERO) long at)
+  record BackupFile(RequestHeader header, String key, @JsonInclude(NON_DEFAULT) long at)
       implements ServerAdmin {
     public BackupFile {
       if (StoredFile.ofKey(key).filter(file -> at < file.size()).isEmpty()) {
@@ -48,7 +48,7 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
 
   /// `loseFiles`: even if the server may have the last copy of a file.
   record RemoveServer(
-      RequestHeader header, MemberChange.Remove change, @As(UNLESS_ZERO) boolean loseFiles)
+      RequestHeader header, MemberChange.Remove change, @JsonInclude(NON_DEFAULT) boolean loseFiles)
       implements MemberRequest {
     public RemoveServer(RequestHeader header, MemberChange.Remove change) {
       this(header, change, false);
@@ -59,7 +59,9 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
 
   /// The successor as in `AddServer`, `loseFiles` as in `RemoveServer`.
   record ReplaceServer(
-      RequestHeader header, MemberChange.Replace change, @As(UNLESS_ZERO) boolean loseFiles)
+      RequestHeader header,
+      MemberChange.Replace change,
+      @JsonInclude(NON_DEFAULT) boolean loseFiles)
       implements MemberRequest {
     public ReplaceServer(RequestHeader header, MemberChange.Replace change) {
       this(header, change, false);
@@ -101,7 +103,7 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
       String table,
       Optional<String> from,
       Optional<Long> skip,
-      @As(UNLESS_ZERO) long logIndex)
+      @JsonInclude(NON_DEFAULT) long logIndex)
       implements ServerAdmin {
     public ReadSlice {
       Rules.count("skip", skip);

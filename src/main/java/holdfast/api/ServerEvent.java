@@ -1,9 +1,12 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.NULLABLE;
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 
-import holdfast.util.As;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,18 +21,18 @@ public sealed interface ServerEvent {
       String conversation,
       long seq,
       String sender,
-      @As(NULLABLE) String text,
+      @JsonSetter(nulls = AS_EMPTY) String text,
       long time,
-      @As(NULLABLE) Optional<Long> replyTo,
+      @JsonInclude(ALWAYS) Optional<Long> replyTo,
       Optional<String> requestId,
       Optional<Long> edited,
-      @As(UNLESS_ZERO) boolean deleted,
-      @As(UNLESS_ZERO) boolean guest,
-      @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) boolean all,
-      @As(UNLESS_ZERO) List<OkPayload.FileInfo> files,
+      @JsonInclude(NON_DEFAULT) boolean deleted,
+      @JsonInclude(NON_DEFAULT) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean notice,
+      @JsonInclude(NON_DEFAULT) boolean all,
+      @JsonInclude(NON_EMPTY) List<OkPayload.FileInfo> files,
       Optional<Long> root,
-      @As(UNLESS_ZERO) List<String> notifies,
+      @JsonInclude(NON_EMPTY) List<String> notifies,
       String cursor)
       implements ServerEvent {
     public Message {
@@ -132,9 +135,9 @@ public sealed interface ServerEvent {
       Optional<String> title,
       Optional<String> posting,
       Optional<Long> seq,
-      @As(UNLESS_ZERO) boolean banned,
-      @As(UNLESS_ZERO) boolean gone,
-      @As(UNLESS_ZERO) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean banned,
+      @JsonInclude(NON_DEFAULT) boolean gone,
+      @JsonInclude(NON_DEFAULT) boolean guest,
       Optional<String> reason,
       Optional<Long> time,
       String cursor)
@@ -205,6 +208,9 @@ public sealed interface ServerEvent {
       implements ServerEvent {}
 
   record Cluster(
-      @As(NULLABLE) Optional<String> primary, long term, List<ServerAddress> servers, boolean solo)
+      @JsonInclude(ALWAYS) Optional<String> primary,
+      long term,
+      List<ServerAddress> servers,
+      boolean solo)
       implements ServerEvent {}
 }

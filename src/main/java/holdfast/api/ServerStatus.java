@@ -1,10 +1,8 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.FLAT;
-
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.util.As;
 import java.util.Optional;
 
 /// A row of STATUS: what is known of one member, its own figures or the last ones heard.
@@ -32,9 +30,9 @@ public record ServerStatus(
     long lagMs,
     int clients,
     String version,
-    @As(FLAT) Optional<ServerStats> vitals,
+    @JsonUnwrapped Optional<ServerStats> vitals,
     Optional<String> why,
-    @As(FLAT) Optional<Distance> distance) {
+    @JsonUnwrapped Optional<Distance> distance) {
   /// How far a server is from the primary.
   ///
   /// @param roundTripMs how long its answers take

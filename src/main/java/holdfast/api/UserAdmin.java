@@ -1,10 +1,12 @@
 package holdfast.api;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import holdfast.chat.Command;
 import holdfast.chat.model.InviteCode;
-import holdfast.util.As;
+import holdfast.util.Secret;
 import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +20,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   sealed interface Delegated extends UserAdmin {}
 
   /// `password` is good only for choosing another one.
-  record ResetPassword(RequestHeader header, String username, @As(secret = true) String password)
+  record ResetPassword(RequestHeader header, String username, @Secret String password)
       implements Change, Delegated {
     public ResetPassword {
       username = Rules.account("username", username);
@@ -54,7 +56,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// `password` as for `ResetPassword`.
-  record CreateAccount(RequestHeader header, String username, @As(secret = true) String password)
+  record CreateAccount(RequestHeader header, String username, @Secret String password)
       implements Change, Delegated {
     public CreateAccount {
       username = Rules.newAccount("username", username);
@@ -75,10 +77,10 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// As `SetInviteCode`, by an operator; perhaps for no room.
   record IssueInviteCode(
       RequestHeader header,
-      @As(secret = true) String inviteCode,
+      @Secret String inviteCode,
       Optional<String> room,
-      @As(absent = "1") long uses,
-      @As(absent = "" + InviteCode.DAYS_DEFAULT) long days)
+      @JsonProperty(defaultValue = "1") long uses,
+      @JsonProperty(defaultValue = "" + InviteCode.DAYS_DEFAULT) long days)
       implements Change, Delegated {
     public IssueInviteCode {
       inviteCode = Rules.inviteCode(inviteCode);
@@ -88,7 +90,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// As `InviteCodes`, of all rooms and of none.
-  record AllInviteCodes(RequestHeader header, Optional<String> after, @As(absent = "50") int limit)
+  record AllInviteCodes(
+      RequestHeader header, Optional<String> after, @JsonProperty(defaultValue = "50") int limit)
       implements Delegated {
     public AllInviteCodes {
       Rules.codeId("after", after);
@@ -105,7 +108,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// `seconds`: for how long those who come later see it; 0: a week.
-  record Announce(RequestHeader header, String text, @As(UNLESS_ZERO) long seconds)
+  record Announce(RequestHeader header, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements Change, Delegated {
     public Announce {
       Rules.announcement(text);
@@ -117,9 +120,9 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// name.
   record Accounts(
       RequestHeader header,
-      @As(absent = "*") String pattern,
+      @JsonProperty(defaultValue = "*") String pattern,
       Optional<String> after,
-      @As(absent = "50") int limit,
+      @JsonProperty(defaultValue = "50") int limit,
       @Since(Command.VERSION_1_1) Optional<String> name)
       implements Delegated {
     public Accounts {
@@ -177,7 +180,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
 
   /// Appoints an administrator, or dismisses one with `remove`.
   record SetAdministrator(
-      RequestHeader header, String username, @As(absent = "false") boolean remove)
+      RequestHeader header, String username, @JsonProperty(defaultValue = "false") boolean remove)
       implements Change {
     public SetAdministrator {
       username = Rules.account("username", username);
@@ -185,7 +188,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// What operators and administrators have done. `before`: the `next` of the previous page.
-  record AdminActions(RequestHeader header, Optional<String> before, @As(absent = "50") int limit)
+  record AdminActions(
+      RequestHeader header, Optional<String> before, @JsonProperty(defaultValue = "50") int limit)
       implements Delegated {
     public AdminActions {
       before.ifPresent(SearchToken::parse);

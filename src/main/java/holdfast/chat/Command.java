@@ -1,7 +1,12 @@
 package holdfast.chat;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
@@ -12,15 +17,15 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
-import holdfast.util.As;
-import holdfast.util.InEnvelope;
 import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
 
 /// A command of the log. It refers to things by id, never by name or seq: the server that accepted
 /// the request has resolved those. The rules are checked again when the command is applied.
-@InEnvelope("time")
+///
+/// `time` is read but not written: the primary splices it into the encoded command.
+@JsonIgnoreProperties(value = "time", allowSetters = true)
 public sealed interface Command {
   /// The version of commands that release 1.1 introduced. See [Since].
   int VERSION_1_1 = 2;
@@ -76,7 +81,8 @@ public sealed interface Command {
 
   /// Deletes messages of a conversation that no account has been able to read for a day
   /// (`MessageRules.purge`). Proposed by the primary.
-  record Purge(long time, ConversationId conversation, List<Long> messages) implements Command {
+  record Purge(long time, @JsonUnwrapped ConversationId conversation, List<Long> messages)
+      implements Command {
     public Purge {
       messages = List.copyOf(messages);
     }
@@ -87,6 +93,7 @@ public sealed interface Command {
   sealed interface Write extends Command {
     long time();
 
+    @JsonUnwrapped
     RequestKey request();
   }
 
@@ -99,8 +106,8 @@ public sealed interface Command {
       RequestKey request,
       String passwordHash,
       Optional<Digest> inviteCode,
-      @As(UNLESS_ZERO) long guest,
-      @As(UNLESS_ZERO) boolean general)
+      @JsonInclude(NON_DEFAULT) long guest,
+      @JsonInclude(NON_DEFAULT) boolean general)
       implements Write {
     /// A registration without an invite code.
     public Register(long time, RequestKey request, String passwordHash) {
@@ -157,7 +164,7 @@ public sealed interface Command {
   /// that `session` signed in end, too, but not the one that asks.
   ///
   /// @param own the session that asks; 0: unknown
-  record EndSession(long time, RequestKey request, long session, @As(UNLESS_ZERO) long own)
+  record EndSession(long time, RequestKey request, long session, @JsonInclude(NON_DEFAULT) long own)
       implements Write {}
 
   /// Uses up a ticket: begins the login session `session`, unless it has begun already. `asker` is
@@ -184,17 +191,17 @@ public sealed interface Command {
 
   /// Sets a one-time password and invalidates all tokens.
   record ResetPassword(
-      long time, RequestKey request, @As(name = "whom") long account, String passwordHash)
+      long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
       implements OperatorWrite {}
 
   /// Invalidates all tokens of the account and refuses further ones, or ends that.
   record DisableAccount(
-      long time, RequestKey request, @As(name = "whom") long account, boolean disabled)
+      long time, RequestKey request, @JsonProperty("whom") long account, boolean disabled)
       implements OperatorWrite {}
 
   /// Ends one login session of `account`, with those that it signed in.
   record EndAccountSession(
-      long time, RequestKey request, @As(name = "whom") long account, long session)
+      long time, RequestKey request, @JsonProperty("whom") long account, long session)
       implements OperatorWrite {}
 
   /// Makes an account with a one-time password.
@@ -204,7 +211,7 @@ public sealed interface Command {
   /// Appoints an administrator, or dismisses one with `remove`.
   @Since(VERSION_1_1)
   record SetAdministrator(
-      long time, RequestKey request, @As(name = "whom") long account, boolean remove)
+      long time, RequestKey request, @JsonProperty("whom") long account, boolean remove)
       implements OperatorWrite {}
 
   record SetRegistration(long time, RequestKey request, Registration registration)
@@ -218,7 +225,7 @@ public sealed interface Command {
   }
 
   /// Makes the account an owner of the room, and a member, if it is none.
-  record GiveRoom(long time, RequestKey request, long room, @As(name = "whom") long account)
+  record GiveRoom(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements OperatorWrite {}
 
   /// Deletes the files with these ids, with their previews. Their messages stay. Ids of files that
@@ -233,7 +240,8 @@ public sealed interface Command {
   /// Shows a text to everybody.
   ///
   /// @param seconds for how long also to those who come later; 0: as long as any
-  record Announce(long time, RequestKey request, String text, @As(UNLESS_ZERO) long seconds)
+  record Announce(
+      long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements OperatorWrite {
     /// One without an end of its own.
     public Announce(long time, RequestKey request, String text) {
@@ -290,11 +298,11 @@ public sealed interface Command {
   record Send(
       long time,
       RequestKey request,
-      ConversationId conversation,
+      @JsonUnwrapped ConversationId conversation,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<Attachment> files,
+      @JsonInclude(NON_DEFAULT) boolean notice,
+      @JsonInclude(NON_EMPTY) List<Attachment> files,
       @Since(VERSION_1_1) Optional<Audience> audience)
       implements Write {
     /// A message without an audience.
@@ -332,7 +340,12 @@ public sealed interface Command {
   }
 
   /// Changes the text of a message of the account.
-  record Edit(long time, RequestKey request, ConversationId conversation, long message, String text)
+  record Edit(
+      long time,
+      RequestKey request,
+      @JsonUnwrapped ConversationId conversation,
+      long message,
+      String text)
       implements Write {}
 
   /// Replaces `messages` (ids) with tombstones for everyone. With `forMe`, only hides them from the
@@ -340,7 +353,7 @@ public sealed interface Command {
   record Delete(
       long time,
       RequestKey request,
-      ConversationId conversation,
+      @JsonUnwrapped ConversationId conversation,
       List<Long> messages,
       boolean forMe,
       Optional<String> reason)
@@ -364,19 +377,24 @@ public sealed interface Command {
   record React(
       long time,
       RequestKey request,
-      ConversationId conversation,
+      @JsonUnwrapped ConversationId conversation,
       long message,
       String emoji,
       boolean remove)
       implements Write {}
 
   /// Marks messages as read up to the id `message`; 0 if the conversation is empty.
-  record MarkRead(long time, RequestKey request, ConversationId conversation, long message)
+  record MarkRead(
+      long time, RequestKey request, @JsonUnwrapped ConversationId conversation, long message)
       implements Write {}
 
   /// Removes the account's `UNSEEN` flags from `messages` (ids).
   @Since(VERSION_1_1)
-  record MarkSeen(long time, RequestKey request, ConversationId conversation, List<Long> messages)
+  record MarkSeen(
+      long time,
+      RequestKey request,
+      @JsonUnwrapped ConversationId conversation,
+      List<Long> messages)
       implements Write {
     public MarkSeen {
       messages = List.copyOf(messages);
@@ -386,7 +404,11 @@ public sealed interface Command {
   /// Mutes the thread of the message `root` for the account, or ends that with `remove`.
   @Since(VERSION_1_1)
   record MuteThread(
-      long time, RequestKey request, ConversationId conversation, long root, boolean remove)
+      long time,
+      RequestKey request,
+      @JsonUnwrapped ConversationId conversation,
+      long root,
+      boolean remove)
       implements Write {}
 
   record CreateRoom(
@@ -394,7 +416,7 @@ public sealed interface Command {
       RequestKey request,
       String room,
       String topic,
-      @As(name = "private") boolean isPrivate)
+      @JsonProperty("private") boolean isPrivate)
       implements Write {}
 
   /// Creates a private room that has `accounts` as members from the start, besides its creator.
@@ -427,7 +449,7 @@ public sealed interface Command {
   }
 
   /// Allows `account` to join the room.
-  record Invite(long time, RequestKey request, long room, @As(name = "whom") long account)
+  record Invite(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements Write {}
 
   /// Removes `account` from the room, or cancels its invitation.
@@ -435,7 +457,7 @@ public sealed interface Command {
       long time,
       RequestKey request,
       long room,
-      @As(name = "whom") long account,
+      @JsonProperty("whom") long account,
       Optional<String> reason)
       implements Write {
     /// A removal without a reason.
@@ -446,10 +468,10 @@ public sealed interface Command {
 
   /// Removes `account` from the room as `Kick` does, and keeps it from joining and from being
   /// invited.
-  record Ban(long time, RequestKey request, long room, @As(name = "whom") long account)
+  record Ban(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements Write {}
 
-  record Unban(long time, RequestKey request, long room, @As(name = "whom") long account)
+  record Unban(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements Write {}
 
   /// About invite codes.
@@ -460,23 +482,27 @@ public sealed interface Command {
   record SetInviteCode(
       long time,
       RequestKey request,
-      @As(name = "invite_code") Digest code,
+      @JsonProperty("invite_code") Digest code,
       long room,
       long uses,
       long days)
       implements InviteWrite {}
 
   /// Enters the room of an invite code.
-  record UseInviteCode(long time, RequestKey request, @As(name = "invite_code") Digest code)
+  record UseInviteCode(long time, RequestKey request, @JsonProperty("invite_code") Digest code)
       implements InviteWrite {}
 
   record SetRole(
-      long time, RequestKey request, long room, @As(name = "whom") long account, RoomRole role)
+      long time, RequestKey request, long room, @JsonProperty("whom") long account, RoomRole role)
       implements Write {}
 
   /// Adds a message to the account's saved ones, or removes it.
   record Save(
-      long time, RequestKey request, ConversationId conversation, long message, boolean remove)
+      long time,
+      RequestKey request,
+      @JsonUnwrapped ConversationId conversation,
+      long message,
+      boolean remove)
       implements Write {}
 
   /// Pins a message of the room, or ends that.
@@ -512,7 +538,7 @@ public sealed interface Command {
 
   /// Decides whether one needs an invitation to join.
   record SetPrivate(
-      long time, RequestKey request, long room, @As(name = "private") boolean isPrivate)
+      long time, RequestKey request, long room, @JsonProperty("private") boolean isPrivate)
       implements Write {}
 
   /// An operator's write that imports the history of another chat (`ImportRules`). `source` and
@@ -527,7 +553,7 @@ public sealed interface Command {
       RequestKey request,
       long source,
       long item,
-      @As(name = "whom") String username,
+      @JsonProperty("whom") String username,
       String name,
       String folded,
       boolean disabled,
@@ -543,14 +569,18 @@ public sealed interface Command {
       long item,
       String room,
       String topic,
-      @As(name = "private") boolean isPrivate,
+      @JsonProperty("private") boolean isPrivate,
       RoomOptions options)
       implements ImportWrite {}
 
   /// Locks a direct conversation that has no messages.
   @Since(VERSION_1_1)
   record ImportDirect(
-      long time, RequestKey request, long source, long item, ConversationId conversation)
+      long time,
+      RequestKey request,
+      long source,
+      long item,
+      @JsonUnwrapped ConversationId conversation)
       implements ImportWrite {}
 
   /// Appends the message `seq` to a locked conversation. Its request key has the sender's account
@@ -560,17 +590,17 @@ public sealed interface Command {
   record ImportMessage(
       long time,
       RequestKey request,
-      ConversationId conversation,
+      @JsonUnwrapped ConversationId conversation,
       long seq,
       String text,
       Optional<Long> replyTo,
-      @As(UNLESS_ZERO) long edited,
-      @As(UNLESS_ZERO) boolean deleted,
-      @As(UNLESS_ZERO) boolean notice,
-      @As(UNLESS_ZERO) List<ImportedReaction> reactions,
-      @As(UNLESS_ZERO) List<Attachment> files,
-      @Since(VERSION_1_2) @As(UNLESS_ZERO) long originalTime,
-      @Since(VERSION_1_2) @As(UNLESS_ZERO) boolean broadcast)
+      @JsonInclude(NON_DEFAULT) long edited,
+      @JsonInclude(NON_DEFAULT) boolean deleted,
+      @JsonInclude(NON_DEFAULT) boolean notice,
+      @JsonInclude(NON_EMPTY) List<ImportedReaction> reactions,
+      @JsonInclude(NON_EMPTY) List<Attachment> files,
+      @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) long originalTime,
+      @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
       implements ImportWrite {}
 
   /// A reaction in an `ImportMessage`.
@@ -581,8 +611,8 @@ public sealed interface Command {
   record ImportMember(
       long time,
       RequestKey request,
-      ConversationId conversation,
-      @As(name = "whom") long account,
+      @JsonUnwrapped ConversationId conversation,
+      @JsonProperty("whom") long account,
       boolean owner)
       implements ImportWrite {}
 
@@ -594,7 +624,7 @@ public sealed interface Command {
   /// Gives an unclaimed account the one-time password of a claim link (`Account.claimHash`).
   @Since(VERSION_1_1)
   record IssueClaim(
-      long time, RequestKey request, @As(name = "whom") long account, String passwordHash)
+      long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
       implements ImportWrite {}
 
   /// The format of clients' writes in the log. The store keeps commands without knowing it, so the

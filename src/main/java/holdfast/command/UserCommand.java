@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
@@ -9,7 +10,6 @@ import holdfast.console.TerminalSanitizer;
 import holdfast.migration.ClaimLinks;
 import holdfast.migration.Cluster;
 import holdfast.operate.OperatorClient;
-import holdfast.util.As;
 import holdfast.util.OwnerOnly;
 import holdfast.util.SpokenSecret;
 import holdfast.util.StandardOutput;
@@ -284,7 +284,7 @@ final class UserCommand extends ConfiguredCommand {
     return messages;
   }
 
-  private record ExportLine(String type, @As(As.Form.FLAT) Object content) {}
+  private record ExportLine(String type, @JsonUnwrapped Object content) {}
 
   private static String line(String type, Object content) {
     return new String(Json.write(new ExportLine(type, content)), StandardCharsets.UTF_8);

@@ -1,15 +1,19 @@
 package holdfast.replication;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
-import holdfast.util.As;
-import holdfast.util.InEnvelope;
 import java.util.List;
 import java.util.Optional;
 
 /// The messages between replicas. `term` is the sender's current term, except in a pre-vote.
-@InEnvelope("term")
+@JsonIgnoreProperties(value = "term", allowSetters = true)
 public sealed interface PeerMessage {
+  @JacksonInject("term")
   long term();
 
   /// Asks for a vote (thesis §3.4). With `preVote`, `term` is the next term, which the receiver
@@ -104,8 +108,8 @@ public sealed interface PeerMessage {
       long round,
       long lastIndex,
       long appliedIndex,
-      @As(As.Form.UNLESS_ZERO) boolean lacksState,
-      @As(As.Form.UNLESS_ZERO) boolean applyStopped)
+      @JsonInclude(NON_DEFAULT) boolean lacksState,
+      @JsonInclude(NON_DEFAULT) boolean applyStopped)
       implements PeerMessage {
     public static final long NO_ROUND = 0;
 

@@ -5,7 +5,7 @@ import static holdfast.wire.FrameException.require;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.util.As;
+import holdfast.util.Max;
 import java.util.Optional;
 
 /// The fields of a change of members besides its kind and subject, in requests and between servers.
@@ -15,8 +15,8 @@ import java.util.Optional;
 public record ChangeFields(
     Optional<ServerId> successor,
     Optional<String> host,
-    @As(max = As.PORT_MAX) Optional<Integer> clientPort,
-    @As(max = As.PORT_MAX) Optional<Integer> peerPort) {
+    @Max(Max.PORT) Optional<Integer> clientPort,
+    @Max(Max.PORT) Optional<Integer> peerPort) {
   /// Returns the fields that `change` has.
   public static ChangeFields of(MemberChange change) {
     return switch (change) {

@@ -4,7 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
-import holdfast.util.As;
+import holdfast.util.Max;
 import holdfast.util.RecordShape;
 import java.util.Arrays;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class ClientCodec {
       String code,
       String message,
       boolean retry,
-      @As(max = Json.INTEGER_MAX) Optional<Long> retryAfterMs) {}
+      @Max(Json.INTEGER_MAX) Optional<Long> retryAfterMs) {}
 
   private record AcceptedPayload(boolean accepted) {}
 
@@ -59,7 +59,11 @@ public final class ClientCodec {
 
   private static byte[] frame(String type, Optional<String> id, Object payload) {
     return Json.frame(
-        type, json -> id.ifPresent(text -> json.writeName("id").writeRawValue(text)), payload);
+        type,
+        json -> {
+          id.ifPresent(text -> json.writeName("id").writeRawValue(text));
+          json.writePOJOProperty("payload", payload);
+        });
   }
 
   /// The request's line. `id` is JSON text, as `RequestFrame` holds it.

@@ -1,5 +1,9 @@
 package holdfast.wire;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.api.ErrorCode;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
@@ -8,9 +12,10 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.ServerId;
-import holdfast.util.As;
 import holdfast.util.Check;
 import holdfast.util.RecordShape;
+import holdfast.util.Since;
+import java.lang.reflect.AnnotatedElement;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.core.JsonParser;
 
 /// The log's commands as bytes: compact JSON text that begins `{"v":1,`. A command is turned into
 /// bytes once, without its time; the primary splices its stamp in, and from there on only these
@@ -38,9 +44,6 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   private static final byte[] TIME = ascii("\"time\":");
   private static final byte[] TYPE = ascii("\"type\":\"");
-  private static final byte[] FOUND = ascii("FOUND\"");
-  private static final byte[] MEMBERS = ascii("MEMBERS\"");
-  private static final byte[] SET_READ_ONLY = ascii("SET_READ_ONLY\"");
 
   private static final Map<String, Class<? extends Command>> TYPES =
       RecordShape.byTypeName(Command.class);
@@ -67,16 +70,32 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The version that a server must know to read the command: the newest of its type and of the
   /// fields that it has.
   static int versionNeeded(Object command) {
-    RecordShape shape = RecordShape.of(command.getClass());
-    int version = Math.max(1, shape.since());
-    for (RecordShape.Component component : shape.components()) {
+    int version = Math.max(1, since(command.getClass()));
+    for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
       Object value = component.of(command);
-      if (!component.isLeftOut(value)) {
+      if (!component.isDefault(value)) {
+        version = Math.max(version, component.since());
         Object content = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
-        version = Math.max(version, Math.max(component.since(), RecordShape.sinceOf(content)));
+        if (content instanceof Enum<?> constant) {
+          version = Math.max(version, since(constant));
+        }
       }
     }
     return version;
+  }
+
+  private static int since(AnnotatedElement element) {
+    Since since = element.getAnnotation(Since.class);
+    return since == null ? 0 : since.value();
+  }
+
+  /// A constant may be newer than its enum.
+  private static int since(Enum<?> constant) {
+    try {
+      return since(constant.getDeclaringClass().getField(constant.name()));
+    } catch (NoSuchFieldException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /// The version of a command, which a server must know to read it; 0: these bytes are no command.
@@ -126,10 +145,10 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   ///
   /// @throws UnreadableCommandException if this version cannot; never skip it
   public static Command decode(byte[] command) throws UnreadableCommandException {
-    return read(command, CommandCodec::command);
+    return read(command, parser -> command(typeOf(command), parser));
   }
 
-  private static <T> T read(byte[] command, Envelope.Body<T> body)
+  private static <T> T read(byte[] command, Json.Reading<T> reading)
       throws UnreadableCommandException {
     int version = versionOf(command);
     if (version > VERSION) {
@@ -142,36 +161,33 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       throw new UnreadableCommandException("it does not begin with a command version", false);
     }
     try {
-      return Envelope.readCommand(command, body);
+      return Json.parse(command, reading);
     } catch (FrameException e) {
       throw new UnreadableCommandException(e.getMessage(), false);
     }
   }
 
   /// Unknown fields are ignored; an unknown version or type never is.
-  private static Command command(Envelope head, Envelope.Binder body) throws FrameException {
-    Class<? extends Command> type = TYPES.get(head.type());
+  private static Command command(String name, JsonParser parser) throws FrameException {
+    Class<? extends Command> type = TYPES.get(name);
     if (type == null) {
       throw new FrameException(
           ErrorCode.UNKNOWN_TYPE, "its type is unknown in command version " + VERSION);
     }
-    if (type == Command.Send.class) {
-      return body.bind(CommandFields.SendFields.class).command(head.count("time"));
-    }
     if (type == Command.Found.class) {
-      FoundFields found = body.bind(FoundFields.class);
+      FoundFields found = Json.bind(FoundFields.class, parser);
       byte[] tokenKey =
-          ScalarTypes.bytes(Base64.getUrlDecoder(), found.tokenKey())
+          JsonValues.decode(Base64.getUrlDecoder(), found.tokenKey())
               .orElseThrow(() -> FrameException.badRequest("`token_key` is not base64url"));
       return new Command.Found(
-          head.count("time"), found.clusterId(), tokenKey, found.commandVersion().orElse(1));
+          found.time(), found.clusterId(), tokenKey, found.commandVersion().orElse(1));
     }
     if (type == Command.Members.class) {
-      MembersFields members = body.bind(MembersFields.class);
+      MembersFields members = Json.bind(MembersFields.class, parser);
       return new Command.Members(
-          head.count("time"), members.outside(), members.commandVersion().orElse(1));
+          members.time(), members.outside(), members.commandVersion().orElse(1));
     }
-    return body.bind(type);
+    return Json.bind(type, parser);
   }
 
   /// What a primary appends first in its term.
@@ -187,7 +203,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   public static byte[] founding(
       long time, String clusterId, byte[] tokenKey, List<Member> members, int version) {
     FoundFields fields =
-        new FoundFields(clusterId, ScalarTypes.base64Url(tokenKey), members, stated(version));
+        new FoundFields(time, clusterId, JsonValues.base64Url(tokenKey), members, stated(version));
     return stamp(body(versionToRaiseTo(version), "FOUND", fields), time);
   }
 
@@ -203,7 +219,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   public static byte[] members(long time, Membership membership, boolean outside, int version) {
     List<Integer> retired = membership.retired().stream().map(ServerId::value).toList();
     MembersFields fields =
-        new MembersFields(membership.members(), Optional.of(retired), outside, stated(version));
+        new MembersFields(
+            time, membership.members(), Optional.of(retired), outside, stated(version));
     return stamp(body(versionToRaiseTo(version), "MEMBERS", fields), time);
   }
 
@@ -226,7 +243,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       return Optional.empty();
     }
     try {
-      return Optional.of(read(command, (_, body) -> body.bind(MembersFields.class).of(entry)));
+      return Optional.of(read(command, parser -> Json.bind(MembersFields.class, parser).of(entry)));
     } catch (UnreadableCommandException e) {
       // Going on with another list than the other servers' could elect two primaries.
       throw new IllegalStateException("entry " + entry + ": " + e.getMessage(), e);
@@ -249,19 +266,29 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Whether a stamped command is `Command.SetReadOnly`. Reads only its first bytes.
   public static boolean isSetReadOnly(byte[] command) {
-    return hasType(command, SET_READ_ONLY);
+    return typeOf(command).equals("SET_READ_ONLY");
   }
 
   private static boolean statesMembers(byte[] command) {
-    return hasType(command, FOUND) || hasType(command, MEMBERS);
+    String type = typeOf(command);
+    return type.equals("FOUND") || type.equals("MEMBERS");
   }
 
-  private static boolean hasType(byte[] command, byte[] name) {
-    if (versionOf(command) == 0 || !startsWith(command, HEAD_BYTES, TIME)) {
-      return false;
+  /// Returns the `type`, which follows the version and the time; empty if it is not there.
+  private static String typeOf(byte[] command) {
+    int field =
+        startsWith(command, HEAD_BYTES, TIME)
+            ? digitsEnd(command, HEAD_BYTES + TIME.length) + 1
+            : HEAD_BYTES;
+    if (versionOf(command) == 0 || !startsWith(command, field, TYPE)) {
+      return "";
     }
-    int type = digitsEnd(command, HEAD_BYTES + TIME.length) + 1;
-    return startsWith(command, type, TYPE) && startsWith(command, type + TYPE.length, name);
+    int start = field + TYPE.length;
+    int end = start;
+    while (end < command.length && command[end] != '"') {
+      end++;
+    }
+    return new String(command, start, end - start, StandardCharsets.ISO_8859_1);
   }
 
   /// Checks a list of members that was read.
@@ -296,16 +323,23 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
+  @JsonIgnoreProperties(value = "time", allowSetters = true)
   private record FoundFields(
-      String clusterId, String tokenKey, List<Member> members, Optional<Integer> commandVersion) {}
+      long time,
+      String clusterId,
+      String tokenKey,
+      List<Member> members,
+      Optional<Integer> commandVersion) {}
 
   /// The fields of MEMBERS. Those of FOUND can be read as these, too.
   ///
   /// @param retired the ids that are never given again; absent in FOUND
+  @JsonIgnoreProperties(value = "time", allowSetters = true)
   private record MembersFields(
+      long time,
       List<Member> members,
       Optional<List<Integer>> retired,
-      @As(As.Form.UNLESS_ZERO) boolean outside,
+      @JsonInclude(NON_DEFAULT) boolean outside,
       Optional<Integer> commandVersion) {
     Membership of(LogEntry entry) throws FrameException {
       List<ServerId> ids = new ArrayList<>();

@@ -1,134 +1,93 @@
 package holdfast.wire;
 
+import static holdfast.wire.JsonValues.required;
+
 import holdfast.api.InvalidRequestException;
-import holdfast.chat.Command;
-import holdfast.chat.model.Attachment;
-import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
-import holdfast.util.As;
-import holdfast.util.RecordShape.Component;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.ValueSerializer;
+import tools.jackson.core.JsonParser;
 
-/// The values that are several fields of a command: its request key and its conversation.
+/// The codec of the two values that are several fields of a command: its request key and its
+/// conversation. An instance collects the fields of one command; an absent one is `null`.
 final class CommandFields {
-  private CommandFields() {}
+  private Long account;
+  private String username;
+  private String requestId;
+  private Digest digest;
+  private Long since;
+  private Long room;
+  private List<Long> direct = List.of();
 
-  /// A record that has the fields of such a value, and is read in its place.
-  interface StandIn {
-    Object value();
-  }
-
-  /// Returns the record that is read in place of the component, if there is one.
-  static Optional<Class<? extends StandIn>> standIn(Component component) {
-    if (component.type() == RequestKey.class) {
-      return Optional.of(KeyFields.class);
+  /// Reads all fields of an object.
+  static CommandFields of(JsonParser parser) {
+    CommandFields fields = new CommandFields();
+    while (JsonValues.nextField(parser)) {
+      fields.read(parser);
     }
-    return component.type() == ConversationId.class && component.form() != As.Form.FLAT
-        ? Optional.of(ConversationFields.class)
-        : Optional.empty();
+    return fields;
   }
 
-  private record KeyFields(
-      Optional<Long> account,
-      Optional<String> username,
-      String requestId,
-      Digest digest,
-      Optional<Long> since)
-      implements StandIn {
-    @Override
-    public RequestKey value() {
-      if (account.isEmpty() && username.isEmpty()) {
-        throw new InvalidRequestException("`username` is missing");
-      }
-      return new RequestKey(
-          account.orElse(0L), username.filter(_ -> account.isEmpty()), requestId, digest, since);
+  /// Reads the current field, or skips it if it is unknown.
+  void read(JsonParser parser) {
+    switch (parser.currentName()) {
+      case "account" -> account = JsonValues.count(parser);
+      case "username" -> username = JsonValues.string(parser);
+      case "request_id" -> requestId = JsonValues.string(parser);
+      case "digest" -> digest = JsonValues.digest(parser);
+      case "since" -> since = JsonValues.count(parser);
+      case "room" -> room = JsonValues.count(parser);
+      case "direct" -> direct = JsonValues.list(parser, JsonValues::count);
+      default -> parser.skipChildren();
     }
   }
 
-  private record ConversationFields(Optional<Long> room, @As(As.Form.UNLESS_ZERO) List<Long> direct)
-      implements StandIn {
-    @Override
-    public ConversationId value() {
-      if (room.equals(Optional.of(0L))) {
+  RequestKey request() {
+    return new RequestKey(
+        account == null ? 0 : account,
+        account == null ? Optional.of(required("username", username)) : Optional.empty(),
+        required("request_id", requestId),
+        required("digest", digest),
+        Optional.ofNullable(since));
+  }
+
+  ConversationId conversation() {
+    if (room != null) {
+      if (room == 0) {
         throw new InvalidRequestException("`room` must be the id of a room");
       }
-      if (room.isPresent()) {
-        return ConversationId.room(room.get());
-      }
-      if (direct.size() != 2 || direct.getFirst() < 1 || direct.getLast() < direct.getFirst()) {
-        throw new InvalidRequestException("`direct` must be two accounts, the lower one first");
-      }
-      return new ConversationId(direct.getFirst(), direct.getLast());
+      return ConversationId.room(room);
     }
+    if (direct.size() != 2 || direct.getFirst() < 1 || direct.getLast() < direct.getFirst()) {
+      throw new InvalidRequestException("`direct` must be two accounts, the lower one first");
+    }
+    return new ConversationId(direct.getFirst(), direct.getLast());
   }
 
-  /// The fields of SEND, the most frequent command. Jackson binds them faster than those of a
-  /// record with stand-ins, which it has to buffer.
-  record SendFields(
-      Optional<Long> account,
-      Optional<String> username,
-      String requestId,
-      Digest digest,
-      Optional<Long> since,
-      Optional<Long> room,
-      @As(As.Form.UNLESS_ZERO) List<Long> direct,
-      String text,
-      Optional<Long> replyTo,
-      @As(As.Form.UNLESS_ZERO) boolean notice,
-      @As(As.Form.UNLESS_ZERO) List<Attachment> files,
-      Optional<Audience> audience) {
-    Command.Send command(long time) throws FrameException {
-      try {
-        RequestKey request = new KeyFields(account, username, requestId, digest, since).value();
-        ConversationId conversation = new ConversationFields(room, direct).value();
-        return new Command.Send(
-            time, request, conversation, text, replyTo, notice, files, audience);
-      } catch (RuntimeException e) {
-        throw FrameException.badRequest(e.getMessage());
-      }
+  static void write(RequestKey request, JsonGenerator json) {
+    if (request.username().isPresent()) {
+      json.writeStringProperty("username", request.username().get());
+    } else {
+      json.writeNumberProperty("account", request.account());
     }
+    json.writeStringProperty("request_id", request.requestId());
+    write(request.payload(), json.writeName("digest"));
+    request.since().ifPresent(since -> json.writeNumberProperty("since", since));
   }
 
-  /// Writes either value into the enclosing object.
-  static final class Serializer extends ValueSerializer<Object> {
-    @Override
-    public boolean isUnwrappingSerializer() {
-      return true;
-    }
+  static void write(Digest digest, JsonGenerator json) {
+    json.writeString(JsonValues.base64Url(digest.toBytes()));
+  }
 
-    @Override
-    public void serialize(Object value, JsonGenerator json, SerializationContext context) {
-      if (value instanceof RequestKey request) {
-        write(request, json);
-      } else {
-        write((ConversationId) value, json);
-      }
-    }
-
-    private static void write(RequestKey request, JsonGenerator json) {
-      if (request.username().isPresent()) {
-        json.writeStringProperty("username", request.username().get());
-      } else {
-        json.writeNumberProperty("account", request.account());
-      }
-      json.writeStringProperty("request_id", request.requestId());
-      json.writeStringProperty("digest", ScalarTypes.text(request.payload()));
-      request.since().ifPresent(since -> json.writeNumberProperty("since", since));
-    }
-
-    private static void write(ConversationId conversation, JsonGenerator json) {
-      if (conversation.isRoom()) {
-        json.writeNumberProperty("room", conversation.roomId());
-      } else {
-        json.writeName("direct")
-            .writeArray(new long[] {conversation.low(), conversation.high()}, 0, 2);
-      }
+  static void write(ConversationId conversation, JsonGenerator json) {
+    if (conversation.isRoom()) {
+      json.writeNumberProperty("room", conversation.roomId());
+    } else {
+      json.writeName("direct")
+          .writeArray(new long[] {conversation.low(), conversation.high()}, 0, 2);
     }
   }
 }

@@ -6,40 +6,45 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// The outer fields of a frame or a command. They say which record its body is, so they are read
-/// first. A field that is `null` counts as absent.
+/// The outer fields of a frame from an untrusted sender, in any order. The whole line is checked
+/// against the limits. A field that is `null` counts as absent.
 public final class Envelope {
-  /// Fields of one object.
-  private static final int FIELDS_MAX = 128;
-
   private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
   /// Stands for a value that is neither a string nor a long.
   private static final Object OTHER = new Object();
 
-  private final byte[] json;
+  /// Where the payload's object is on the line.
+  private record Span(int start, int end) {}
 
-  /// Strings, longs, `OTHER`, and for a frame that was read whole its payload as bytes.
+  private final byte[] line;
+
+  /// Strings, longs, `OTHER`, and the payload's `Span`.
   private final Map<String, Object> fields = new HashMap<>();
 
-  private Envelope(byte[] json) {
-    this.json = json;
+  private Envelope(byte[] line) {
+    this.line = line;
   }
 
-  // ---- from anybody: the whole line is checked before anything is bound
-
-  /// Reads a frame with its fields in any order.
+  /// Reads a frame.
   ///
   /// @throws FrameException BAD_FRAME, with the frame's `id` where it could be read
   public static Envelope of(byte[] line) throws FrameException {
+    return of(line, (_, _) -> {});
+  }
+
+  /// Reads a frame. If `type` precedes the payload, `onPayload` gets the type, and the parser on
+  /// the payload's opening brace. It may read any part of the payload.
+  static Envelope of(byte[] line, BiConsumer<String, JsonParser> onPayload) throws FrameException {
     // What stands before a bad byte is read all the same: there may be an `id`.
     int bad = Utf8.firstBad(line);
     Envelope frame = new Envelope(line);
     try {
-      Json.parse(line, bad < 0 ? line.length : bad, frame::readAll);
+      Json.parseUntrusted(line, bad < 0 ? line.length : bad, json -> frame.read(json, onPayload));
     } catch (FrameException e) {
       if (bad < 0) {
         throw e.in(frame.id(), "");
@@ -53,14 +58,23 @@ public final class Envelope {
     return frame;
   }
 
-  private Envelope readAll(JsonParser parser) throws FrameException {
-    while (readUpTo("payload", parser)) {
-      int start = (int) parser.currentTokenLocation().getByteOffset();
-      boolean isObject = parser.isExpectedStartObjectToken();
-      keep("payload", parser);
-      if (isObject) {
-        int end = (int) parser.currentLocation().getByteOffset();
-        fields.put("payload", Arrays.copyOfRange(json, start, end));
+  private Envelope read(JsonParser parser, BiConsumer<String, JsonParser> onPayload) {
+    while (JsonValues.nextField(parser)) {
+      String name = parser.currentName();
+      if (parser.hasToken(JsonToken.VALUE_STRING)) {
+        fields.put(name, parser.getString());
+      } else if (JsonValues.isLong(parser)) {
+        fields.put(name, parser.getLongValue());
+      } else if (name.equals("payload") && parser.isExpectedStartObjectToken()) {
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        if (fields.get("type") instanceof String type) {
+          onPayload.accept(type, parser);
+        }
+        Json.skipTo(/* depth= */ 1, parser);
+        fields.put(name, new Span(start, (int) parser.currentLocation().getByteOffset()));
+      } else {
+        fields.put(name, OTHER);
+        parser.skipChildren();
       }
     }
     return this;
@@ -68,10 +82,11 @@ public final class Envelope {
 
   /// The payload's JSON object as it came; an empty one if there is none.
   byte[] payload() throws FrameException {
-    if (fields.getOrDefault("payload", EMPTY_OBJECT) instanceof byte[] payload) {
-      return payload;
-    }
-    throw FrameException.badRequest("`payload` must be an object");
+    return switch (fields.get("payload")) {
+      case null -> EMPTY_OBJECT;
+      case Span span -> Arrays.copyOfRange(line, span.start(), span.end());
+      default -> throw FrameException.badRequest("`payload` must be an object");
+    };
   }
 
   /// Binds the payload.
@@ -79,124 +94,11 @@ public final class Envelope {
     return Json.read(type, payload());
   }
 
-  /// Binds the payload to a record whose component `InEnvelope` is `enveloped`.
-  <T> T payload(Class<T> type, Object enveloped) throws FrameException {
-    return Json.read(type, payload(), Optional.of(enveloped));
-  }
-
-  // ---- from servers: one pass, since the envelope's fields come first
-
-  /// The body that the parser has reached.
-  public static final class Binder {
-    private final JsonParser parser;
-    private final Json.Source source;
-
-    private Binder(JsonParser parser, Json.Source source) {
-      this.parser = parser;
-      this.source = source;
-    }
-
-    /// Reads the body as a record. Must be called exactly once.
-    public <T> T bind(Class<T> type) throws FrameException {
-      return parser.hasToken(JsonToken.END_OBJECT)
-          ? Json.read(type, EMPTY_OBJECT, source.enveloped())
-          : Json.bind(type, parser, source);
-    }
-  }
-
-  /// Reads a body, given the fields before it.
-  public interface Body<T> {
-    T read(Envelope envelope, Binder body) throws FrameException;
-  }
-
-  /// Reads a frame between servers, whose `payload` follows its other fields. `term` is the
-  /// records' component `InEnvelope`.
-  public static <T> T readPeerFrame(byte[] line, Body<T> body) throws FrameException {
-    Utf8.check(line);
-    return Json.parse(
-        line,
-        line.length,
-        parser -> {
-          Envelope frame = new Envelope(line);
-          if (!frame.readUpTo("payload", parser) || !parser.isExpectedStartObjectToken()) {
-            throw FrameException.badRequest("`payload` must be an object");
-          }
-          T value =
-              body.read(
-                  frame,
-                  new Binder(parser, new Json.Source(line, Optional.of(frame.count("term")))));
-          frame.readUpTo("payload", parser);
-          return value;
-        });
-  }
-
-  /// Reads a command, whose own fields follow `v`, `time` and `type`. `time` is the records'
-  /// component `InEnvelope`.
-  static <T> T readCommand(byte[] command, Body<T> body) throws FrameException {
-    return Json.parse(
-        command,
-        command.length,
-        parser -> {
-          Envelope head = new Envelope(command);
-          if (head.readUpTo("type", parser)) {
-            head.keep("type", parser);
-            parser.nextToken();
-          }
-          Optional<Long> time =
-              head.has("time") ? Optional.of(head.count("time")) : Optional.empty();
-          return body.read(head, new Binder(parser, new Json.Source(command, time)));
-        });
-  }
-
-  // ---- fields
-
-  /// Keeps fields until the parser is on the value of `last`. Returns false at the object's end.
-  private boolean readUpTo(String last, JsonParser parser) throws FrameException {
-    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-      checkFieldCount(parser);
-      parser.nextToken();
-      if (name.equals(last)) {
-        return true;
-      }
-      keep(name, parser);
-    }
-    return false;
-  }
-
-  private void keep(String name, JsonParser parser) throws FrameException {
-    if (parser.hasToken(JsonToken.VALUE_STRING)) {
-      fields.put(name, parser.getString());
-    } else if (!parser.hasToken(JsonToken.VALUE_NULL)) {
-      fields.put(name, ScalarTypes.integer(parser).map(Object.class::cast).orElse(OTHER));
-      skipChildren(parser);
-    }
-  }
-
-  private static void skipChildren(JsonParser parser) throws FrameException {
-    int depth = parser.currentToken().isStructStart() ? 1 : 0;
-    while (depth > 0) {
-      JsonToken token = parser.nextToken();
-      if (token == JsonToken.PROPERTY_NAME) {
-        checkFieldCount(parser);
-      } else if (token.isStructStart()) {
-        depth++;
-      } else if (token.isStructEnd()) {
-        depth--;
-      }
-    }
-  }
-
-  private static void checkFieldCount(JsonParser parser) throws FrameException {
-    if (parser.streamReadContext().getEntryCount() > FIELDS_MAX) {
-      throw FrameException.badFrame("an object has more than " + FIELDS_MAX + " fields");
-    }
-  }
-
   boolean has(String name) {
     return fields.containsKey(name);
   }
 
-  /// The frame's or command's `type`.
+  /// The frame's `type`.
   ///
   /// @throws FrameException BAD_FRAME if it is not a string
   public String type() throws FrameException {
@@ -226,7 +128,7 @@ public final class Envelope {
 
   /// Reads the text of a `server_id`.
   public static ServerId serverId(String text) throws FrameException {
-    return ScalarTypes.serverId(text)
+    return JsonValues.serverId(text)
         .orElseThrow(
             () -> FrameException.badRequest("`server_id` must be a decimal number as a string"));
   }
@@ -237,14 +139,5 @@ public final class Envelope {
       case String text -> Optional.of(text);
       default -> throw FrameException.badRequest("`" + name + "` must be a string");
     };
-  }
-
-  /// A required number of 0 or more: a version, a term, a time.
-  public long count(String name) throws FrameException {
-    if (fields.get(name) instanceof Long number && number >= 0 && number <= Json.INTEGER_MAX) {
-      return number;
-    }
-    throw FrameException.badRequest(
-        "`" + name + "` must be an integer from 0 to " + Json.INTEGER_MAX);
   }
 }

@@ -1,38 +1,51 @@
 package holdfast.wire;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.Nulls;
 import holdfast.api.InvalidRequestException;
+import holdfast.api.RequestHeader;
 import holdfast.util.IsolatedJsonFactory;
 import holdfast.util.RecordShape;
 import java.io.ByteArrayOutputStream;
 import java.util.Collection;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.SerializableString;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
-import tools.jackson.core.io.CharacterEscapes;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.InjectableValues;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.exc.InvalidNullException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Reads and writes records as JSON, with jackson-databind and the limits that hold for all frames.
-/// [RecordBinding] says how a record's components become fields. Parsers share no state that input
-/// can change; see [IsolatedJsonFactory]. Thread-safe.
+/// Parsers share no state that input can change; see [IsolatedJsonFactory]. Thread-safe.
+///
+/// A record has one field per component, in snake_case. Unknown fields are ignored, `null` counts
+/// as absent, and no value is coerced. A field is required unless its component is one of these:
+///
+/// - an `Optional`, which is omitted if empty, or written as `null` with `@JsonInclude(ALWAYS)`
+/// - `@JsonInclude(NON_DEFAULT)` or `@JsonInclude(NON_EMPTY)`: `false`, 0 or an empty list, omitted
+/// - `@JsonProperty(defaultValue = "50")`, or `@JsonSetter(nulls = AS_EMPTY)` for an empty string
 public final class Json {
   /// The largest integer that every JSON reader holds exactly.
   public static final long INTEGER_MAX = (1L << 53) - 1;
@@ -47,9 +60,13 @@ public final class Json {
   private static final int DIGITS_MAX = 100;
 
   /// Bytes of a small frame; larger ones grow.
-  private static final int FRAME_BYTES = 384;
+  private static final int FRAME_BYTES = 512;
 
   private static final JsonMapper MAPPER = mapper();
+
+  /// Creates the parsers for untrusted input.
+  private static final ObjectReader STRICT =
+      MAPPER.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
 
   private static final ClassValue<ObjectReader> READERS =
       new ClassValue<>() {
@@ -70,14 +87,24 @@ public final class Json {
                     .maxNameLength(NAME_BYTES_MAX)
                     .maxNumberLength(DIGITS_MAX)
                     .build())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-            .characterEscapes(new Escapes());
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE);
     return JsonMapper.builder(new IsolatedJsonFactory(settings))
-        .annotationIntrospector(new RecordBinding())
-        .addModule(ScalarTypes.module())
-        .changeDefaultVisibility(visible -> visible.with(JsonAutoDetect.Visibility.NONE))
+        .addModule(new WireModule())
+        .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+        .changeDefaultVisibility(
+            visible -> visible.withScalarConstructorVisibility(Visibility.NONE))
+        .changeDefaultPropertyInclusion(
+            include -> include.withValueInclusion(JsonInclude.Include.NON_ABSENT))
         .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
+        .withCoercionConfigDefaults(coercion -> {
+          for (CoercionInputShape shape : CoercionInputShape.values()) {
+            coercion.setCoercion(shape, CoercionAction.Fail);
+          }
+        })
+        // A request's header is not in its payload; see `RequestPayloads`.
+        .injectableValues(
+            new InjectableValues.Std().addValue(RequestHeader.class, RequestHeader.PLAIN))
+        .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
         .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
         .disable(
             DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.WRAP_EXCEPTIONS)
@@ -102,46 +129,53 @@ public final class Json {
     return MAPPER.writeValueAsBytes(value);
   }
 
-  /// Returns a frame with its newline: `type`, the fields that `head` writes, and `payload`.
-  public static byte[] frame(String type, Consumer<JsonGenerator> head, Object payload) {
+  /// Returns a frame with its newline: `type`, and the fields that `rest` writes.
+  public static byte[] frame(String type, Consumer<JsonGenerator> rest) {
     ByteArrayOutputStream line = new ByteArrayOutputStream(FRAME_BYTES);
     try (JsonGenerator json = MAPPER.createGenerator(line)) {
-      json.writeStartObject().writeStringProperty("type", type);
-      head.accept(json);
-      json.writePOJOProperty("payload", payload).writeEndObject().writeRaw('\n');
+      rest.accept(json.writeStartObject().writeStringProperty("type", type));
+      json.writeEndObject().writeRaw('\n');
     }
     return line.toByteArray();
   }
 
+  /// Embeds JSON text in a frame as exactly these bytes. The generator itself takes raw values only
+  /// as strings, which would decode and encode them.
+  public static void writeRaw(String name, byte[] value, JsonGenerator frame) {
+    frame.writeName(name).writeRawValue("").flush();
+    ((ByteArrayOutputStream) frame.streamWriteOutputTarget()).writeBytes(value);
+  }
+
   // ---- reading
 
-  /// Reads a record from a JSON object. Unknown fields are ignored.
-  ///
-  /// @throws FrameException if a field is missing or of another kind, or the record refuses it
-  public static <T> T read(Class<T> type, byte[] json) throws FrameException {
-    return read(type, json, Optional.empty());
-  }
-
-  /// Reads a record whose component `InEnvelope` is `enveloped`.
-  static <T> T read(Class<T> type, byte[] json, Optional<?> enveloped) throws FrameException {
-    return parse(json, json.length, parser -> bind(type, parser, new Source(json, enveloped)));
-  }
-
-  /// What a record is read from, besides its fields.
-  ///
-  /// @param json the text that the parser reads
-  /// @param enveloped the value of the component that is `InEnvelope`
-  record Source(byte[] json, Optional<?> enveloped) {}
-
-  /// Reads a value from a parser.
-  interface Reading<T> {
+  /// Reads an object. The parser is on its opening brace, and must be left on the closing one.
+  public interface Reading<T> {
     T from(JsonParser parser) throws FrameException;
   }
 
-  /// Parses the first `length` bytes as one JSON object and nothing else. `reading` begins on the
-  /// opening brace, and must consume the closing one.
-  static <T> T parse(byte[] json, int length, Reading<T> reading) throws FrameException {
-    // Checked here, since the parser would take a byte order mark, and guess other encodings.
+  /// Reads a record from a JSON object that a server wrote, or that [Envelope] has checked.
+  ///
+  /// @throws FrameException if a field is missing or of another type, or the record rejects it
+  public static <T> T read(Class<T> type, byte[] json) throws FrameException {
+    return parse(json, parser -> bind(type, parser));
+  }
+
+  /// Parses one JSON object that a server wrote, or that [Envelope] has checked. Does not detect
+  /// duplicate fields.
+  public static <T> T parse(byte[] json, Reading<T> reading) throws FrameException {
+    checkStart(json, json.length);
+    return parse(MAPPER.createParser(json), reading);
+  }
+
+  /// Parses the first `length` bytes as one JSON object. Rejects duplicate fields, and objects with
+  /// too many fields.
+  static <T> T parseUntrusted(byte[] json, int length, Reading<T> reading) throws FrameException {
+    checkStart(json, length);
+    return parse(new FieldLimitParser(STRICT.createParser(json, 0, length)), reading);
+  }
+
+  /// Jackson would accept a byte order mark, and guess other encodings than UTF-8.
+  private static void checkStart(byte[] json, int length) throws FrameException {
     int start = 0;
     while (start < length && (json[start] == ' ' || json[start] == '\t')) {
       start++;
@@ -149,70 +183,103 @@ public final class Json {
     if (start + 1 >= length || json[start] != '{' || json[start + 1] == 0) {
       throw FrameException.badFrame("the line is not a JSON object");
     }
-    try (JsonParser parser = MAPPER.createParser(json, 0, length)) {
+  }
+
+  private static <T> T parse(JsonParser parser, Reading<T> reading) throws FrameException {
+    try (parser) {
       parser.nextToken();
-      T value = reading.from(parser);
+      T value = read(parser, reading);
       if (parser.nextToken() != null) {
         throw FrameException.badFrame("there is more on the line than one JSON object");
       }
       return value;
     } catch (StreamReadException | StreamConstraintsException e) {
-      throw broken(e);
+      throw malformed(e);
     }
   }
 
-  /// Reads a record from the object that the parser is in, up to its closing brace.
-  static <T> T bind(Class<T> type, JsonParser parser, Source source) throws FrameException {
+  /// Reads the object that begins at the current token.
+  ///
+  /// @throws FrameException BAD_REQUEST if it is well-formed but invalid. The parser is then
+  ///   somewhere inside the object; see [#skipTo]
+  static <T> T read(JsonParser parser, Reading<T> reading) throws FrameException {
     try {
-      return READERS.get(type).withAttribute(Source.class, source).readValue(parser);
+      return reading.from(parser);
     } catch (InvalidRequestException e) {
       throw FrameException.badRequest(e.getMessage());
+    } catch (MismatchedInputException e) {
+      throw FrameException.badRequest(mismatch(e, parser).getMessage());
     } catch (ValueInstantiationException e) {
-      throw refused(type, e.getCause());
+      throw FrameException.badRequest(rejection(e));
     }
   }
 
-  /// Describes why a record's constructor has refused its values.
-  private static FrameException refused(Class<?> type, Throwable cause) {
-    return switch (cause) {
+  /// Skips tokens until the parser is at most `depth` objects and arrays deep.
+  static void skipTo(int depth, JsonParser parser) {
+    while (parser.streamReadContext().getNestingDepth() > depth) {
+      parser.nextToken();
+    }
+  }
+
+  /// Binds the object that begins at the current token. Call it only within a [Reading].
+  public static <T> T bind(Class<T> type, JsonParser parser) {
+    JsonValues.expectObject(parser);
+    return READERS.get(type).readValue(parser);
+  }
+
+  /// Binds an object to a record that has `@JacksonInject` components.
+  public static <T> T bind(Class<T> type, JsonParser parser, Map<String, Object> injected) {
+    JsonValues.expectObject(parser);
+    return READERS.get(type).with(new InjectableValues.Std(injected)).readValue(parser);
+  }
+
+  // ---- errors. Jackson's own messages quote the input, which may be a password.
+
+  private static InvalidRequestException mismatch(MismatchedInputException e, JsonParser parser) {
+    Class<?> type = e.getTargetType() == null ? Object.class : e.getTargetType();
+    String kind;
+    if (e instanceof InvalidNullException) {
+      kind = "a value other than null";
+    } else if (type == String.class) {
+      kind = "a string";
+    } else if (type == boolean.class || type == Boolean.class) {
+      kind = "true or false";
+    } else if (type.isEnum()) {
+      kind = "a name that this version knows";
+    } else {
+      kind = Collection.class.isAssignableFrom(type) ? "an array" : "an object";
+    }
+    List<JacksonException.Reference> path = e.getPath();
+    return path.reversed().stream()
+        .filter(step -> step.getPropertyName() != null)
+        .findFirst()
+        .map(step -> JsonValues.mustBe(kind, step.getPropertyName(), !step.equals(path.getLast())))
+        .orElseGet(() -> JsonValues.mustBe(kind, parser));
+  }
+
+  /// Says why a record's constructor has rejected its values.
+  private static String rejection(ValueInstantiationException e) {
+    return switch (e.getCause()) {
       case Error error -> throw error;
-      case InvalidRequestException invalid -> FrameException.badRequest(invalid.getMessage());
-      default ->
-          FrameException.badRequest(
-              "no " + RecordShape.of(type).typeName() + ": " + cause.getMessage());
+      case InvalidRequestException invalid -> invalid.getMessage();
+      case Throwable other ->
+          "invalid "
+              + RecordShape.of(e.getType().getRawClass()).typeName()
+              + ": "
+              + other.getMessage();
     };
   }
 
-  /// Describes text that is not JSON. Says where, never what: it may be a password.
-  private static FrameException broken(JacksonException e) {
+  private static FrameException malformed(JacksonException e) {
+    if (e instanceof FieldLimitParser.TooManyFieldsException) {
+      return FrameException.badFrame(e.getOriginalMessage());
+    }
     String fault =
         e.getOriginalMessage().startsWith("Duplicate")
-            ? "a field stands twice in one object"
+            ? "an object has a duplicate field"
             : "the line is not one JSON object within the limits";
     TokenStreamLocation location = e.getLocation();
     long offset = location == null ? -1 : location.getByteOffset();
     return FrameException.badFrame(offset < 0 ? fault : fault + ", see byte " + offset);
-  }
-
-  /// Writes backspace and form feed with four digits, as all released versions do.
-  private static final class Escapes extends CharacterEscapes {
-    private static final long serialVersionUID = 1L;
-
-    private final int[] ascii = standardAsciiEscapesForJSON();
-
-    Escapes() {
-      ascii['\b'] = ESCAPE_STANDARD;
-      ascii['\f'] = ESCAPE_STANDARD;
-    }
-
-    @Override
-    public int[] getEscapeCodesForAscii() {
-      return ascii;
-    }
-
-    @Override
-    public SerializableString getEscapeSequence(int character) {
-      return null;
-    }
   }
 }

@@ -1,13 +1,20 @@
 package holdfast.wire;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.ClientRequest;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestTypes;
 import holdfast.api.ServerAdmin;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.util.As;
+import holdfast.util.Max;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonParser;
 
 /// The payloads of the requests whose fields differ from their records' components.
 final class RequestPayloads {
@@ -25,24 +32,32 @@ final class RequestPayloads {
     return request;
   }
 
-  /// Reads a request of this type from the payload of `frame`.
-  static ClientRequest read(
-      Class<? extends ClientRequest> type, RequestHeader header, Envelope frame)
-      throws FrameException {
+  /// A payload that has been read. The header's fields may follow it on the line.
+  interface Payload {
+    ClientRequest request(RequestHeader header) throws FrameException;
+  }
+
+  /// Reads the payload of a request of this type.
+  static Payload read(Class<? extends ClientRequest> type, JsonParser parser) {
+    if (type == ClientRequest.Send.class) {
+      return new MessageCodecs.SendPayload(parser);
+    }
     if (type == ClientRequest.Delete.class) {
-      return frame.payload(Delete.class).request(header);
+      return Json.bind(Delete.class, parser)::request;
     }
     if (ServerAdmin.MemberRequest.class.isAssignableFrom(type)) {
-      return frame.payload(Change.class).request(type, header);
+      Change change = Json.bind(Change.class, parser);
+      return header -> change.request(type, header);
     }
-    return frame.payload(type, header);
+    ClientRequest plain = Json.bind(type, parser);
+    return header -> header.equals(plain.header()) ? plain : RequestTypes.with(plain, header);
   }
 
   private record Delete(
       String conversation,
-      @As(max = Json.INTEGER_MAX) Optional<Long> seq,
+      @Max(Json.INTEGER_MAX) Optional<Long> seq,
       Optional<List<Long>> seqs,
-      @As(name = "for") Optional<String> audience,
+      @JsonProperty("for") Optional<String> audience,
       Optional<String> reason) {
     static Delete of(ClientRequest.Delete request) {
       boolean isOne = request.seqs().size() == 1;
@@ -74,8 +89,8 @@ final class RequestPayloads {
 
   private record Change(
       ServerId serverId,
-      @As(As.Form.FLAT) ChangeFields fields,
-      @As(As.Form.UNLESS_ZERO) boolean loseFiles) {
+      @JsonUnwrapped ChangeFields fields,
+      @JsonInclude(NON_DEFAULT) boolean loseFiles) {
     ClientRequest request(Class<?> type, RequestHeader header) throws FrameException {
       if (type == ServerAdmin.AddServer.class) {
         return new ServerAdmin.AddServer(header, fields.add(serverId, Optional.empty()));

@@ -11,11 +11,15 @@ import holdfast.wire.ClientCodec.RequestFrame;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.core.JsonParser;
 
 /// Reads a client's line. First the line as a frame (BAD_FRAME), then its type (UNKNOWN_TYPE), then
 /// the fields (BAD_REQUEST); each failure carries the request's `id`, where it could be read.
 final class RequestReader {
   private static final int BARE_WORD_BYTES_MAX = 64;
+
+  /// The payload, if it was read in the same pass as the envelope. That needs `type` to precede it.
+  private Optional<RequestPayloads.Payload> payload = Optional.empty();
 
   private RequestReader() {}
 
@@ -24,7 +28,11 @@ final class RequestReader {
     if (word.isPresent()) {
       return new RequestFrame(Optional.empty(), word.get());
     }
-    Envelope frame = Envelope.of(line);
+    return new RequestReader().readFrame(line);
+  }
+
+  private RequestFrame readFrame(byte[] line) throws FrameException {
+    Envelope frame = Envelope.of(line, this::readPayload);
     String name = frame.type();
     Optional<Class<? extends ClientRequest>> type = RequestTypes.find(name);
     if (type.isEmpty()) {
@@ -33,11 +41,33 @@ final class RequestReader {
           .in(frame.id(), "");
     }
     try {
-      return new RequestFrame(id(frame), RequestPayloads.read(type.get(), header(frame), frame));
+      Optional<String> id = id(frame);
+      RequestHeader header = header(frame);
+      RequestPayloads.Payload fields =
+          payload.isPresent()
+              ? payload.get()
+              : Json.parse(frame.payload(), parser -> RequestPayloads.read(type.get(), parser));
+      return new RequestFrame(id, fields.request(header));
     } catch (FrameException e) {
       throw e.in(frame.id(), name);
     } catch (InvalidRequestException e) {
       throw FrameException.badRequest(e.getMessage()).in(frame.id(), name);
+    }
+  }
+
+  private void readPayload(String name, JsonParser parser) {
+    payload = RequestTypes.find(name).map(type -> readPayload(type, parser));
+  }
+
+  /// Defers an error: a malformed rest of the line takes precedence, and `id` may still follow.
+  private static RequestPayloads.Payload readPayload(
+      Class<? extends ClientRequest> type, JsonParser parser) {
+    try {
+      return Json.read(parser, _ -> RequestPayloads.read(type, parser));
+    } catch (FrameException e) {
+      return _ -> {
+        throw e;
+      };
     }
   }
 
@@ -56,9 +86,7 @@ final class RequestReader {
   ///
   /// @throws FrameException BAD_REQUEST if a field is ill-typed or out of bounds
   private static RequestHeader header(Envelope frame) throws FrameException {
-    AckLevel ack =
-        ScalarTypes.ack(frame.text("ack").orElse("majority"))
-            .orElseThrow(() -> FrameException.badRequest("`ack` must be majority, all or primary"));
+    AckLevel ack = AckLevel.of(frame.text("ack").orElse("majority"));
     ReadLevel level =
         switch (frame.text("read").orElse("local")) {
           case "local" -> ReadLevel.LOCAL;

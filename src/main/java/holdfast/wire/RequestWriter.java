@@ -15,8 +15,10 @@ final class RequestWriter {
   static byte[] line(Optional<String> id, ClientRequest request) {
     return Json.frame(
         RequestTypes.of(request),
-        json -> header(json, id, request.header()),
-        RequestPayloads.of(request));
+        json -> {
+          header(json, id, request.header());
+          json.writePOJOProperty("payload", RequestPayloads.of(request));
+        });
   }
 
   private static void header(JsonGenerator json, Optional<String> id, RequestHeader header) {
@@ -25,7 +27,7 @@ final class RequestWriter {
     header.since().ifPresent(text -> json.writeStringProperty("since", text));
     header.minIndex().ifPresent(text -> json.writeStringProperty("min_index", text));
     if (header.ack() != AckLevel.MAJORITY) {
-      json.writeStringProperty("ack", ScalarTypes.text(header.ack()));
+      json.writeStringProperty("ack", header.ack().text());
     }
     if (header.read() == ReadLevel.LINEARIZABLE) {
       json.writeStringProperty("read", "linearizable");

@@ -2,6 +2,7 @@
 /// `api`; and commands as the log holds them.
 ///
 /// Start with [ClientCodec]; docs/PROTOCOL.md describes every frame. [Json] configures
-/// jackson-databind, [CommandCodec] is the format of the log, and [ErrorSentences] turns an error
-/// into a sentence for people. Imports `chat` and `replication` for their values only.
+/// jackson-databind, [MessageCodecs] has the streaming codecs of a chat message, [CommandCodec] is
+/// the format of the log, and [ErrorSentences] turns an error into a sentence for people. Imports
+/// `chat` and `replication` for their values only.
 package holdfast.wire;

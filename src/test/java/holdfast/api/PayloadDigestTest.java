@@ -1,9 +1,10 @@
 package holdfast.api;
 
+import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
 import holdfast.chat.model.Digest;
-import holdfast.util.As;
 import holdfast.util.Since;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class PayloadDigestTest {
         String text,
         List<New.Part> parts,
         @Since(2) Optional<String> thread,
-        @Since(2) @As(absent = "") String tag) {}
+        @Since(2) @JsonSetter(nulls = AS_EMPTY) String tag) {}
 
     record Part(String name, @Since(2) Optional<String> alt) {}
   }

@@ -3,6 +3,7 @@ package holdfast.tidy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -11,7 +12,6 @@ import holdfast.api.RequestTypes;
 import holdfast.api.SampleRequests;
 import holdfast.api.ServerEvent;
 import holdfast.protocol.ErrorTable;
-import holdfast.util.As;
 import holdfast.util.RecordShape;
 import holdfast.wire.SampleLines;
 import java.io.IOException;
@@ -238,9 +238,9 @@ final class ProtocolPageTest {
 
   private static void addObjects(Class<?> type, Map<String, Class<?>> found) {
     for (RecordShape.Component component : RecordShape.of(type).components()) {
-      Class<?> inner = innermost(component.type());
+      Class<?> inner = innermost(component.accessor().getGenericReturnType());
       if (inner.isRecord()) {
-        if (component.form() != As.Form.FLAT) {
+        if (!component.accessor().isAnnotationPresent(JsonUnwrapped.class)) {
           found.put(inner.getSimpleName(), inner);
         }
         addObjects(inner, found);
@@ -252,9 +252,9 @@ final class ProtocolPageTest {
   private static List<String> fields(Class<?> type, Set<String> without, boolean areOptional) {
     List<String> fields = new ArrayList<>();
     for (RecordShape.Component component : RecordShape.of(type).components()) {
-      Class<?> inner = innermost(component.type());
+      Class<?> inner = innermost(component.accessor().getGenericReturnType());
       boolean isOptional = areOptional || component.absent().isPresent();
-      if (component.form() == As.Form.FLAT) {
+      if (component.accessor().isAnnotationPresent(JsonUnwrapped.class)) {
         fields.addAll(fields(inner, without, isOptional));
       } else if (!without.contains(component.name()) && inner != RequestHeader.class) {
         String object = inner.isRecord() ? " " + inner.getSimpleName() : "";

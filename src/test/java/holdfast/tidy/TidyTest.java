@@ -313,7 +313,10 @@ class TidyTest {
             .should()
             .dependOnClassesThat()
             .resideOutsideOfPackages(
-                "java..", "holdfast..", "com.google.errorprone.annotations.."));
+                "java..",
+                "holdfast..",
+                "com.google.errorprone.annotations..",
+                "com.fasterxml.jackson.annotation"));
     // Threads, clocks and random sources are passed in.
     check(
         noClasses()

@@ -100,6 +100,11 @@ class BadRequestsTest {
         "{\"id\":5,\"type\":\"PING\",\"payload\":{\"x\":[1,[{\"b\":{\"a\":1,\"a\":1}}]]}}",
         "{\"id\":5,\"type\":\"PING\",\"payload\":{\"seqs\":[{\"a\":1,\"a\":1}]}}",
         "{\"id\":5,\"type\":\"PING\"} {}",
+        "{\"id\":5,\"type\":\"SEND\",\"payload\":{\"to\":7,\"text\":}}",
+        "{\"id\":5,\"type\":\"SEND\",\"payload\":{\"to\":\"@a\",\"to\":\"@b\"}}",
+        "{\"id\":5,\"type\":\"SEND\",\"payload\":{\"files\":[{\"name\":\"a\",\"name\":\"b\"}]}}",
+        "{\"id\":5,\"type\":\"MARK_SEEN\",\"payload\":{\"seqs\":[1,]}}",
+        "{\"type\":\"EDIT\",\"payload\":{\"seq\":[[]]},\"id\":5,",
         "{\"id\":5,\"type\":\"PING\",\"x\":\"\u0001\"}",
       })
   void aBadFrameIsAnsweredWithTheIdWhereItCouldBeRead(String line) {
@@ -118,6 +123,20 @@ class BadRequestsTest {
     assertFails(ErrorCode.BAD_FRAME, Optional.of("5"), inPayload);
     String ignored = "{\"id\":5,\"type\":\"PING\",\"x\":{\"a\":1,\"b\":1,\"c\":1" + fields + "}}";
     assertFails(ErrorCode.BAD_FRAME, Optional.of("5"), ignored);
+  }
+
+  @Test
+  void theLimitOnFieldsHoldsWhileAPayloadIsBound() {
+    String fields = IntStream.range(0, 129).mapToObj(i -> "\"f" + i + "\":1").collect(joining(","));
+    for (String line :
+        List.of(
+            send(fields),
+            send("\"x\":[{" + fields + "}]"),
+            send("\"files\":[{" + fields + "}]"),
+            send("\"to\":7," + fields),
+            send("\"x\":[{" + fields + "}]").replace("SEND", "EDIT"))) {
+      assertFails(ErrorCode.BAD_FRAME, Optional.of("5"), line);
+    }
   }
 
   @Test
@@ -304,6 +323,21 @@ class BadRequestsTest {
   }
 
   @Test
+  void theHeaderAndTheIdMayFollowThePayload() throws FrameException {
+    RequestHeader header = RequestHeader.of("r");
+    String rest = "\"payload\":{\"to\":\"#r\",\"room\":\"#r\",\"text\":\"x\"},\"request_id\":\"r\"";
+    ClientRequest send = new ClientRequest.Send(header, "#r", "x", Optional.empty());
+    assertEquals(send, parsed("{\"type\":\"SEND\"," + rest + "}"));
+    assertEquals(send, parsed("{" + rest + ",\"type\":\"SEND\"}"));
+    assertEquals(
+        new ClientRequest.JoinRoom(header, "#r"), parsed("{\"type\":\"JOIN_ROOM\"," + rest + "}"));
+    assertFails(
+        ErrorCode.BAD_REQUEST,
+        Optional.of("5"),
+        "{\"type\":\"SEND\",\"payload\":{\"files\":[{\"name\":[{}]}],\"id\":6},\"id\":5}");
+  }
+
+  @Test
   void bareWordsAreTakenInAnyCaseAmongBlanks() throws FrameException {
     assertEquals(new ClientRequest.Ping(RequestHeader.PLAIN), parsed(" \tpInG  "));
     assertEquals(new ClientRequest.Status(RequestHeader.PLAIN), parsed("status"));
@@ -419,6 +453,20 @@ class BadRequestsTest {
         "PROFILES      | usernames    | {'usernames':'bob'}",
         "PROFILES      | usernames    | {'usernames':[7]}",
         "SEND          | files        | {'to':'@bob','text':'a','files':[null]}",
+        "SEND          | notice       | {'to':'@bob','text':'a','notice':1}",
+        "SEND          | name         | {'to':'@bob','text':'a','files':[{'name':7}]}",
+        "LOGOUT        | all          | {'all':'true'}",
+        "LOGOUT        | all          | {'all':''}",
+        "LOGOUT        | all          | {'all':1}",
+        "LOGIN         | token        | {'token':true}",
+        "LOGIN         | token        | {'token':1.5}",
+        "LOGIN         | token        | {'token':{}}",
+        "LOGIN         | token        | {'token':[]}",
+        "PROFILES      | usernames    | {'usernames':[null]}",
+        "PROFILES      | usernames    | {'usernames':[true]}",
+        "PROFILES      | usernames    | {'usernames':' '}",
+        "PROFILES      | usernames    | {'usernames':{}}",
+        "IMPORT_MESSAGES| messages    | {'item':1,'messages':['x']}",
         "SEND          | files        | {'to':'@bob','text':'a','files':['']}",
         "SEND          | files        | {'to':'@bob','text':'a','files':[7]}",
         "SEND          | files        | {'to':'@bob','text':'a','files':[[]]}",

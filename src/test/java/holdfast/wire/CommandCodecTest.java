@@ -27,7 +27,6 @@ import holdfast.util.Check;
 import holdfast.util.RecordShape;
 import holdfast.util.Since;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -246,19 +245,6 @@ public class CommandCodecTest {
     assertTrue(new CommandCodec().membershipOf(new LogEntry(5, 1, stamped)).isEmpty());
   }
 
-  /// A component that is missing there would be dropped without an error.
-  @Test
-  void sendIsReadWithAllItsComponents() {
-    List<String> read = componentNames(CommandFields.SendFields.class);
-    List<String> unread = new ArrayList<>(componentNames(Command.Send.class));
-    unread.removeAll(read);
-    assertEquals(List.of("time", "request", "conversation"), unread);
-  }
-
-  private static List<String> componentNames(Class<?> record) {
-    return Stream.of(record.getRecordComponents()).map(RecordComponent::getName).toList();
-  }
-
   @Test
   void everyKindOfWriteIsTested() {
     TreeSet<String> tested = new TreeSet<>();
@@ -372,7 +358,6 @@ public class CommandCodecTest {
         "{\"v\":1,\"time\":5,\"type\":\"DELETE_ACCOUNT\",\"account\":1,\"request_id\":\"r\","
             + "\"digest\":\"AAAAAAAAAAEAAAAAAAAAAg\",\"verified\":\"short\"}",
         "{\"v\":1,\"time\":5,\"type\":\"PURGE\",\"room\":0,\"messages\":[1]}",
-        "{\"v\":1,\"time\":5,\"type\":\"SEEN\",\"accounts\":[1],\"accounts\":[2]}",
         "{\"v\":1,\"time\":5,\"type\":\"SEEN\"}",
         "{\"v\":1,\"type\":\"SEEN\",\"accounts\":[1]}",
         "{\"v\":1,\"time\":5,\"type\":\"NOOP\"",

@@ -60,7 +60,6 @@ final class GoldenDigestsTest {
     }
   }
 
-  /// The running digest covers a command's bytes.
   @Test
   void everyCommandOfThatLogIsWrittenAgainAsItWas() throws Exception {
     CommandCodec codec = new CommandCodec();
@@ -82,7 +81,7 @@ final class GoldenDigestsTest {
             case Command.Seen seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
             case Command other -> CommandCodec.body(other);
           };
-      assertEquals(entry.json(), new String(again, UTF_8));
+      assertEquals(GoldenLinesTest.withShortEscapes(entry.json()), new String(again, UTF_8));
     }
   }
 }

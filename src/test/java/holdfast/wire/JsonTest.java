@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
-import holdfast.util.As;
 import holdfast.util.RecordShape;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
@@ -60,8 +60,8 @@ final class JsonTest {
   @Test
   void aFlatComponentMayBeOfAnyRecord() {
     record Inner(long count) {}
-    record Middle(String name, @As(As.Form.FLAT) Inner inner) {}
-    record Line(String type, @As(As.Form.FLAT) Object content) {}
+    record Middle(String name, @JsonUnwrapped Inner inner) {}
+    record Line(String type, @JsonUnwrapped Object content) {}
     byte[] line = Json.write(new Line("x", new Middle("y", new Inner(7))));
     assertEquals("{\"type\":\"x\",\"name\":\"y\",\"count\":7}", new String(line, UTF_8));
   }

@@ -1,8 +1,8 @@
 package holdfast.chat.model;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
-import holdfast.util.As;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,9 +19,9 @@ public record Attachment(
     String name,
     String type,
     Optional<StoredFile> preview,
-    @As(UNLESS_ZERO) int width,
-    @As(UNLESS_ZERO) int height,
-    @As(UNLESS_ZERO) boolean removed) {
+    @JsonInclude(NON_DEFAULT) int width,
+    @JsonInclude(NON_DEFAULT) int height,
+    @JsonInclude(NON_DEFAULT) boolean removed) {
   public static final String SENT_ALREADY = "a file can be sent only once; upload it again";
 
   /// A file that is not removed.

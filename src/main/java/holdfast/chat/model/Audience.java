@@ -1,8 +1,9 @@
 package holdfast.chat.model;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
-import holdfast.util.As;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /// The accounts that a message for a room should notify, as decided by the server that took it.
@@ -10,7 +11,8 @@ import java.util.List;
 ///
 /// @param accounts ascending
 /// @param all whether it addresses every member
-public record Audience(@As(UNLESS_ZERO) List<Long> accounts, @As(UNLESS_ZERO) boolean all) {
+public record Audience(
+    @JsonInclude(NON_EMPTY) List<Long> accounts, @JsonInclude(NON_DEFAULT) boolean all) {
   public Audience {
     accounts = accounts.stream().distinct().sorted().toList();
   }

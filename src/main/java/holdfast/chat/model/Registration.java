@@ -1,5 +1,6 @@
 package holdfast.chat.model;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -29,6 +30,7 @@ public enum Registration {
       "accounts here need an invitation; ask a member, or whoever runs the servers, for an invite code";
 
   /// The name in requests and settings.
+  @JsonValue
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

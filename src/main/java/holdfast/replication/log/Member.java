@@ -1,7 +1,11 @@
 package holdfast.replication.log;
 
-import holdfast.util.As;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import holdfast.util.Check;
+import holdfast.util.Max;
 import java.util.Optional;
 
 /// A member of the cluster. `key` is the random identity of its data directory (128 bits, hex),
@@ -11,13 +15,13 @@ import java.util.Optional;
 /// @param moved whether the address was changed by an operator after the member was added; older
 ///   configuration files name another one
 public record Member(
-    @As(name = "server_id") ServerId id,
+    @JsonProperty("server_id") ServerId id,
     String host,
-    @As(max = As.PORT_MAX) int clientPort,
-    @As(max = As.PORT_MAX) int peerPort,
+    @Max(Max.PORT) int clientPort,
+    @Max(Max.PORT) int peerPort,
     boolean voter,
-    @As(name = "member_key") Optional<String> key,
-    @As(As.Form.UNLESS_ZERO) boolean moved) {
+    @JsonProperty("member_key") Optional<String> key,
+    @JsonInclude(NON_DEFAULT) boolean moved) {
   public Member {
     Check.that(!host.isEmpty(), "member %s has no host", id);
   }

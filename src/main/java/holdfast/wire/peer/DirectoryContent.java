@@ -1,8 +1,8 @@
 package holdfast.wire.peer;
 
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
-import holdfast.util.As;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -13,10 +13,10 @@ import java.util.Optional;
 /// @param putAside older data beside an empty directory, or an unfinished restore; as named there
 /// @param databaseLost see `StoredLog.hasState`
 public record DirectoryContent(
-    @As(UNLESS_ZERO) long logEntries,
-    @As(UNLESS_ZERO) long accounts,
+    @JsonInclude(NON_DEFAULT) long logEntries,
+    @JsonInclude(NON_DEFAULT) long accounts,
     Optional<String> putAside,
-    @As(UNLESS_ZERO) boolean databaseLost) {
+    @JsonInclude(NON_DEFAULT) boolean databaseLost) {
   public static final DirectoryContent NOTHING = new DirectoryContent(0, 0, Optional.empty());
 
   public DirectoryContent(long logEntries, long accounts, Optional<String> putAside) {

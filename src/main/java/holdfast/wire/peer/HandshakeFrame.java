@@ -1,9 +1,8 @@
 package holdfast.wire.peer;
 
-import static holdfast.util.As.Form.FLAT;
-
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.replication.log.Member;
-import holdfast.util.As;
+import holdfast.util.Max;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,13 +29,13 @@ public sealed interface HandshakeFrame {
   record Proof(String proof, Optional<String> before) implements HandshakeFrame {}
 
   /// PEER_IDENTITY: who the dialler is; in return, who the other is, which accepts it.
-  record Identity(@As(FLAT) PeerIdentity identity) implements HandshakeFrame {}
+  record Identity(@JsonUnwrapped PeerIdentity identity) implements HandshakeFrame {}
 
   /// PEER_REFUSED, from the one that was dialled, at any time. `reason` is a sentence for the
   /// operator, and empty before the proofs.
   ///
   /// @param identity after the proofs: who refuses, if it belongs to a cluster
-  record Refused(String code, String reason, @As(FLAT) Optional<PeerIdentity> identity)
+  record Refused(String code, String reason, @JsonUnwrapped Optional<PeerIdentity> identity)
       implements HandshakeFrame {
     public Refused {
       identity = identity.filter(by -> by.clusterId().isPresent());
@@ -45,10 +44,10 @@ public sealed interface HandshakeFrame {
 
   /// JOIN: who the dialler is, and where it is to be reached as a member.
   record Join(
-      @As(FLAT) PeerIdentity identity,
+      @JsonUnwrapped PeerIdentity identity,
       String host,
-      @As(max = As.PORT_MAX) int clientPort,
-      @As(max = As.PORT_MAX) int peerPort)
+      @Max(Max.PORT) int clientPort,
+      @Max(Max.PORT) int peerPort)
       implements HandshakeFrame {}
 
   /// JOIN_REPLY with `accepted` true: it is a member now.

@@ -9,7 +9,9 @@ import holdfast.wire.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
 
 /// The peer port's frames as bytes, after the handshake: `{type, term, server_id, payload}`, in
 /// this order. Lines go in without their newline and come out with it. A command is embedded as its
@@ -34,7 +36,8 @@ public final class PeerCodec {
       case PeerFrame.HeartbeatAck f -> bound(self, f.message().term(), f);
       case PeerFrame.VoteResponse f ->
           line(self, "VOTE_RESPONSE", f.message().term(), PeerPayloads.VoteResponse.of(f));
-      case PeerFrame.Forward f -> line(self, "FORWARD", f.term(), PeerPayloads.Forward.of(f));
+      case PeerFrame.Forward f ->
+          streamed(self, "FORWARD", f.term(), json -> ReplicationCodecs.write(f, json));
       case PeerFrame.Forwarded f ->
           line(self, "FORWARD_REPLY", f.term(), PeerPayloads.ForwardReply.of(f));
       case PeerFrame.ForwardRefused f ->
@@ -49,7 +52,7 @@ public final class PeerCodec {
       case PeerFrame.ChangeReply f -> bound(self, f.term(), f);
       case PeerFrame.DiskFull f -> bound(self, f.term(), f);
       case PeerFrame.Presence f -> bound(self, f.term(), f);
-      case PeerFrame.Typing f -> bound(self, f.term(), f);
+      case PeerFrame.Typing f -> bound(self, f.term(), PeerPayloads.Typing.of(f));
       case PeerFrame.Warnings f -> bound(self, f.term(), f);
       case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
@@ -97,11 +100,14 @@ public final class PeerCodec {
   private static byte[] core(ServerId self, PeerMessage message) {
     return switch (message) {
       case PeerMessage.RequestVote m -> bound(self, m.term(), PeerPayloads.RequestVote.of(m));
-      case PeerMessage.Replicate m -> bound(self, m.term(), PeerPayloads.Replicate.of(m));
-      case PeerMessage.ReplicateAck m -> bound(self, m.term(), PeerPayloads.ReplicateAck.of(m));
+      case PeerMessage.Replicate m ->
+          streamed(self, "REPLICATE", m.term(), json -> ReplicationCodecs.write(m, json));
+      case PeerMessage.ReplicateAck m ->
+          streamed(self, "REPLICATE_ACK", m.term(), json -> ReplicationCodecs.write(m, json));
       case PeerMessage.ReplicateConflict m ->
-          bound(self, m.term(), PeerPayloads.ReplicateAck.of(m));
-      case PeerMessage.Commit m -> bound(self, m.term(), new PeerPayloads.Commit(m.commitIndex()));
+          streamed(self, "REPLICATE_ACK", m.term(), json -> ReplicationCodecs.write(m, json));
+      case PeerMessage.Commit m ->
+          streamed(self, "COMMIT", m.term(), json -> ReplicationCodecs.write(m, json));
       case PeerMessage.TakeOver _, PeerMessage.TakeMeIn _ -> bound(self, message.term(), message);
       case PeerMessage.Heartbeat _, PeerMessage.HeartbeatAck _, PeerMessage.VoteResponse _ -> {
         Check.that(false, "heartbeats and votes travel as frames of their own");
@@ -112,11 +118,20 @@ public final class PeerCodec {
 
   /// Returns a frame with its newline.
   static byte[] line(ServerId self, String type, long term, Object payload) {
+    return Json.frame(type, json -> head(self, term, json).writePOJOProperty("payload", payload));
+  }
+
+  private static byte[] streamed(
+      ServerId self, String type, long term, Consumer<JsonGenerator> payloadFields) {
     return Json.frame(
         type,
-        json ->
-            json.writeNumberProperty("term", term)
-                .writeStringProperty("server_id", self.toString()),
-        payload);
+        json -> {
+          payloadFields.accept(head(self, term, json).writeObjectPropertyStart("payload"));
+          json.writeEndObject();
+        });
+  }
+
+  private static JsonGenerator head(ServerId self, long term, JsonGenerator json) {
+    return json.writeNumberProperty("term", term).writeStringProperty("server_id", self.toString());
   }
 }

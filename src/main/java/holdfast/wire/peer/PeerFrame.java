@@ -1,8 +1,12 @@
 package holdfast.wire.peer;
 
-import static holdfast.util.As.Form.FLAT;
-import static holdfast.util.As.Form.UNLESS_ZERO;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -12,14 +16,12 @@ import holdfast.replication.PeerMessage;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.member.MemberChange;
-import holdfast.util.As;
-import holdfast.util.InEnvelope;
 import java.util.List;
 import java.util.Optional;
 
 /// A frame of the peer port without its `type`, `term` and `server_id`. Core messages carry their
 /// term themselves.
-@InEnvelope("term")
+@JsonIgnoreProperties(value = "term", allowSetters = true)
 public sealed interface PeerFrame {
   /// A message between replicas; `HEARTBEAT`, `HEARTBEAT_ACK` and `VOTE_RESPONSE` travel with more,
   /// see below.
@@ -27,7 +29,7 @@ public sealed interface PeerFrame {
 
   /// HEARTBEAT, at least once a second with what backups need for STATUS.
   record Heartbeat(
-      @As(FLAT) PeerMessage.Heartbeat message, @As(FLAT) Optional<ClusterReport> report)
+      @JsonUnwrapped PeerMessage.Heartbeat message, @JsonUnwrapped Optional<ClusterReport> report)
       implements PeerFrame {}
 
   /// What the primary tells of the cluster.
@@ -39,8 +41,8 @@ public sealed interface PeerFrame {
   /// @param push absent: the primary does not know yet
   record ClusterReport(
       List<ServerStatus> servers,
-      @As(UNLESS_ZERO) int failuresTolerated,
-      @As(UNLESS_ZERO) int failuresAwaitingFiles,
+      @JsonInclude(NON_DEFAULT) int failuresTolerated,
+      @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       long time,
       Optional<PushProgress> push) {
     /// The report of a primary that does not know the progress of push notifications yet.
@@ -55,7 +57,7 @@ public sealed interface PeerFrame {
   /// `account` has yet to be notified of the messages from the id `from` on.
   record PushBacklog(long account, long from) {}
 
-  record HeartbeatAck(@As(FLAT) PeerMessage.HeartbeatAck message, @As(FLAT) Report report)
+  record HeartbeatAck(@JsonUnwrapped PeerMessage.HeartbeatAck message, @JsonUnwrapped Report report)
       implements PeerFrame {}
 
   /// A vote.
@@ -65,7 +67,7 @@ public sealed interface PeerFrame {
 
   /// The sender's disk is full, so that it stores nothing, or has room again. It acknowledges no
   /// heartbeats meanwhile, which could say so.
-  record DiskFull(long term, boolean full) implements PeerFrame {}
+  record DiskFull(@JacksonInject("term") long term, boolean full) implements PeerFrame {}
 
   /// What a backup tells of itself.
   ///
@@ -84,9 +86,9 @@ public sealed interface PeerFrame {
       String digest,
       int clients,
       String version,
-      @As(FLAT) Optional<ServerStats> vitals,
-      @As(UNLESS_ZERO) long syncMs,
-      @As(FLAT) Optional<Rescue> rescue,
+      @JsonUnwrapped Optional<ServerStats> vitals,
+      @JsonInclude(NON_DEFAULT) long syncMs,
+      @JsonUnwrapped Optional<Rescue> rescue,
       Optional<Doubt> doubt,
       Optional<Long> filesIndex) {}
 
@@ -94,13 +96,13 @@ public sealed interface PeerFrame {
   ///
   /// @param damaged it needs a snapshot
   /// @param request it asks for a comparison of all rows, once for each number; 0: for none
-  record Doubt(@As(UNLESS_ZERO) boolean damaged, @As(UNLESS_ZERO) long request) {
+  record Doubt(@JsonInclude(NON_DEFAULT) boolean damaged, @JsonInclude(NON_DEFAULT) long request) {
     public static final Doubt NONE = new Doubt(false, 0);
   }
 
   /// How many writes of an earlier timeline a server has that are to be logged again (`waiting`),
   /// and how many could not be.
-  record Rescue(@As(name = "rescuing") long waiting, long unreplayable) {
+  record Rescue(@JsonProperty("rescuing") long waiting, long unreplayable) {
     public static final Rescue NONE = new Rescue(0, 0);
   }
 
@@ -123,7 +125,7 @@ public sealed interface PeerFrame {
     public static final String GAP = "GAP";
   }
 
-  record ReadIndex(long term, long readId) implements RequestFrame {}
+  record ReadIndex(@JacksonInject("term") long term, long readId) implements RequestFrame {}
 
   /// `index` is -1 when refused.
   record ReadIndexReply(long term, long readId, long index) implements RequestFrame {}
@@ -134,17 +136,20 @@ public sealed interface PeerFrame {
   ///   of an earlier timeline, `logIndex` is the last one before this timeline
   /// @param replaces the member's log lacks nothing, but its database is lost or damaged. Version
   ///   1.0.0 decides that for the member, as of `logIndex`; later ones send 0
-  record SnapshotOffer(long term, long logTerm, long logIndex, boolean replaces)
+  record SnapshotOffer(
+      @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
 
   /// The part of the snapshot that the member asked for.
-  record SnapshotRows(long term, @As(FLAT) SnapshotPart part) implements PeerFrame {}
+  record SnapshotRows(@JacksonInject("term") long term, @JsonUnwrapped SnapshotPart part)
+      implements PeerFrame {}
 
   /// The receiver's progress with a snapshot.
   ///
   /// @param reached how far it has got, in the words of the part that it received last
   /// @param lastIndex the end of the receiver's log, if the snapshot has ended
-  record SnapshotAck(long term, State state, String reached, long lastIndex) implements PeerFrame {
+  record SnapshotAck(@JacksonInject("term") long term, State state, String reached, long lastIndex)
+      implements PeerFrame {
     /// How far it is.
     public enum State {
       /// The part after `reached` is wanted.
@@ -170,7 +175,10 @@ public sealed interface PeerFrame {
   ///
   /// @param sentence why it is not done, empty if it is
   record ChangeReply(
-      long term, long changeId, Progress progress, @As(name = "reason") String sentence)
+      @JacksonInject("term") long term,
+      long changeId,
+      Progress progress,
+      @JsonProperty("reason") String sentence)
       implements PeerFrame {
     /// How far it is.
     public enum Progress {
@@ -185,16 +193,20 @@ public sealed interface PeerFrame {
 
   /// Who is online on the sender: with `all` the whole list (in parts; the first part has `first`),
   /// else a change.
-  record Presence(long term, boolean all, boolean first, List<Long> online, List<Long> offline)
+  record Presence(
+      @JacksonInject("term") long term,
+      boolean all,
+      boolean first,
+      List<Long> online,
+      List<Long> offline)
       implements PeerFrame {}
 
   /// What an operator should know of the sender, or, if it is primary, of the cluster. Sent again
   /// while it lasts; empty: it is over.
-  record Warnings(long term, List<String> warnings) implements PeerFrame {}
+  record Warnings(@JacksonInject("term") long term, List<String> warnings) implements PeerFrame {}
 
   /// `account` is typing in `conversation`.
-  record Typing(long term, long account, @As(FLAT) ConversationId conversation)
-      implements PeerFrame {}
+  record Typing(long term, long account, ConversationId conversation) implements PeerFrame {}
 
   /// A frame that only older servers send: PROBE and PROBE_REPLY of version 1.0.0. It is ignored,
   /// whereas a frame of an unknown type closes its link.
@@ -203,6 +215,7 @@ public sealed interface PeerFrame {
   /// A frame of the comparison of all rows, which the primary leads. Keys are decimal strings,
   /// because they take all 64 bits.
   sealed interface ScrubFrame extends PeerFrame {
+    @JacksonInject("term")
     long term();
   }
 
@@ -227,7 +240,7 @@ public sealed interface PeerFrame {
       Optional<String> digest,
       Optional<String> next,
       long tookUs,
-      @As(UNLESS_ZERO) boolean unverified)
+      @JsonInclude(NON_DEFAULT) boolean unverified)
       implements ScrubFrame {
     public ScrubReply {
       next = next.map(key -> Long.toString(Long.parseLong(key)));
@@ -237,14 +250,15 @@ public sealed interface PeerFrame {
   /// The result of the last whole round, which began at the log index `index`.
   ///
   /// @param number of the round's last question; 0: the round was in an earlier term
-  record ScrubResult(long term, long index, List<ScrubGroup> groups, @As(UNLESS_ZERO) long number)
+  record ScrubResult(
+      long term, long index, List<ScrubGroup> groups, @JsonInclude(NON_DEFAULT) long number)
       implements ScrubFrame {}
 
   /// Servers with the same `group` have equal rows, unless it is `DAMAGED`.
   ///
   /// @param unverified its rows came from a snapshot that no round has confirmed. They would repeat
   ///   the sender's damage, so they do not count towards a majority
-  record ScrubGroup(ServerId serverId, int group, @As(UNLESS_ZERO) boolean unverified) {
+  record ScrubGroup(ServerId serverId, int group, @JsonInclude(NON_DEFAULT) boolean unverified) {
     public static final int DAMAGED = 0;
   }
 

@@ -1,9 +1,10 @@
 package holdfast.wire.peer;
 
-import static holdfast.util.As.Form.FLAT;
-import static holdfast.util.As.Form.NULLABLE;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
 
-import holdfast.util.As;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import java.util.Optional;
@@ -18,13 +19,13 @@ import java.util.Optional;
 /// @param address where it listens; absent: not told
 /// @param content how much its data directory has
 public record PeerIdentity(
-    @As(NULLABLE) Optional<String> clusterId,
+    @JsonInclude(ALWAYS) Optional<String> clusterId,
     String memberKey,
     String bootId,
-    @As(name = "command_version") Versions commandVersions,
+    @JsonProperty("command_version") Versions commandVersions,
     int frameVersion,
     Optional<Address> address,
-    @As(FLAT) DirectoryContent content) {
+    @JsonUnwrapped DirectoryContent content) {
   /// Where a server listens for clients and for its peers.
   public record Address(String host, int clientPort, int peerPort) {}
 

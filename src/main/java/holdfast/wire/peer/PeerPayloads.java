@@ -1,20 +1,19 @@
 package holdfast.wire.peer;
 
-import static holdfast.util.As.Form.FLAT;
-import static holdfast.util.As.Form.NULLABLE;
-import static holdfast.util.As.Form.RAW;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
 import static holdfast.wire.FrameException.require;
 import static holdfast.wire.Json.INTEGER_MAX;
 
-import holdfast.api.RequestHeader.AckLevel;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import holdfast.chat.model.ConversationId;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.VoteDenial;
-import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
-import holdfast.util.As;
+import holdfast.util.Max;
 import holdfast.util.RecordShape;
 import holdfast.wire.ChangeFields;
 import holdfast.wire.FrameException;
@@ -29,13 +28,11 @@ final class PeerPayloads {
 
   private PeerPayloads() {}
 
-  record Commit(@As(max = INTEGER_MAX) long commitIndex) {}
-
   record RequestVote(
       boolean preVote,
       boolean takeOver,
-      @As(max = INTEGER_MAX) long lastLogIndex,
-      @As(max = INTEGER_MAX) long lastLogTerm) {
+      @Max(INTEGER_MAX) long lastLogIndex,
+      @Max(INTEGER_MAX) long lastLogTerm) {
     static RequestVote of(PeerMessage.RequestVote m) {
       return new RequestVote(m.preVote(), m.takeOver(), m.last().index(), m.last().term());
     }
@@ -47,10 +44,7 @@ final class PeerPayloads {
   }
 
   record VoteResponse(
-      boolean preVote,
-      boolean granted,
-      Optional<VoteDenial> reason,
-      @As(max = INTEGER_MAX) long time) {
+      boolean preVote, boolean granted, Optional<VoteDenial> reason, @Max(INTEGER_MAX) long time) {
     static VoteResponse of(PeerFrame.VoteResponse frame) {
       PeerMessage.VoteResponse m = frame.message();
       return new VoteResponse(m.preVote(), m.granted(), m.denial(), frame.time());
@@ -63,85 +57,30 @@ final class PeerPayloads {
     }
   }
 
-  record Replicate(
-      @As(max = INTEGER_MAX) long prevLogIndex,
-      @As(max = INTEGER_MAX) long prevLogTerm,
-      @As(max = INTEGER_MAX) long commitIndex,
-      List<Entry> entries) {
-    static Replicate of(PeerMessage.Replicate m) {
-      List<Entry> entries =
-          m.entries().stream().map(e -> new Entry(e.index(), e.term(), e.command())).toList();
-      return new Replicate(m.prev().index(), m.prev().term(), m.commitIndex(), entries);
+  record Typing(long account, long low, long high) {
+    /// Fails while the payload is bound if the ids are not those of a conversation.
+    Typing {
+      ConversationId _ = new ConversationId(low, high);
     }
 
-    PeerMessage message(long term) {
-      return new PeerMessage.Replicate(
-          term,
-          new LogPosition(prevLogTerm, prevLogIndex),
-          entries.stream().map(e -> new LogEntry(e.index(), e.term(), e.command())).toList(),
-          commitIndex);
-    }
-  }
-
-  record Entry(
-      @As(max = INTEGER_MAX) long index,
-      @As(max = INTEGER_MAX) long term,
-      @As(RAW) byte[] command) {}
-
-  /// REPLICATE_ACK: either `matchIndex`, or the other three.
-  record ReplicateAck(
-      @As(max = INTEGER_MAX) Optional<Long> matchIndex,
-      @As(max = INTEGER_MAX) Optional<Long> prevLogIndex,
-      @As(max = INTEGER_MAX) Optional<Long> conflictIndex,
-      @As(max = INTEGER_MAX) Optional<Long> conflictTerm) {
-    static ReplicateAck of(PeerMessage.ReplicateAck m) {
-      return new ReplicateAck(
-          Optional.of(m.matchIndex()), Optional.empty(), Optional.empty(), Optional.empty());
-    }
-
-    static ReplicateAck of(PeerMessage.ReplicateConflict m) {
-      return new ReplicateAck(
-          Optional.empty(),
-          Optional.of(m.prevIndex()),
-          Optional.of(m.conflict().index()),
-          Optional.of(m.conflict().term()));
-    }
-
-    PeerMessage message(long term) throws FrameException {
-      if (matchIndex.isPresent()) {
-        return new PeerMessage.ReplicateAck(term, matchIndex.get());
-      }
-      return new PeerMessage.ReplicateConflict(
-          term,
-          require("prev_log_index", prevLogIndex),
-          new LogPosition(
-              require("conflict_term", conflictTerm), require("conflict_index", conflictIndex)));
-    }
-  }
-
-  record Forward(
-      @As(max = INTEGER_MAX) long session,
-      @As(max = INTEGER_MAX) long number,
-      AckLevel ack,
-      @As(RAW) byte[] command) {
-    static Forward of(PeerFrame.Forward f) {
-      return new Forward(f.session(), f.number(), f.ack(), f.command());
+    static Typing of(PeerFrame.Typing f) {
+      return new Typing(f.account(), f.conversation().low(), f.conversation().high());
     }
 
     PeerFrame frame(long term) {
-      return new PeerFrame.Forward(term, session, number, command, ack);
+      return new PeerFrame.Typing(term, account, new ConversationId(low, high));
     }
   }
 
   /// FORWARD_REPLY: either `code` and `expected`, or the three fields before them.
   record ForwardReply(
-      @As(max = INTEGER_MAX) long session,
-      @As(max = INTEGER_MAX) long number,
-      @As(max = INTEGER_MAX) Optional<Long> index,
-      @As(max = INTEGER_MAX) Optional<Long> entryTerm,
+      @Max(INTEGER_MAX) long session,
+      @Max(INTEGER_MAX) long number,
+      @Max(INTEGER_MAX) Optional<Long> index,
+      @Max(INTEGER_MAX) Optional<Long> entryTerm,
       Optional<Integer> acked,
       Optional<String> code,
-      @As(max = INTEGER_MAX) Optional<Long> expected) {
+      @Max(INTEGER_MAX) Optional<Long> expected) {
     static ForwardReply of(PeerFrame.Forwarded f) {
       return new ForwardReply(
           f.session(),
@@ -181,8 +120,7 @@ final class PeerPayloads {
 
   /// READ_INDEX_REPLY; `index` is `null` if it is refused.
   record ReadIndexReply(
-      @As(max = INTEGER_MAX) long readId,
-      @As(value = NULLABLE, max = INTEGER_MAX) Optional<Long> index) {
+      @Max(INTEGER_MAX) long readId, @JsonInclude(ALWAYS) @Max(INTEGER_MAX) Optional<Long> index) {
     static ReadIndexReply of(PeerFrame.ReadIndexReply f) {
       return new ReadIndexReply(f.readId(), Optional.of(f.index()).filter(index -> index >= 0));
     }
@@ -193,10 +131,10 @@ final class PeerPayloads {
   }
 
   record Change(
-      @As(max = INTEGER_MAX) long changeId,
+      @Max(INTEGER_MAX) long changeId,
       String change,
       ServerId subject,
-      @As(FLAT) ChangeFields fields,
+      @JsonUnwrapped ChangeFields fields,
       Optional<String> memberKey) {
     static Change of(PeerFrame.Change f) {
       MemberChange change = f.change();

@@ -1,15 +1,22 @@
 package holdfast.wire.peer;
 
+import static holdfast.wire.JsonValues.required;
+
 import holdfast.api.ErrorCode;
 import holdfast.api.ServerStatus;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.log.ServerId;
 import holdfast.util.RecordShape;
 import holdfast.wire.Envelope;
 import holdfast.wire.FrameException;
+import holdfast.wire.Json;
+import holdfast.wire.JsonValues;
+import holdfast.wire.Utf8;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JsonParser;
 
-/// Reads the peer port's frames.
+/// Reads the frames of an authenticated peer in one pass. The payload follows the other fields.
 final class PeerReader {
   /// The frames that have a record in `PeerPayloads`, or no `type` of their own.
   private static final Set<Class<?>> NOT_BOUND =
@@ -21,6 +28,7 @@ final class PeerReader {
           PeerFrame.Forwarded.class,
           PeerFrame.ForwardRefused.class,
           PeerFrame.ReadIndexReply.class,
+          PeerFrame.Typing.class,
           PeerFrame.Change.class);
 
   /// The frames that are bound directly, by `type`.
@@ -34,42 +42,59 @@ final class PeerReader {
   private PeerReader() {}
 
   static PeerCodec.PeerReceived read(byte[] line) throws FrameException {
-    return Envelope.readPeerFrame(
-        line,
-        (head, payload) ->
-            new PeerCodec.PeerReceived(
-                head.sender(), frame(head.type(), head.count("term"), payload)));
+    Utf8.check(line);
+    return Json.parse(line, parser -> read(parser, line));
   }
 
-  private static PeerFrame frame(String type, long term, Envelope.Binder payload)
+  private static PeerCodec.PeerReceived read(JsonParser parser, byte[] line) throws FrameException {
+    String type = null;
+    Long term = null;
+    ServerId sender = null;
+    PeerFrame frame = null;
+    while (JsonValues.nextField(parser)) {
+      switch (parser.currentName()) {
+        case "type" -> type = JsonValues.string(parser);
+        case "term" -> term = JsonValues.count(parser, Json.INTEGER_MAX);
+        case "server_id" -> sender = JsonValues.serverId(parser);
+        case "payload" ->
+            frame = frame(required("type", type), required("term", term), parser, line);
+        default -> parser.skipChildren();
+      }
+    }
+    return new PeerCodec.PeerReceived(required("server_id", sender), required("payload", frame));
+  }
+
+  private static PeerFrame frame(String type, long term, JsonParser payload, byte[] line)
       throws FrameException {
+    JsonValues.expectObject(payload);
     return switch (type) {
-      case "REPLICATE" ->
-          new PeerFrame.Core(payload.bind(PeerPayloads.Replicate.class).message(term));
-      case "REPLICATE_ACK" ->
-          new PeerFrame.Core(payload.bind(PeerPayloads.ReplicateAck.class).message(term));
+      case "FORWARD" -> ReplicationCodecs.readForward(term, payload, line);
+      case "REPLICATE" -> new PeerFrame.Core(ReplicationCodecs.readReplicate(term, payload, line));
+      case "REPLICATE_ACK" -> new PeerFrame.Core(ReplicationCodecs.readAck(term, payload));
+      case "COMMIT" -> new PeerFrame.Core(ReplicationCodecs.readCommit(term, payload));
       case "REQUEST_VOTE" ->
-          new PeerFrame.Core(payload.bind(PeerPayloads.RequestVote.class).message(term));
-      case "COMMIT" ->
-          new PeerFrame.Core(
-              new PeerMessage.Commit(term, payload.bind(PeerPayloads.Commit.class).commitIndex()));
-      case "TAKE_OVER" -> new PeerFrame.Core(payload.bind(PeerMessage.TakeOver.class));
-      case "TAKE_ME_IN" -> new PeerFrame.Core(payload.bind(PeerMessage.TakeMeIn.class));
-      case "VOTE_RESPONSE" -> payload.bind(PeerPayloads.VoteResponse.class).frame(term);
-      case "FORWARD" -> payload.bind(PeerPayloads.Forward.class).frame(term);
-      case "FORWARD_REPLY" -> payload.bind(PeerPayloads.ForwardReply.class).frame(term);
-      case "READ_INDEX_REPLY" -> payload.bind(PeerPayloads.ReadIndexReply.class).frame(term);
-      case "CHANGE" -> payload.bind(PeerPayloads.Change.class).frame(term);
-      case "PROBE", "PROBE_REPLY" -> payload.bind(PeerFrame.Obsolete.class);
-      default -> bound(type, payload);
+          new PeerFrame.Core(Json.bind(PeerPayloads.RequestVote.class, payload).message(term));
+      case "TAKE_OVER" -> new PeerFrame.Core(bind(PeerMessage.TakeOver.class, term, payload));
+      case "TAKE_ME_IN" -> new PeerFrame.Core(bind(PeerMessage.TakeMeIn.class, term, payload));
+      case "VOTE_RESPONSE" -> Json.bind(PeerPayloads.VoteResponse.class, payload).frame(term);
+      case "FORWARD_REPLY" -> Json.bind(PeerPayloads.ForwardReply.class, payload).frame(term);
+      case "READ_INDEX_REPLY" -> Json.bind(PeerPayloads.ReadIndexReply.class, payload).frame(term);
+      case "CHANGE" -> Json.bind(PeerPayloads.Change.class, payload).frame(term);
+      case "TYPING" -> Json.bind(PeerPayloads.Typing.class, payload).frame(term);
+      case "PROBE", "PROBE_REPLY" -> Json.bind(PeerFrame.Obsolete.class, payload);
+      default -> bound(type, term, payload);
     };
   }
 
-  private static PeerFrame bound(String type, Envelope.Binder payload) throws FrameException {
+  private static <T> T bind(Class<T> type, long term, JsonParser payload) {
+    return Json.bind(type, payload, Map.of("term", term));
+  }
+
+  private static PeerFrame bound(String type, long term, JsonParser payload) throws FrameException {
     if (!BOUND.containsKey(type)) {
       throw new FrameException(ErrorCode.UNKNOWN_TYPE, "unknown `type`");
     }
-    PeerFrame frame = payload.bind(BOUND.get(type));
+    PeerFrame frame = bind(BOUND.get(type), term, payload);
     if (frame instanceof PeerFrame.Heartbeat heartbeat && heartbeat.report().isPresent()) {
       for (ServerStatus row : heartbeat.report().get().servers()) {
         Envelope.serverId(row.serverId());

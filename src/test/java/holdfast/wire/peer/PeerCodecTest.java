@@ -296,7 +296,11 @@ public class PeerCodecTest {
         "{\"type\":\"TAKE_OVER\",\"term\":9007199254740992,\"server_id\":\"2\",\"payload\":{}}",
         "{\"type\":\"TAKE_OVER\",\"term\":7.0,\"server_id\":\"2\",\"payload\":{}}",
         "{\"type\":\"take_over\",\"term\":7,\"server_id\":\"2\",\"payload\":{}}",
-        "{\"type\":\"TAKE_OVER\",\"term\":7,\"term\":8,\"server_id\":\"2\",\"payload\":{}}",
+        "{\"type\":\"TYPING\",\"term\":7,\"server_id\":\"2\",\"payload\":"
+            + "{\"account\":1,\"low\":2,\"high\":1}}",
+        "{\"type\":\"COMMIT\",\"term\":7,\"server_id\":\"2\",\"payload\":{}}",
+        "{\"type\":\"READ_INDEX_REPLY\",\"term\":7,\"server_id\":\"2\",\"payload\":"
+            + "{\"read_id\":1,\"index\":9007199254740992}}",
         "{\"type\":\"TAKE_OVER\",\"term\":7,\"server_id\":\"2\",\"payload\":{}} {}",
         "{\"type\":\"FORWARD\",\"term\":7,\"server_id\":\"2\",\"payload\":{\"session\":1,"
             + "\"number\":1,\"ack\":\"all\",\"command\":\"text\"}}",

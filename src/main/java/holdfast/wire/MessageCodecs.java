@@ -1,0 +1,160 @@
+package holdfast.wire;
+
+import static holdfast.wire.JsonValues.required;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.api.ServerEvent;
+import holdfast.chat.Command;
+import holdfast.chat.model.Attachment;
+import holdfast.chat.model.Audience;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+
+/// Streaming codecs for the shapes that every chat message passes: the SEND request, its command,
+/// its response and the MESSAGE event. They replace data binding for these records, so a new
+/// component must be added here; `MessageCodecsTest` fails otherwise. Only clients read responses
+/// and events, and they use data binding.
+final class MessageCodecs {
+  private MessageCodecs() {}
+
+  /// The payload of a SEND request. An absent field is `null`.
+  static final class SendPayload implements RequestPayloads.Payload {
+    private String to;
+    private String text;
+    private Long replyTo;
+    private boolean notice;
+    private List<ClientRequest.SentFile> files = List.of();
+
+    SendPayload(JsonParser parser) {
+      while (JsonValues.nextField(parser)) {
+        switch (parser.currentName()) {
+          case "to" -> to = JsonValues.string(parser);
+          case "text" -> text = JsonValues.string(parser);
+          case "reply_to" -> replyTo = JsonValues.count(parser);
+          case "notice" -> notice = JsonValues.bool(parser);
+          case "files" -> files = records(ClientRequest.SentFile.class, parser);
+          default -> parser.skipChildren();
+        }
+      }
+    }
+
+    @Override
+    public ClientRequest request(RequestHeader header) {
+      return new ClientRequest.Send(
+          header,
+          required("to", to),
+          required("text", text),
+          Optional.ofNullable(replyTo),
+          notice,
+          files);
+    }
+  }
+
+  static void writeRequest(ClientRequest.Send send, JsonGenerator json) {
+    json.writeStartObject();
+    json.writeStringProperty("to", send.to());
+    json.writeStringProperty("text", send.text());
+    writeIfPresent("reply_to", send.replyTo(), json);
+    writeIfTrue("notice", send.notice(), json);
+    writeUnlessEmpty("files", send.files(), json);
+    json.writeEndObject();
+  }
+
+  static Command.Send readCommand(JsonParser parser) {
+    CommandFields common = new CommandFields();
+    Long time = null;
+    String text = null;
+    Long replyTo = null;
+    boolean notice = false;
+    List<Attachment> files = List.of();
+    Audience audience = null;
+    while (JsonValues.nextField(parser)) {
+      switch (parser.currentName()) {
+        case "time" -> time = JsonValues.count(parser);
+        case "text" -> text = JsonValues.string(parser);
+        case "reply_to" -> replyTo = JsonValues.count(parser);
+        case "notice" -> notice = JsonValues.bool(parser);
+        case "files" -> files = records(Attachment.class, parser);
+        case "audience" -> audience = Json.bind(Audience.class, parser);
+        default -> common.read(parser);
+      }
+    }
+    return new Command.Send(
+        required("time", time),
+        common.request(),
+        common.conversation(),
+        required("text", text),
+        Optional.ofNullable(replyTo),
+        notice,
+        files,
+        Optional.ofNullable(audience));
+  }
+
+  static void writeCommand(Command.Send send, JsonGenerator json) {
+    json.writeStartObject();
+    CommandFields.write(send.request(), json);
+    CommandFields.write(send.conversation(), json);
+    json.writeStringProperty("text", send.text());
+    writeIfPresent("reply_to", send.replyTo(), json);
+    writeIfTrue("notice", send.notice(), json);
+    writeUnlessEmpty("files", send.files(), json);
+    send.audience().ifPresent(audience -> json.writePOJOProperty("audience", audience));
+    json.writeEndObject();
+  }
+
+  static void writeResponse(OkPayload.Sent sent, JsonGenerator json) {
+    json.writeStartObject();
+    json.writeStringProperty("conversation", sent.conversation());
+    json.writeNumberProperty("seq", sent.seq());
+    json.writeNumberProperty("time", sent.time());
+    json.writeStringProperty("index", sent.index());
+    sent.acked().ifPresent(acked -> json.writeNumberProperty("acked", acked));
+    json.writeEndObject();
+  }
+
+  static void writeEvent(ServerEvent.Message message, JsonGenerator json) {
+    json.writeStartObject();
+    json.writeStringProperty("conversation", message.conversation());
+    json.writeNumberProperty("seq", message.seq());
+    json.writeStringProperty("sender", message.sender());
+    json.writeStringProperty("text", message.text().isEmpty() ? null : message.text());
+    json.writeNumberProperty("time", message.time());
+    json.writeName("reply_to");
+    message.replyTo().ifPresentOrElse(json::writeNumber, json::writeNull);
+    message.requestId().ifPresent(id -> json.writeStringProperty("request_id", id));
+    writeIfPresent("edited", message.edited(), json);
+    writeIfTrue("deleted", message.deleted(), json);
+    writeIfTrue("guest", message.guest(), json);
+    writeIfTrue("notice", message.notice(), json);
+    writeIfTrue("all", message.all(), json);
+    writeUnlessEmpty("files", message.files(), json);
+    writeIfPresent("root", message.root(), json);
+    writeUnlessEmpty("notifies", message.notifies(), json);
+    json.writeStringProperty("cursor", message.cursor());
+    json.writeEndObject();
+  }
+
+  private static <T> List<T> records(Class<T> type, JsonParser parser) {
+    return JsonValues.list(parser, item -> Json.bind(type, item));
+  }
+
+  private static void writeIfPresent(String name, Optional<Long> value, JsonGenerator json) {
+    value.ifPresent(number -> json.writeNumberProperty(name, number));
+  }
+
+  private static void writeIfTrue(String name, boolean value, JsonGenerator json) {
+    if (value) {
+      json.writeBooleanProperty(name, true);
+    }
+  }
+
+  private static void writeUnlessEmpty(String name, List<?> items, JsonGenerator json) {
+    if (!items.isEmpty()) {
+      json.writePOJOProperty(name, items);
+    }
+  }
+}
