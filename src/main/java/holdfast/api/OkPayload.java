@@ -228,7 +228,8 @@ public sealed interface OkPayload {
   record Existence(boolean exists) implements OkPayload {}
 
   /// `by`: absent for an operator's code, and so may be `room`.
-  record Invitation(Optional<String> room, Optional<String> by) implements OkPayload {}
+  record Invitation(Optional<String> room, Optional<String> by, Optional<String> title)
+      implements OkPayload {}
 
   record PasswordSet(String token, String index, OptionalInt acked) implements OkPayload {}
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 ///
 /// @param terms up to `TERMS_MAX` terms; none only with a filter
 /// @param from the sender's name in `from:NAME`, in lower case and without `@`
-/// @param in the conversation's name in `in:NAME`, in lower case; a room's unless it has `@`
+/// @param in the value of `in:`, in lower case: `@account`, `#room`, or a room's name or title
 /// @param hasFile whether only messages with files match: `has:file`
 public record SearchQuery(
     List<Term> terms, Optional<String> from, Optional<String> in, boolean hasFile) {
@@ -22,7 +22,7 @@ public record SearchQuery(
   /// Phones write other quotation marks than keyboards.
   private static final Pattern QUOTATION_MARK = Pattern.compile("[\"“”„‟«»]");
 
-  private static final Pattern FILTER = Pattern.compile("from:@?([^@]+)|in:([@#]?)([^@#]+)");
+  private static final Pattern FILTER = Pattern.compile("from:@?([^@]+)|in:([@#]?[^@#]+)");
 
   public SearchQuery {
     terms = List.copyOf(terms);
@@ -62,21 +62,28 @@ public record SearchQuery(
   }
 
   /// Parses a user's query: words, `prefixes*`, "words in quotes" for a phrase, and the filters
-  /// `has:file`, `from:NAME` and `in:NAME`, of which the last one counts. Anything else is ignored,
-  /// and an unclosed quote ends with the text. Empty if there are neither words nor filters, or
-  /// more than `TERMS_MAX` terms.
+  /// `has:file`, `from:NAME`, `in:NAME` and `in:"A TITLE"`, of which the last one counts. Anything
+  /// else is ignored, and an unclosed quote ends with the text. Empty if there are neither words
+  /// nor filters, or more than `TERMS_MAX` terms.
   public static Optional<SearchQuery> parse(String text) {
     List<Term> terms = new ArrayList<>();
     Optional<String> from = Optional.empty();
     Optional<String> in = Optional.empty();
     boolean hasFile = false;
     boolean quoted = false;
+    boolean isTitleNext = false;
     for (String piece : QUOTATION_MARK.split(text, -1)) {
-      if (quoted) {
+      if (quoted && isTitleNext) {
+        in = piece.isBlank() ? in : Optional.of(CaseMapping.lower(piece.strip()));
+      } else if (quoted) {
         addTerm(piece, false, terms);
       } else {
         for (String word : piece.split("\\s+", -1)) {
           Matcher filter = FILTER.matcher(CaseMapping.lower(word));
+          isTitleNext = word.equalsIgnoreCase("in:");
+          if (isTitleNext) {
+            continue;
+          }
           if (word.equalsIgnoreCase("has:file")) {
             hasFile = true;
           } else if (!filter.matches()) {
@@ -84,7 +91,7 @@ public record SearchQuery(
           } else if (filter.group(1) != null) {
             from = Optional.of(filter.group(1));
           } else {
-            in = Optional.of((filter.group(2).equals("@") ? "@" : "#") + filter.group(3));
+            in = Optional.of(filter.group(2));
           }
         }
       }

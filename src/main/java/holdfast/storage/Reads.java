@@ -527,6 +527,11 @@ public final class Reads {
             > 0);
   }
 
+  /// The titles of the rooms of `account`, by room name; empty for a room without one.
+  public Map<String, String> roomTitlesOf(long account) {
+    return read(main -> new ListReads(main).roomTitlesOf(account));
+  }
+
   /// The names of the rooms that `account` is invited to.
   public List<String> invitations(long account) {
     return read(main -> new ListReads(main).invitations(account));

@@ -219,6 +219,17 @@ final class ThreadsTest {
     ann.client.error("NO_SUCH_USER", "SEARCH", "{'query':'squid from:no-such'}");
   }
 
+  @Test
+  void searchFindsOnesOwnRoomByAnUnambiguousTitle() throws IOException {
+    say(ann, "squid");
+    ann.ok("SET_ROOM", "{'room':'%s','title':'Отдел 2'}".formatted(room));
+    bob.ok("CREATE_ROOM", "{'room':'%s-b','private':true}".formatted(room));
+    bob.ok("SET_ROOM", "{'room':'%s-b','title':'Отдел 2'}".formatted(room));
+    assertEquals(List.of(1), search("in:«отдел 2» squid"));
+    assertEquals(List.of(1), search("squid in:#Отдел"));
+    bob.client.error("BAD_REQUEST", "SEARCH", "{'query':'squid in:отдел'}");
+  }
+
   private List<Integer> search(String query) throws IOException {
     List<Integer> found = new ArrayList<>();
     String before = "";

@@ -236,7 +236,7 @@ class ClientCodecTest {
   static Stream<OkPayload> operatorsPayloads() {
     return Stream.concat(
         Stream.of(
-            new OkPayload.Invitation(Optional.of("#r"), Optional.of("alice")),
+            new OkPayload.Invitation(Optional.of("#r"), Optional.of("alice"), Optional.empty()),
             new OkPayload.Profiles(
                 List.of(
                     new OkPayload.ProfileInfo(

@@ -91,7 +91,9 @@ public final class RegistrationGate {
     Optional<InviteCode> code = reads.inviteCode(InviteCode.digest(inviteCode));
     return new OkPayload.Invitation(
         code.flatMap(found -> reads.room(found.room())).map(Room::name),
-        code.flatMap(found -> reads.account(found.by())).map(Account::username));
+        code.flatMap(found -> reads.account(found.by())).map(Account::username),
+        code.map(found -> reads.roomOptions(found.room()).title())
+            .filter(title -> !title.isEmpty()));
   }
 
   private boolean isValid(String inviteCode) {

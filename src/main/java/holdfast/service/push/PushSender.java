@@ -226,13 +226,15 @@ public final class PushSender implements Workers.Work {
   /// What the page's service worker receives.
   ///
   /// @param name the sender's real name
+  /// @param title the room's title
   private record Payload(
       String conversation,
       long seq,
       String sender,
       long time,
       Optional<String> name,
-      Optional<String> text) {}
+      Optional<String> text,
+      Optional<String> title) {}
 
   private byte[] payload(long account, String conversation, Message message, boolean hasText) {
     String sender = names.accountName(message.sender());
@@ -241,7 +243,13 @@ public final class PushSender implements Workers.Work {
             .flatMap(profile -> profile.name().stream())
             .findFirst();
     Optional<String> text = hasText ? Optional.of(shortened(message.text())) : Optional.empty();
-    return Json.write(new Payload(conversation, message.seq(), sender, message.time(), name, text));
+    Optional<String> title =
+        Optional.of(message.conversation())
+            .filter(ConversationId::isRoom)
+            .map(room -> reads.roomOptions(room.roomId()).title())
+            .filter(found -> !found.isEmpty());
+    return Json.write(
+        new Payload(conversation, message.seq(), sender, message.time(), name, text, title));
   }
 
   private static String shortened(String text) {

@@ -254,7 +254,10 @@ public final class Queries {
     if (query.from().isPresent()) {
       long _ = names.account(query.from().get());
     }
-    Optional<String> place = query.in().or(request::conversation);
+    Optional<String> place =
+        query.in().isPresent()
+            ? Optional.of(names.conversationName(query.in().get(), login))
+            : request.conversation();
     Optional<ConversationId> conversation =
         place.isEmpty() ? Optional.empty() : Optional.of(names.place(place.get(), login));
     OptionalLong next =

@@ -1,6 +1,9 @@
 package holdfast.service.request;
 
+import static java.util.stream.Collectors.joining;
+
 import holdfast.api.ErrorCode;
+import holdfast.api.RoomTitles;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
@@ -9,11 +12,16 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Resolves names in requests to ids, or refuses. The refusal may be due to a lagging copy.
 /// Thread-safe; may block on the read pool.
 public final class NameResolver {
+  /// Rooms that an error about an ambiguous title lists.
+  private static final int MATCHES_SHOWN_MAX = 10;
+
   private final NameCache nameCache;
   private final Reads reads;
 
@@ -76,6 +84,31 @@ public final class NameResolver {
           "no room is named %s, or it is private and you are not invited".formatted(name));
     }
     return found.get();
+  }
+
+  /// Resolves the value of a search's `in:` to a conversation's name. Titles are sought among the
+  /// login's own rooms only.
+  ///
+  /// @throws RequestRefused BAD_REQUEST if several rooms match
+  public String conversationName(String text, Login login) throws RequestRefused {
+    if (text.startsWith("@") || (text.startsWith("#") && findRoom(text, login).isPresent())) {
+      return text;
+    }
+    Map<String, String> titles = reads.roomTitlesOf(login.account());
+    List<String> matches = RoomTitles.resolve(text, titles);
+    if (matches.isEmpty()) {
+      matches = RoomTitles.containing(text, titles);
+    }
+    if (matches.size() > 1) {
+      throw new RequestRefused(
+          ErrorCode.BAD_REQUEST,
+          "several rooms match; use one of these: "
+              + matches.stream()
+                  .limit(MATCHES_SHOWN_MAX)
+                  .map("in:"::concat)
+                  .collect(joining(", ")));
+    }
+    return matches.isEmpty() ? "#" + text.replaceFirst("^#", "") : matches.getFirst();
   }
 
   /// As `room`; empty if it is missing.

@@ -9,9 +9,11 @@ import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Lists ordered by name, from the main file.
 public final class ListReads {
@@ -81,6 +83,18 @@ public final class ListReads {
                 + INVITATIONS_MAX)
         .with(account)
         .list(row -> row.getString(1));
+  }
+
+  /// See `Reads.roomTitlesOf`.
+  public Map<String, String> roomTitlesOf(long account) {
+    return main
+        .query(
+            "SELECT r.name, coalesce(o.title, '') FROM room_member m CROSS JOIN room r ON r.id = m.room"
+                + " LEFT JOIN room_option o ON o.room = r.id WHERE m.account = ? AND r.closed = 0")
+        .with(account)
+        .list(row -> Map.entry(row.getString(1), row.getString(2)))
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   /// See `Reads.bans`.

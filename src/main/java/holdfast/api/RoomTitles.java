@@ -1,0 +1,47 @@
+package holdfast.api;
+
+import holdfast.util.CaseMapping;
+import java.text.Normalizer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds rooms by their titles, which are not unique. Each method takes the candidates as titles by
+/// room name, with an empty title for a room that has none, and returns sorted names.
+public final class RoomTitles {
+  private RoomTitles() {}
+
+  /// Returns the rooms that the text names exactly. `#name` is only that room, if it exists. Any
+  /// other text can be both a name and a title.
+  public static List<String> resolve(String text, Map<String, String> titles) {
+    Optional<String> explicit = NameSyntax.room(text).filter(titles::containsKey);
+    if (explicit.isPresent()) {
+      return List.of(explicit.get());
+    }
+    String wanted = key(text);
+    return titles.keySet().stream()
+        .filter(room -> !wanted.isEmpty())
+        .filter(room -> key(room).equals(wanted) || key(titles.get(room)).equals(wanted))
+        .sorted()
+        .toList();
+  }
+
+  /// Returns the rooms whose title contains the text's words, in any case, with or without accents.
+  public static List<String> containing(String text, Map<String, String> titles) {
+    String wanted = " " + NameSyntax.sought(key(text)) + " ";
+    return titles.keySet().stream()
+        .filter(room -> !titles.get(room).isEmpty())
+        .filter(room -> (" " + NameSyntax.sought(key(titles.get(room))) + " ").contains(wanted))
+        .sorted()
+        .toList();
+  }
+
+  /// Returns the form in which titles are compared. It keeps accents and other marks, which
+  /// distinguish words in most scripts.
+  public static String key(String title) {
+    return CaseMapping.lower(Normalizer.normalize(title, Normalizer.Form.NFKC))
+        .strip()
+        .replaceFirst("^#\\s*", "")
+        .replaceAll("\\s+", " ");
+  }
+}
