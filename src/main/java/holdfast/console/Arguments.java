@@ -1,6 +1,7 @@
 package holdfast.console;
 
 import holdfast.api.NameSyntax;
+import holdfast.api.RoomTitles;
 import java.util.List;
 
 /// Takes lines and the arguments of commands apart.
@@ -65,10 +66,11 @@ final class Arguments {
     return chat.present();
   }
 
-  /// Returns the named room, or without a name the open one.
+  /// Returns the room with this name or title, or without either the open one.
   static String roomOr(Chat chat, String word) {
     if (!word.isEmpty()) {
-      return room(word);
+      List<String> matches = RoomTitles.resolve(word, chat.ownRoomTitles());
+      return matches.isEmpty() ? room(word) : NameLookups.only(chat, matches);
     }
     String name = chat.present();
     if (!name.startsWith("#")) {

@@ -100,6 +100,9 @@ final class Chat {
   /// How long quitting waits for the last read marks, ms.
   private static final long MARKS_MS = 2_000;
 
+  /// How long the next line waits for the lookup of a name, ms.
+  private static final long LOOKUP_MS = 5_000;
+
   /// Why a console ended.
   enum End {
     /// The user quit, or the input ended.
@@ -124,6 +127,12 @@ final class Chat {
 
   /// Real names in lower case, by account.
   private final Map<String, String> realNames = new ConcurrentSkipListMap<>();
+
+  /// Titles by room.
+  private final Map<String, String> titles = new ConcurrentSkipListMap<>();
+
+  /// Completes when the last line that needed a lookup is carried out. Owned by the reading thread.
+  private CompletableFuture<Void> lastLookup = CompletableFuture.completedFuture(null);
 
   /// Names of the preferences with lists of words, and the words.
   private final Map<String, List<String>> preferences = new HashMap<>();
@@ -201,8 +210,8 @@ final class Chat {
   ///
   /// @param follows goes on after the end of the input
   End read(boolean follows) {
-    terminal.ifPresent(
-        full -> full.assist(new Completion(people, realNames, rooms), this::offer, this::onInput));
+    terminal.ifPresent(full ->
+        full.assist(new Completion(people, realNames, rooms, titles), this::offer, this::onInput));
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::ticks);
     while (end.isEmpty()) {
       Optional<String> line =
@@ -337,26 +346,31 @@ final class Chat {
 
   <T> void ask(
       CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> refused) {
+    var _ = handle(reply, done, refused);
+  }
+
+  /// Returns a future that completes after the response was handled.
+  private <T> CompletableFuture<T> handle(
+      CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> refused) {
     synchronized (this) {
       open++;
     }
-    var _ =
-        reply.whenComplete((answer, failure) -> {
-          try {
-            if (failure == null) {
-              attempt(() -> done.accept(answer));
-            } else if (cause(failure) instanceof ChatException known) {
-              refused.accept(known);
-            } else {
-              out.error(failure.toString());
-            }
-          } finally {
-            synchronized (this) {
-              open--;
-              notifyAll();
-            }
-          }
-        });
+    return reply.whenComplete((answer, failure) -> {
+      try {
+        if (failure == null) {
+          attempt(() -> done.accept(answer));
+        } else if (cause(failure) instanceof ChatException known) {
+          refused.accept(known);
+        } else {
+          out.error(failure.toString());
+        }
+      } finally {
+        synchronized (this) {
+          open--;
+          notifyAll();
+        }
+      }
+    });
   }
 
   static Throwable cause(Throwable failure) {
@@ -453,6 +467,7 @@ final class Chat {
       known.lastSeq = Math.max(known.lastSeq, one.lastSeq());
       known.mentions = Math.max(known.mentions, one.mentions());
       known.read(one.readSeq());
+      learnTitle(one.conversation(), one.options().title().orElse(""));
     }
     refresh();
   }
@@ -466,24 +481,57 @@ final class Chat {
     }
   }
 
-  /// Refuses arguments that start with the real name of one account and would name another, as
-  /// `/msg Anna Müller hello` would write to `anna`.
+  synchronized void learn(OkPayload.Rooms listed) {
+    learn(rooms, listed.rooms().stream().map(OkPayload.RoomInfo::room).toList());
+    listed.rooms().forEach(room -> learnTitle(room.room(), room.options().title().orElse("")));
+  }
+
+  /// @param title empty: the room has none
+  synchronized void learnTitle(String room, String title) {
+    if (title.isEmpty()) {
+      titles.remove(room);
+    } else if (titles.size() < NAMES_MAX || titles.containsKey(room)) {
+      titles.put(room, title);
+    }
+  }
+
+  /// Returns the titles of the user's rooms that are known here, by name; empty for none.
+  synchronized Map<String, String> ownRoomTitles() {
+    return conversations.keySet().stream()
+        .filter(name -> name.startsWith("#"))
+        .collect(Collectors.toMap(name -> name, name -> titles.getOrDefault(name, "")));
+  }
+
+  /// Returns a conversation's name, after its title if that is known.
+  String label(String name) {
+    return Optional.ofNullable(titles.get(name))
+        .map(title -> TerminalSanitizer.line(title) + " (" + name + ")")
+        .orElse(name);
+  }
+
+  /// Looks a name up before a line is carried out. Lookups finish in the order of their lines. The
+  /// next line waits for this one, except at a terminal while no server responds.
   ///
-  /// @throws Arguments.BadLineException naming the account that was probably meant
-  synchronized void refuseRealName(String arguments) {
-    String typed = arguments.toLowerCase(Locale.ROOT).replaceFirst("^@", "");
-    realNames.forEach((account, name) -> {
-      boolean startsWithName =
-          name.contains(" ")
-              && typed.startsWith(name)
-              && (typed.length() == name.length()
-                  || !Character.isLetterOrDigit(typed.charAt(name.length())));
-      if (startsWithName && !account.equals(Arguments.Words.of(typed).first())) {
-        throw new Arguments.BadLineException(
-            "Nothing was done: that is the real name of @%s. Commands take the account's name."
-                .formatted(account));
-      }
-    });
+  /// @param what what is done afterwards, for the notice that it is delayed
+  <T> void afterLookup(
+      CompletableFuture<T> lookup,
+      String what,
+      Consumer<? super T> done,
+      Consumer<ChatException> failed) {
+    CompletableFuture<Void> handled = new CompletableFuture<>();
+    CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
+    lastLookup = handled;
+    var _ = handle(inOrder, done, failed).whenComplete((_, _) -> handled.complete(null));
+    if (!isTerminal()) {
+      return;
+    }
+    try {
+      handled.get(isLostSince(now() - LOOKUP_MS) ? 0 : LOOKUP_MS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      out.info("Waits for a server to check the name: " + quoted(what));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /// Opens a conversation: the next texts go there.
@@ -649,7 +697,7 @@ final class Chat {
     boolean opened = from.loading;
     from.loading = false;
     if (opened) {
-      out.info("-- " + name + " --");
+      out.info("-- " + label(name) + " --");
     }
     // What has arrived since the conversation was opened comes after the page.
     Collection<HistoryMessage> shown = opened ? from.messages.values() : messages;
@@ -805,7 +853,7 @@ final class Chat {
       askQuietly(
           new ClientRequest.Rooms(PLAIN, "*", Optional.empty(), Commands.ROWS),
           OkPayload.Rooms.class,
-          came -> learn(rooms, came.rooms().stream().map(OkPayload.RoomInfo::room).toList()));
+          this::learn);
     }
     outbox.restore(saved.unsent());
     if (isTerminal() && !opened.isEmpty()) {
@@ -836,6 +884,9 @@ final class Chat {
 
   /// Waits for a while until the servers have what was sent and read.
   private void finish() {
+    if (isTerminal() && !lastLookup.isDone()) {
+      out.error("Not done: the lines that wait for a server to check a name.");
+    }
     outbox.await(saver.keeps() ? LEAVE_KEPT_MS : LEAVE_MS);
     save();
     try {
@@ -968,7 +1019,7 @@ final class Chat {
   /// Formats `#trip on server 3 · 2 unsent · ben is typing · unread: @zoe 2, #plans 14`.
   private String status() {
     StringBuilder line = new StringBuilder(" ");
-    line.append(present.isEmpty() ? me : present);
+    line.append(present.isEmpty() ? me : label(present));
     if (server.isEmpty()) {
       long seconds = TimeUnit.MILLISECONDS.toSeconds(clock.millis() - lostAt);
       line.append(": no server").append(seconds < 1 ? "" : " for " + seconds + " s");
@@ -986,7 +1037,7 @@ final class Chat {
         conversations.entrySet().stream()
             .filter(entry -> !entry.getKey().equals(present) && entry.getValue().unread() > 0)
             .filter(entry -> !entry.getValue().muted)
-            .map(entry -> entry.getKey() + " " + entry.getValue().unreadText())
+            .map(entry -> label(entry.getKey()) + " " + entry.getValue().unreadText())
             .collect(Collectors.joining(", "));
     if (!unread.isEmpty()) {
       line.append(" · unread: ").append(unread);

@@ -12,7 +12,6 @@ import static holdfast.console.Arguments.number;
 import static holdfast.console.Arguments.numbers;
 import static holdfast.console.Arguments.pattern;
 import static holdfast.console.Arguments.prefixed;
-import static holdfast.console.Arguments.room;
 import static holdfast.console.Arguments.roomOr;
 import static holdfast.console.Arguments.said;
 
@@ -110,7 +109,7 @@ final class Commands {
       List.of(
           entry(
                   "/msg NAME TEXT",
-                  (chat, rest) -> message(chat, prefixed(given(rest), '@')),
+                  (chat, rest) -> message(chat, given(rest)),
                   "sends a message without opening the conversation",
                   "Example: /msg bob lunch at noon?",
                   "Alt-Enter adds a line to the same message.")
@@ -123,8 +122,8 @@ final class Commands {
               "Where no conversation is open, @bob hello opens it and sends hello."),
           entry(
                   "/room #ROOM",
-                  opening((chat, rest) -> enter(chat, prefixed(given(rest), '#'))),
-                  "opens a room",
+                  opening((chat, rest) -> openRoom(chat, given(rest))),
+                  "opens a room by its name or title",
                   "The prompt shows which conversation is open.")
               .alsoKnownAs("open"),
           entry(
@@ -273,8 +272,10 @@ final class Commands {
               "Example: /create #plans Where to go in May"),
           entry(
                   "/join #ROOM",
-                  opening((chat, rest) -> RoomCommands.join(chat, room(given(rest)))),
-                  "joins a room")
+                  opening((chat, rest) ->
+                      NameLookups.withRoom(
+                          chat, given(rest), room -> RoomCommands.join(chat, room))),
+                  "joins a room by its name or title")
               .alsoKnownAs("j"),
           entry(
                   "/leave [#ROOM]",
@@ -360,17 +361,17 @@ final class Commands {
           entry(
               "/kick NAME [#ROOM] [REASON]",
               (chat, rest) -> {
-                chat.refuseRealName(rest);
                 Words words = Words.of(rest);
                 Words behind = Words.of(words.rest());
                 String who = account(words.first());
                 boolean named = NameSyntax.room(behind.first()).isPresent();
                 String in = roomOr(chat, named ? behind.first() : "");
                 String reason = named ? behind.rest() : words.rest();
-                chat.change(
+                ClientRequest.Kick kick =
                     new ClientRequest.Kick(
-                        PLAIN, in, who, Optional.of(reason).filter(text -> !text.isEmpty())),
-                    who + " was removed from " + in + ".");
+                        PLAIN, in, who, Optional.of(reason).filter(text -> !text.isEmpty()));
+                NameLookups.unlessMisread(
+                    chat, rest, () -> chat.change(kick, who + " was removed from " + in + "."));
               },
               "removes a user from a room",
               "Everybody there sees the reason."),
@@ -705,13 +706,17 @@ final class Commands {
   private static void message(Chat chat, String text) {
     Words words = Words.of(text);
     if (words.rest().isEmpty()) {
-      opening(Commands::enter).run(chat, text);
+      opening(Commands::enter).run(chat, prefixed(text, '@'));
     } else {
-      chat.refuseRealName(text);
-      String to = conversation(words.first());
+      String to = conversation(prefixed(words.first(), '@'));
       var _ = chat.outbox.sendable(words.rest());
-      chat.outbox.showUnread(to);
-      chat.outbox.send(to, words.rest(), 0);
+      NameLookups.unlessMisread(
+          chat,
+          text,
+          () -> {
+            chat.outbox.showUnread(to);
+            chat.outbox.send(to, words.rest(), 0);
+          });
     }
   }
 
@@ -737,9 +742,16 @@ final class Commands {
     }
   }
 
+  private static void openRoom(Chat chat, String text) {
+    if (text.startsWith("@")) {
+      enter(chat, text);
+    } else {
+      NameLookups.withRoom(chat, text, chat::enter);
+    }
+  }
+
   /// Opens a conversation. Further words are never sent: they may be the rest of a person's name.
   private static void enter(Chat chat, String name) {
-    chat.refuseRealName(name);
     if (!Words.of(name).rest().isEmpty()) {
       throw new BadLineException(
           "Nothing was sent: a name has no spaces. /users and /rooms list the names;"
@@ -749,19 +761,23 @@ final class Commands {
   }
 
   private static void goTo(Chat chat, String text) {
-    chat.refuseRealName(text);
     Words words = Words.of(text);
     String name = conversation(words.first());
     if (words.rest().isEmpty()) {
       chat.enter(name);
     } else {
       var _ = chat.outbox.sendable(words.rest());
-      if (chat.isTerminal()) {
-        chat.enter(name);
-      } else {
-        chat.open(name);
-      }
-      chat.outbox.send(name, words.rest(), 0);
+      NameLookups.unlessMisread(
+          chat,
+          text,
+          () -> {
+            if (!chat.isTerminal()) {
+              chat.open(name);
+            } else if (chat.present().isEmpty()) {
+              chat.enter(name);
+            }
+            chat.outbox.send(name, words.rest(), 0);
+          });
     }
   }
 
@@ -879,7 +895,10 @@ final class Commands {
     chat.ask(
         header -> new ClientRequest.Rooms(header, pattern, Optional.empty(), ROWS),
         OkPayload.Rooms.class,
-        came -> listed(chat, "ROOMS", came, TextTable.rooms(came)));
+        came -> {
+          chat.learn(came);
+          listed(chat, "ROOMS", came, TextTable.rooms(came));
+        });
   }
 
   /// Makes an action of a request about an account.
@@ -903,7 +922,7 @@ final class Commands {
   private static Action inRoom(AboutMember request, String done) {
     return (chat, rest) -> {
       Words words = Words.of(rest);
-      check(words.rest().isEmpty() || NameSyntax.room(words.rest()).isPresent());
+      check(words.rest().isEmpty() || words.rest().startsWith("#"));
       String who = account(words.first());
       String in = roomOr(chat, words.rest());
       chat.change(request.of(PLAIN, in, who), done.formatted(who, in));

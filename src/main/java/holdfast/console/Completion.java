@@ -20,8 +20,12 @@ import org.jline.reader.impl.CompletionMatcherImpl;
 ///
 /// @param people names of accounts, and `rooms` of rooms; others add to them
 /// @param realNames by account
+/// @param titles by room
 record Completion(
-    Collection<String> people, Map<String, String> realNames, Collection<String> rooms)
+    Collection<String> people,
+    Map<String, String> realNames,
+    Collection<String> rooms,
+    Map<String, String> titles)
     implements Completer {
   static final List<String> ROLES = List.of("owner", "moderator", "member");
 
@@ -46,7 +50,7 @@ record Completion(
       return accounts("@", sought.substring(1));
     }
     if (word.startsWith("#")) {
-      return choices(rooms.stream(), sought);
+      return rooms(sought.substring(1));
     }
     if (word.startsWith(":") && word.length() > 1) {
       return emoji(word);
@@ -90,12 +94,26 @@ record Completion(
     return switch (entry.map(Commands.Entry::name).orElse("")) {
       case "help" -> choices(Commands.ALL.stream().map(Commands.Entry::name), word);
       case "dnd", "private" -> choices(Stream.of("on", "off"), word);
-      case "room", "join" -> choices(rooms.stream(), "#" + word);
+      case "room", "join" -> rooms(NameSyntax.sought(word));
       default ->
           entry.filter(Commands.Entry::takesAccount).isPresent()
               ? accounts("", NameSyntax.sought(word))
               : List.of();
     };
+  }
+
+  /// Rooms whose name begins with `sought`, or whose title has a word that does.
+  private List<Candidate> rooms(String sought) {
+    return rooms.stream()
+        .filter(room ->
+            room.startsWith("#" + sought)
+                || NameSyntax.sought(" " + titles.getOrDefault(room, "")).contains(" " + sought))
+        .sorted()
+        .limit(OFFERED_MAX)
+        .map(room ->
+            candidate(
+                room, titles.containsKey(room) ? TerminalSanitizer.line(titles.get(room)) : null))
+        .toList();
   }
 
   /// Accounts whose name begins with `sought`, or else those with such a word in their real name.

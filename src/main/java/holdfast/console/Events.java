@@ -245,12 +245,19 @@ final class Events implements ChatClient.Listener {
     } else if (aboutMe && event.change().equals("joined")) {
       chat.joined(room);
     }
+    event.title().ifPresent(title -> chat.learnTitle(room, title));
+    if (chat.isTerminal() && aboutMe && event.change().equals("invited")) {
+      Runnable print =
+          () ->
+              chat.out.info(
+                  "%s invited you to %s (/join %s)".formatted(event.by(), chat.label(room), room));
+      chat.ask(NameLookups.rooms(chat, room), _ -> print.run(), _ -> print.run());
+      return;
+    }
     boolean isShown =
         isGone
             ? event.change().equals("kicked")
-            : !chat.isTerminal()
-                || room.equals(chat.present())
-                || (aboutMe && event.change().equals("invited"));
+            : !chat.isTerminal() || room.equals(chat.present());
     if (isShown) {
       ConsoleTexts.room(event, chat.me).ifPresent(chat.out::info);
     }

@@ -93,7 +93,7 @@ public final class TextTable {
     for (OkPayload.Conversation c : conversations.conversations()) {
       rows.add(
           List.of(
-              c.conversation(),
+              c.conversation() + c.options().title().map(" "::concat).orElse(""),
               c.unread() == 0 ? "" : c.unread() + " unread",
               c.last().map(last -> last.sender() + ": " + last.text()).orElse("")));
     }

@@ -16,7 +16,10 @@ class CompletionTest {
     ParsedLine parsed =
         new Completion.WordParser().parse(line, line.length(), Parser.ParseContext.COMPLETE);
     return new Completion(
-            List.of("bob", "bert"), Map.of("bert", "hubert müller"), List.of("#team", "#tea"))
+            List.of("bob", "bert"),
+            Map.of("bert", "hubert müller"),
+            List.of("#team", "#tea"),
+            Map.of("#tea", "Чайная комната"))
         .offered(parsed.words().getFirst(), parsed.wordIndex() == 0, parsed.word()).stream()
             .map(Candidate::value)
             .toList();
@@ -32,6 +35,12 @@ class CompletionTest {
   void aRealNameIsCompletedToItsAccount() {
     assertEquals(List.of("bert"), offered("/query Müll"));
     assertEquals(List.of("@bert"), offered("thanks @hub"));
+  }
+
+  @Test
+  void aTitleIsCompletedToItsRoom() {
+    assertEquals(List.of("#tea"), offered("see #комн"));
+    assertEquals(List.of("#tea"), offered("/join Чай"));
   }
 
   private static List<String> sorted(List<String> values) {

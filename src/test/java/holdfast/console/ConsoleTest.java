@@ -425,7 +425,7 @@ class ConsoleTest {
             "/query Anna Müller hi", "/query Müller", "/room team two", "/join a b", "@Jörg hi")) {
       lines.addAll(List.of("/room #team", slip, "just between us"));
     }
-    lines.addAll(List.of("/users", "/msg Anna Müller hello", "/msg bob the end"));
+    lines.addAll(List.of("/msg Anna Müller hello", "/msg anna muller, hi", "/msg bob the end"));
     run("alice", lines.toArray(String[]::new));
     assertEquals("the end", server.next(ClientRequest.Send.class).text());
     assertMentions(out.toString(), "real name of @amueller");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
+import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import holdfast.transport.tls.ServerTrust;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,6 +74,39 @@ final class ScriptAtServerTest {
     String mentions = run(Console.SUCCESS, ann, "/mentions");
     assertMentions(mentions, "#trip", ben, "the sea");
     assertFalse(mentions.contains("hills"), mentions);
+  }
+
+  @Test
+  void aRealNameNeverReachesTheAccountOfItsFirstWord() throws Exception {
+    String anna = servers.person("anna").name();
+    String namesake = servers.person("namesake").name();
+    String boss = servers.person("boss").name();
+    run(Console.SUCCESS, namesake, "/realname " + anna + " Maria Schmidt");
+    String shown =
+        run(
+            Console.LINES_FAILED,
+            boss,
+            "/msg " + anna + " Schmidt, your raise is approved",
+            "/msg " + anna + " lunch?");
+    assertMentions(shown, "@" + namesake);
+    String received = run(Console.SUCCESS, anna, "/query " + boss);
+    assertMentions(received, "lunch?");
+    assertFalse(received.contains("raise"), received);
+  }
+
+  @Test
+  void aRoomIsFoundByItsTitleUnlessThatIsAmbiguous() throws Exception {
+    String eve = servers.person("eve").name();
+    Map<String, String> titles = Map.of("#r1", "Отдел 2", "#r2", "Plans", "#r3", "plans");
+    try (RawClient owner = servers.client(1)) {
+      owner.ok("LOGIN", "{'token':'%s'}".formatted(servers.person("owner").token()));
+      for (String room : titles.keySet()) {
+        owner.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+        owner.ok("SET_ROOM", "{'room':'%s','title':'%s'}".formatted(room, titles.get(room)));
+      }
+    }
+    assertMentions(run(Console.SUCCESS, eve, "/join отдел 2", "/conversations"), "#r1");
+    assertMentions(run(Console.LINES_FAILED, eve, "/join plans"), "#r2", "#r3");
   }
 
   @Test

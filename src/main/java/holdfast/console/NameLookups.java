@@ -1,0 +1,206 @@
+package holdfast.console;
+
+import static holdfast.api.RequestHeader.PLAIN;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.NameSyntax;
+import holdfast.api.OkPayload;
+import holdfast.api.RoomTitles;
+import holdfast.console.Arguments.BadLineException;
+import holdfast.console.Arguments.Words;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Asks a server which account or room a line means. Real names and titles change, contain spaces
+/// and are not unique, so the names that the console has seen are not enough.
+final class NameLookups {
+  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}]+");
+
+  /// Maximum length of USERS' `name`, characters (PROTOCOL, Limits).
+  private static final int REAL_NAME_MAX = 48;
+
+  /// Maximum number of rooms whose titles are compared.
+  private static final int ROOMS_MAX = 20_000;
+
+  /// Maximum number of rooms that an error lists.
+  private static final int LISTED_MAX = 10;
+
+  private NameLookups() {}
+
+  /// Runs an action for `NAME TEXT`, unless the name and the start of the text together are the
+  /// real name of another account or the title of another room. Otherwise `Anna Schmidt hello`
+  /// would send "Schmidt hello" to the account `anna`.
+  static void unlessMisread(Chat chat, String line, Runnable action) {
+    Words words = Words.of(line);
+    String name = NameSyntax.fold(words.first());
+    // Anybody can choose any real name or title. That must not stop a script's messages.
+    if (chat.isScript() && name.matches("[@#].*") && name.equals(words.first())) {
+      action.run();
+    } else if (name.startsWith("#")) {
+      rejectTitle(chat, name, line);
+      action.run();
+    } else {
+      checkRealNames(chat, name.replaceFirst("^@", ""), line, action);
+    }
+  }
+
+  private static void rejectTitle(Chat chat, String room, String line) {
+    List<String> typed = words(line);
+    int nameWords = words(room).size();
+    chat.ownRoomTitles()
+        .forEach((other, title) -> {
+          List<String> wanted = words(title);
+          if (!other.equals(room)
+              && wanted.size() > nameWords
+              && wanted.size() <= typed.size()
+              && typed.subList(0, wanted.size()).equals(wanted)) {
+            throw new BadLineException(
+                "Nothing was sent: that is the title of %s. Use that name, or open %s with /room."
+                    .formatted(other, room));
+          }
+        });
+  }
+
+  private static void checkRealNames(Chat chat, String account, String line, Runnable action) {
+    List<String> next = words(Words.of(Words.of(line).rest()).first());
+    List<String> typed = new ArrayList<>(words(account));
+    next.stream().limit(1).forEach(typed::add);
+    String longest = typed.stream().max(Comparator.comparingInt(String::length)).orElseThrow();
+    boolean mayBeRealName =
+        !next.isEmpty() && longest.codePointCount(0, longest.length()) <= REAL_NAME_MAX;
+    chat.afterLookup(
+        mayBeRealName
+            ? otherAccount(chat, account, longest, typed, Optional.empty())
+            : CompletableFuture.completedFuture(Optional.<String>empty()),
+        line,
+        other -> {
+          if (other.isPresent()) {
+            closeIfScript(chat);
+            throw new BadLineException(
+                "Nothing was done: that is the real name of @%s. Use that username, or open @%s with /query."
+                    .formatted(other.get(), account));
+          }
+          action.run();
+        },
+        why -> {
+          closeIfScript(chat);
+          chat.error("Not done: %s. %s".formatted(Chat.quoted(line), ConsoleTexts.failure(why)));
+        });
+  }
+
+  /// A script's next lines may be meant for the recipient that was just rejected.
+  private static void closeIfScript(Chat chat) {
+    if (chat.isScript()) {
+      chat.open("");
+    }
+  }
+
+  /// Finds an account other than `account` whose real name has all the typed words.
+  ///
+  /// @param sought the word by which the server filters
+  private static CompletableFuture<Optional<String>> otherAccount(
+      Chat chat, String account, String sought, List<String> typed, Optional<String> after) {
+    return chat.client
+        .ask(
+            new ClientRequest.Users(PLAIN, "*", after, Commands.ROWS, Optional.of(sought)),
+            OkPayload.Users.class)
+        .thenCompose(page -> {
+          Optional<String> found =
+              page.users().stream()
+                  .filter(user -> hasAll(user.name().orElse(""), typed))
+                  .map(OkPayload.User::username)
+                  .filter(username -> !username.equals(account))
+                  .findFirst();
+          return found.isPresent() || !page.more()
+              ? CompletableFuture.completedFuture(found)
+              : otherAccount(
+                  chat, account, sought, typed, Optional.of(page.users().getLast().username()));
+        });
+  }
+
+  private static boolean hasAll(String realName, List<String> typed) {
+    List<String> unmatched = new ArrayList<>(typed);
+    words(realName).forEach(unmatched::remove);
+    return unmatched.isEmpty();
+  }
+
+  private static List<String> words(String text) {
+    return WORD.matcher(NameSyntax.sought(text)).results().map(MatchResult::group).toList();
+  }
+
+  /// Runs an action that opens the room with this name or title. No conversation is open until a
+  /// title is resolved.
+  static void withRoom(Chat chat, String text, Consumer<String> action) {
+    Optional<String> explicit = NameSyntax.room(text);
+    if (explicit.isPresent()) {
+      action.accept(explicit.get());
+      return;
+    }
+    chat.open("");
+    Optional<String> name = NameSyntax.room("#" + text);
+    chat.afterLookup(
+        rooms(chat, "*"),
+        text,
+        titles -> {
+          List<String> matches = RoomTitles.resolve(text, titles);
+          if (matches.isEmpty() && name.isEmpty()) {
+            throw new BadLineException(
+                "No room has the name or title %s. %s"
+                    .formatted(text, suggestions(chat, RoomTitles.containing(text, titles))));
+          }
+          String room = matches.isEmpty() ? name.get() : only(chat, matches);
+          // After a long wait, the user may be writing elsewhere.
+          if (chat.present().isEmpty()) {
+            chat.learnTitle(room, titles.getOrDefault(room, ""));
+            action.accept(room);
+          }
+        },
+        why -> chat.error(ConsoleTexts.failure(why)));
+  }
+
+  /// Returns the only room.
+  ///
+  /// @throws BadLineException listing the rooms if there are several
+  static String only(Chat chat, List<String> rooms) {
+    if (rooms.size() > 1) {
+      throw new BadLineException("Several rooms match. " + suggestions(chat, rooms));
+    }
+    return rooms.getFirst();
+  }
+
+  private static String suggestions(Chat chat, List<String> rooms) {
+    return rooms.isEmpty()
+        ? "/rooms lists them."
+        : rooms.stream()
+            .limit(LISTED_MAX)
+            .map(chat::label)
+            .collect(Collectors.joining(", ", "Use one of these names: ", "."));
+  }
+
+  /// Loads the titles of the visible rooms whose names match a pattern, by name.
+  static CompletableFuture<Map<String, String>> rooms(Chat chat, String pattern) {
+    return rooms(chat, pattern, Optional.empty(), new HashMap<>());
+  }
+
+  private static CompletableFuture<Map<String, String>> rooms(
+      Chat chat, String pattern, Optional<String> after, Map<String, String> titles) {
+    return chat.client
+        .ask(new ClientRequest.Rooms(PLAIN, pattern, after, Commands.ROWS), OkPayload.Rooms.class)
+        .thenCompose(page -> {
+          chat.learn(page);
+          page.rooms().forEach(room -> titles.put(room.room(), room.options().title().orElse("")));
+          return page.more() && titles.size() < ROOMS_MAX
+              ? rooms(chat, pattern, Optional.of(page.rooms().getLast().room()), titles)
+              : CompletableFuture.completedFuture(titles);
+        });
+  }
+}
