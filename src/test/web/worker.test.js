@@ -134,12 +134,12 @@ test('a push message sounds once, even if it is repeated after it was dismissed'
   shown.forEach(one => (one.isClosed = true));
   start();
   await push(message);
-  await push({ ...message, seq: 1, time: 8, name: 'Bob Lee', text: undefined });
+  await push({ ...message, seq: 1, time: 8, name: 'Bob Lee', title: 'Town hall', text: undefined });
   await push(null);
   assert.deepEqual(shown.map(({ title, body, silent, data }) => [title, body, silent ?? false, data.address]), [
     ['bob in #town', 'lunch?', false, '/#/town/2'],
     ...Array(3).fill(['bob in #town', 'lunch?', true, '/#/town/2']),
-    ['@bob (Bob Lee) in #town', 'New message', false, '/#/town/1'],
+    ['@bob (Bob Lee) in Town hall', 'New message', false, '/#/town/1'],
     ['Holdfast', 'New message', false, '/'],
   ]);
 });

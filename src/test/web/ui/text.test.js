@@ -60,6 +60,13 @@ test('rooms and people become links to their conversations, but not inside of wo
   assert.deepEqual(links('@ben. is in #town, mail x@ben.example, `#code`', { notifies: ['ben'] }), ['#/@ben', '#/town']);
 });
 
+test('every legal name has an address and a link', () => {
+  for (const name of ['#search', '#join', '#claim', '#ticket', '#2', '#a-', '@search'])
+    for (const part of [null, 12, 'about']) assert.equal(parseAddress(conversationAddress(name, part)).name, name);
+  const [link] = flat(formatted('#A-', 'cat', {}, name => (name === '#a-' ? 'Plans' : null)));
+  assert.deepEqual(link.values, ['#/a-', '#a-', '#Plans']);
+});
+
 test('a text stays as it is, whatever markup it has', () => {
   const text = '<img src=x onerror=alert(1)> & <b>';
   assert.deepEqual(flat(formatted(text, 'cat')).join(''), text);

@@ -129,13 +129,13 @@ self.addEventListener('push', event => {
 });
 
 // Browsers end a subscription whose messages show nothing. So a repeat, as after a change of the primary, is shown without a sound.
-async function notify({ conversation, seq, sender, name, time, text }) {
+async function notify({ conversation, seq, sender, name, time, text, title: roomTitle }) {
   const isNew = await isNews(conversation, seq, time).catch(() => true);
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
   const who = name ? `@${sender} (${name})` : sender.replace(/~.*/, '');
-  const address = `/#/${encodeURIComponent(conversation.replace(/^#/, '')).replace('%40', '@')}/${seq}`;
+  const address = `/#/${encodeURIComponent(conversation.replace(/^#(?!search$)/, '')).replace('%40', '@')}/${seq}`;
   const { title, body, data } = shown ?? {
-    title: conversation.startsWith('#') ? `${who} in ${conversation}` : who,
+    title: conversation.startsWith('#') ? `${who} in ${roomTitle ?? conversation}` : who,
     body: text ?? 'New message',
     data: { address },
   };

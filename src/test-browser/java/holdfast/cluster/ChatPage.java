@@ -6,6 +6,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import java.util.regex.Pattern;
 
 /// What a person does on the chat page, by roles and accessible names.
 final class ChatPage {
@@ -38,13 +39,14 @@ final class ChatPage {
 
   void createAccount(String name) {
     // The page opens with signing in; "Create account" may be a form of its own.
-    if (!textbox("Name").isVisible()) {
-      textbox("Name").waitFor();
-    }
-    textbox("Name").fill(name);
+    Locator username =
+        page.getByRole(
+            AriaRole.TEXTBOX,
+            new Page.GetByRoleOptions().setName(Pattern.compile("^(Name|Username)$")));
+    username.fill(name);
     textbox("Password").fill(PASSWORD);
     button("Create account").click();
-    assertThat(textbox("Name"))
+    assertThat(username)
         .hasCount(0, new LocatorAssertions.HasCountOptions().setTimeout(PATIENCE_MS));
   }
 

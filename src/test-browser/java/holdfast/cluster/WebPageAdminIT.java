@@ -80,8 +80,8 @@ final class WebPageAdminIT {
   }
 
   private void signUpSuggestsTheAccountName() {
-    colleague.textbox("Real name").fill("Jörg Müller");
-    assertThat(colleague.textbox("Name")).hasValue("jorg.muller");
+    colleague.textbox("Full name").fill("Jörg Müller");
+    assertThat(colleague.textbox("Username")).hasValue("jorg.muller");
     colleague.textbox("Password").fill(ChatPage.PASSWORD);
     screenshot(colleague, "sign-up");
     colleague.button("Create account").tap();

@@ -135,7 +135,7 @@ final class WebPageButtonsIT {
 
   private void writeToBob() {
     toList();
-    click("Add your real name");
+    click("Add your full name");
     click("Close");
     click("Write to somebody");
     click("Several people");
@@ -413,7 +413,7 @@ final class WebPageButtonsIT {
 
   private void setProfile() {
     Locator head = message(bob, "hello bob").locator(".message-head");
-    alice.textbox("Real name").fill("Alice Müller");
+    alice.textbox("Full name").fill("Alice Müller");
     click("Save name");
     assertThat(head).containsText("Alice Müller @alice");
     bob.textbox("Message").fill("@mull");

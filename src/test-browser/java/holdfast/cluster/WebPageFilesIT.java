@@ -124,8 +124,8 @@ final class WebPageFilesIT {
     screenshot("tray");
     send("the clip");
     Locator player = anna.log().locator("video[src]");
+    assertThat(player).hasJSProperty("videoWidth", 300); // Known before it is played.
     player.evaluate("video => Object.assign(video, { muted: true }).play()");
-    assertThat(player).hasJSProperty("videoWidth", 300);
   }
 
   private void aLongTextBecomesAFileAndNoNameHidesItsEnding() {

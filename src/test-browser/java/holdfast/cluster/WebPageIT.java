@@ -543,7 +543,7 @@ final class WebPageIT {
 
   @Tag("nightly")
   @Test
-  void aMessageToAllRingsOnceAndMovesNothingUnderThePointer() throws Exception {
+  void aMessageToAllRingsOnceAndMovesNothingInTheList() throws Exception {
     try (ServerProcesses servers = cluster(1)) {
       BrowserContext visitor = browsers.visitor();
       visitor.addInitScript(RINGS);
@@ -563,18 +563,13 @@ final class WebPageIT {
           alice
               .page()
               .locator(".sidebar-list .row-name", new Page.LocatorOptions().setHasText("tow"));
-      assertThat(rooms).hasText(new String[] {"town", "tower"});
-      alice.say("the newest");
       assertThat(rooms).hasText(new String[] {"tower", "town"});
-      rooms.first().hover();
       bob.say("@alice too");
       alice
           .page()
           .waitForFunction(
               "() => document.querySelector('li .count')?.textContent.trim() === '@2'");
       assertThat(rooms).hasText(new String[] {"tower", "town"});
-      alice.page().mouse().move(700, 300);
-      assertThat(rooms).hasText(new String[] {"town", "tower"});
       alice.page().waitForTimeout(500); // A second one would ring at the same time.
       assertEquals(
           List.of("bob in #town"),

@@ -562,6 +562,10 @@ class Client {
     this.#drafts.set(name, text);
   }
 
+  loadTitle(room) {
+    return this.#sync.loadTitle(room);
+  }
+
   createRoom(room, { topic = '', private: isPrivate = false } = {}) {
     return this.request('CREATE_ROOM', { room, topic: topic || undefined, private: isPrivate }, { write: true });
   }

@@ -38,6 +38,9 @@ export const INITIAL = {
   moreConversations: false,
   /** @type {string[]} */
   invitedTo: [],
+  // Titles of rooms that are not among the conversations; '' for a room without one.
+  /** @type {Record<string, string>} */
+  titles: {},
   // The last of one's messages in each conversation that no server has confirmed.
   /** @type {Record<string, string>} */
   unsent: {},

@@ -85,6 +85,21 @@ export class Sync {
     return this.read('USERS', { pattern: username, limit: 1 }, withUser);
   }
 
+  // A failure leaves the room's name in sight.
+  loadTitle(name) {
+    return this.read('ROOMS', { pattern: name, limit: 1 }, (state, { rooms: [room] }) => ({
+      ...state,
+      titles: { ...state.titles, [name]: room?.title ?? '' },
+    })).catch(() => {});
+  }
+
+  async #announceInvitation({ by, room }) {
+    const { me } = this.#store.state;
+    await this.loadTitle(room);
+    if (this.#store.state.me !== me) return;
+    this.#store.change({ notice: { text: `${by} invites you to ${this.#store.state.titles[room] || room}.` } });
+  }
+
   // ---- events
 
   onEvent(type, event) {
@@ -93,7 +108,7 @@ export class Sync {
     const { me } = this.#store.state;
     this.#store.set(onEvent(this.#store.state, type, event, this.#env.attention.isPresent));
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
-      this.#store.change({ notice: { text: `${event.by} invites you to ${event.room}.` } });
+      this.#announceInvitation(event);
     }
     // A new group sets a preference of its members.
     if (type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change)) {

@@ -42,7 +42,7 @@ function AboutRoom({ open }) {
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
-    <section><${Confirmed} label="Leave ${name}" question=${room?.private ? 'You need a new invitation to come back.' :
+    <section><${Confirmed} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to come back.' :
       'You can join again at any time.'} run=${leave} /></section>`;
 }
 

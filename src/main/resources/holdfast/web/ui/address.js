@@ -16,7 +16,7 @@ export function parseAddress(hash) {
   if (first === '') return { page: 'list' };
   if (first === '-' && second === 'mentions') return { page: 'mentions' };
   if (first === '-' && second === 'admin') return { page: 'admin', section: root, item: reply };
-  const name = first.startsWith('@') ? first : '#' + first;
+  const name = /^[@#]/.test(first) ? first : '#' + first;
   if (second === 'thread' && isSeq(root))
     return {
       page: 'conversation',
@@ -31,7 +31,7 @@ export function parseAddress(hash) {
   const claim = /^#\/claim\/([a-z0-9_.-]+)\/([0-9a-f]{32})$/.exec(hash);
   if (claim) return { page: 'claim', username: claim[1], secret: claim[2] };
   if (first === 'ticket' && second.startsWith('t1.')) return { page: 'ticket', ticket: second };
-  if (first === 'search') return { page: 'search', query: second };
+  if (first === 'search' && hash.includes('search/')) return { page: 'search', query: second };
   return { page: 'conversation', name, seq: isSeq(second) ? Number(second) : null, panel };
 }
 
@@ -45,7 +45,8 @@ function decode(part) {
   }
 }
 
-const encode = name => encodeURIComponent(name.replace(/^#/, '')).replace('%40', '@');
+// The room #search keeps its sign, or its address would be that of a search.
+const encode = name => encodeURIComponent(name.replace(/^#(?!search$)/, '')).replace('%40', '@');
 
 /** The address of a conversation, or of a message or a panel in it. */
 export const conversationAddress = (name, part = null) => `#/${encode(name)}${part ? '/' + part : ''}`;

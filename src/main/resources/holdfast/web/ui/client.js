@@ -5,6 +5,7 @@ import { own } from '../core/messages.js';
 import { conversationOf } from '../core/state.js';
 import { useLayoutEffect, useReducer, useRef } from '/lib/preact.js';
 import { createClient } from '../core/client.js';
+import { roomLabel } from './titles.js';
 
 export const client = createClient();
 
@@ -44,9 +45,21 @@ export const isRoom = name => name.startsWith('#');
 /** The name of a message's sender as people read it: a guest who has left is anna~3f to the servers. */
 export const senderName = name => name.replace(/~.*/, '');
 
-/** The name as people read it: a room's title or else '#town', and 'bob' for a person. */
+/** The name as people read it: 'bob' for a person; a room's title, with its name if that is needed to tell it apart; or '#town'. */
 export const title = name =>
-  isRoom(name) ? conversationOf(client.state, name)?.title || name : name.slice(1).replace(/~.*/, ' (has left)');
+  isRoom(name) ? roomLabel(client.state, name) : name.slice(1).replace(/~.*/, ' (has left)');
+
+/** A room's `title`, or null if the user is not in it. */
+export const ownRoomTitle = name => (conversationOf(client.state, name) ? title(name) : null);
+
+/** Returns `title(name)`, and loads the title of a room that is not among the conversations. */
+export function useTitle(name) {
+  const isListed = useChat(state => !name || !isRoom(name) || conversationOf(state, name) !== undefined);
+  useLayoutEffect(() => {
+    if (!isListed) client.loadTitle(name);
+  }, [name, isListed]);
+  return useChat(() => name && title(name));
+}
 
 export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
 

@@ -6,6 +6,7 @@ import { skinTone } from './emoji.js';
 import { emojiNamed, inTone } from './emoji-data.js';
 import { Name } from './parts.js';
 import { folded } from './folding.js';
+import { hasInTitle } from './titles.js';
 
 const CHOICES_MAX = 6;
 const PROFILES_MAX = 200; // Members of a room who can be found by their real names.
@@ -43,13 +44,21 @@ function matching(word) {
   return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])].slice(0, CHOICES_MAX);
 }
 
+/** The user's rooms whose name begins with the word, then those with it in their title. A complete name needs no choice. */
+function matchingRooms(word) {
+  const rooms = client.state.conversations.filter(one => isRoom(one.name));
+  const byName = rooms.filter(one => one.name.startsWith('#' + word));
+  const exact = byName.find(one => one.name === '#' + word);
+  const byTitle = exact ? [] : rooms.filter(one => hasInTitle(one.title, word));
+  return [...new Set([...byName, ...byTitle])].filter(one => one !== exact).slice(0, CHOICES_MAX);
+}
+
 /** Returns what the word before the cursor may become, or null. */
 export function complete(before) {
   const [, sign, word] = BEGUN.exec(before) ?? [];
   if (!sign || (sign === ':' && word.length < 2)) return null;
   if (sign === '@') loadMembers();
   const small = folded(word);
-  const begins = names => names.filter(name => name.startsWith(small) && name !== small).slice(0, CHOICES_MAX);
   const items =
     sign === ':'
       ? emojiNamed(small)
@@ -63,9 +72,12 @@ export function complete(before) {
             label: html`<${Name} of=${name} otherwise=${'@' + name} />`,
             text: `@${name} `,
           }))
-        : begins(client.state.conversations.filter(one => isRoom(one.name)).map(one => one.name.slice(1))).map(
-            name => ({ label: '#' + name, text: `#${name} ` }),
-          );
+        : matchingRooms(small).map(({ name, title }) => ({
+            label: title
+              ? html`<span class="names"><bdi class="real-name">${title}</bdi> <span class="username">${name}</span></span>`
+              : name,
+            text: `${name} `,
+          }));
   return items.length > 0 ? choicesAt(items, 0, word.length + 1) : null;
 }
 

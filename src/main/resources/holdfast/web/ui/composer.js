@@ -180,7 +180,7 @@ function askToSend(name, text, sendText) {
   openDialog(
     'Send this as a message?',
     html`
-    <p>This page has no commands. ${isRoom(name) ? `Everyone in ${name}` : title(name)} would read:</p>
+    <p>This page has no commands. ${isRoom(name) ? `Everyone in ${title(name)}` : title(name)} would read:</p>
     <p class="removed card" dir="auto">${text}</p>
     <footer class="dialog-foot"><button type="button" class="button quiet" autofocus onClick=${closeDialog}>Cancel</button><button
       type="button" class="button" onClick=${send}>Send</button></footer>`,

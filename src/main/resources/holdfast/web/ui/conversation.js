@@ -48,6 +48,7 @@ export function Conversation({ name, address }) {
 /** Says why a conversation cannot be shown, and what to do. */
 function Refused({ name, error }) {
   const isInvited = useChat(state => state.invitedTo.includes(name));
+  const shown = useChat(() => title(name));
   const act = run => async () => {
     try {
       await run();
@@ -62,9 +63,9 @@ function Refused({ name, error }) {
   };
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {
     const decline = () => attempt(client.leaveRoom(name).then(() => go('#/')));
-    return html`<div class="empty"><h2>${isInvited ? `You are invited to ${name}` : sentence(error).slice(0, -1)}</h2>
+    return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : sentence(error).slice(0, -1).replace(name, () => shown)}</h2>
       <p>Join it to read and to write.</p>
-      <button type="button" class="button primary" onClick=${act(() => client.joinRoom(name))}>Join ${name}</button>
+      <button type="button" class="button primary" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   if (error?.code === 'NO_SUCH_ROOM') {

@@ -167,7 +167,7 @@ function Viewer({ pictures, first, isSent }) {
 }
 
 /**
- * Loads nothing before it is started. After a change of the server it continues where it was.
+ * A video loads its length and first frame when it comes into view, audio nothing before it is started. After a change of the server it continues where it was.
  *
  * @param {{ file: FileInfo }} props
  */
@@ -176,20 +176,28 @@ function Player({ file }) {
   const element = useRef();
   const position = useRef({ time: 0, isPlaying: false });
   const [hasFailed, setFailed] = useState(false);
+  const [wasSeen, setSeen] = useState(false);
   useEffect(() => {
     if (!address) return;
     const { time, isPlaying } = position.current;
     setFailed(false);
-    element.current.src = address;
+    // Safari draws no frame without a start time.
+    element.current.src = file.type.startsWith('video/') ? `${address}#t=0.001` : address;
     if (time > 0) element.current.currentTime = time;
     if (isPlaying) element.current.play().catch(() => {});
   }, [address]);
+  useEffect(() => {
+    if (!file.type.startsWith('video/')) return undefined;
+    const observer = new IntersectionObserver(entries => entries.some(each => each.isIntersecting) && setSeen(true));
+    observer.observe(element.current);
+    return () => observer.disconnect();
+  }, []);
   const onTimeUpdate = ({ target }) => {
     if (target.readyState > 0 && !target.error)
       position.current = { time: target.currentTime, isPlaying: !target.paused };
   };
   return html`
-    <${file.type.split('/')[0]} ref=${element} class="player" controls playsinline preload="none" aria-label=${file.name}
+    <${file.type.split('/')[0]} ref=${element} class="player" controls playsinline preload=${wasSeen ? 'metadata' : 'none'} aria-label=${file.name}
       onTimeUpdate=${onTimeUpdate} onError=${() => setFailed(true)} />
     ${hasFailed && html`<p class="missing">This file cannot be played here. Download it instead.</p>`}`;
 }

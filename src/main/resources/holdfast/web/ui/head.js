@@ -3,7 +3,7 @@
 /** @import { Open } from '../core/state.js' */
 import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
-import { isRoom, title, useChat } from './client.js';
+import { isRoom, title, useChat, useTitle } from './client.js';
 import { searchAddress, togglePanel } from './address.js';
 import { Avatar, count, Icon, IconButton, Name } from './parts.js';
 import { moment } from './time.js';
@@ -17,9 +17,11 @@ export function Head({ name, open, panel }) {
   const presence =
     person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${moment(lastSeen)}` : '';
   const room = open?.room;
-  const heading = useChat(() => title(name));
+  const heading = useTitle(name);
   // Titles are not unique, so the room's name stays in sight.
-  const below = person ? presence : [heading !== name && name, room?.topic].filter(Boolean).join(' · ');
+  const below = person
+    ? presence
+    : [heading !== name && !heading.endsWith(`(${name})`) && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">
       <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>

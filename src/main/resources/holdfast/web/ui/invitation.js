@@ -13,8 +13,8 @@ export function useInvitation(code) {
   useEffect(() => {
     if (!code) return;
     client.request('INVITATION', { invite_code: code }).then(
-      ({ room, by }) => {
-        if (room) setAnswer({ room, text: `${by ?? 'An operator'} invites you to ${room}`, error: null });
+      ({ room, by, title }) => {
+        if (room) setAnswer({ room, text: `${by ?? 'An operator'} invites you to ${title ?? room}`, error: null });
       },
       ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setAnswer(old => ({ ...old, error: NOT_VALID })),
     );

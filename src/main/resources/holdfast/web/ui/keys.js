@@ -2,14 +2,16 @@
 
 import { unreadIn } from '../core/state.js';
 import { client, isRoom } from './client.js';
-import { conversationAddress, go, parseAddress } from './address.js';
+import { conversationAddress, go, parseAddress, WIDE } from './address.js';
 import { openSwitcher } from './open.js';
+import { alphabetical } from './titles.js';
 import { focusMessageBox } from './viewport.js';
 
 /** Goes to the next or previous unread conversation, or to the neighbour in the list if all is read. */
 function step(direction) {
   const { conversations, preferences } = client.state;
-  const listed = [...conversations.filter(one => isRoom(one.name)), ...conversations.filter(one => !isRoom(one.name))];
+  const ordered = WIDE.matches ? alphabetical(conversations) : conversations;
+  const listed = [true, false].flatMap(rooms => ordered.filter(one => isRoom(one.name) === rooms));
   const at = listed.findIndex(one => one.name === parseAddress(location.hash).name);
   const ahead = listed.map((_, i) => listed[(at + direction * (i + 1) + 2 * listed.length) % listed.length]);
   const next = ahead.find(one => unreadIn(one, preferences) > 0) ?? ahead[0];

@@ -4,7 +4,7 @@
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, senderName, sentence } from './client.js';
+import { canModerate, client, isRoom, ownRoomTitle, senderName, sentence } from './client.js';
 import { conversationAddress, go, threadAddress } from './address.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
@@ -148,7 +148,7 @@ class Text extends Component {
     const deed = action(text);
     return html`
       <div class="text ${isOnlyEmoji(text) ? 'only-emoji' : ''} ${deed ? 'deed' : ''}" dir="auto" translate="yes">
-        ${deed ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(deed, me, message)] : formatted(text, me, message)}
+        ${deed ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(deed, me, message, ownRoomTitle)] : formatted(text, me, message, ownRoomTitle)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${() => client.discard(key)}>Discard</button></small>`}

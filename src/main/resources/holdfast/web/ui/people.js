@@ -120,10 +120,18 @@ export function People() {
     setText('');
   };
   const shown = users?.filter(user => !group || user.username !== me);
-  const submit = event => {
+  // The list may still show the matches of an earlier text, and its first entry is only one of several.
+  const submit = async event => {
     event.preventDefault();
-    const chosen = shown?.find(one => one.username === sought(text)) ?? shown?.[0];
-    if (chosen) choose(chosen.username);
+    const word = sought(text);
+    try {
+      const matches = word ? (await find(word)).filter(user => !group || user.username !== me) : [];
+      const chosen = matches.find(one => one.username === word) ?? (matches.length === 1 && matches[0]);
+      if (chosen) choose(chosen.username);
+      else if (matches.length > 1) toast('Choose the person from the list.');
+    } catch (failure) {
+      toast(sentence(failure));
+    }
   };
   const write = async () => {
     setBusy(true);

@@ -3,7 +3,7 @@
 /** @import { Open } from '../core/state.js' */
 import { fromServer } from '../core/messages.js';
 import { html, useEffect, useState } from '/lib/preact.js';
-import { canModerate, client, title, useChat } from './client.js';
+import { canModerate, client, ownRoomTitle, title, useChat } from './client.js';
 import { conversationAddress } from './address.js';
 import { Attachments } from './files.js';
 import { closeDialog } from './layers.js';
@@ -31,7 +31,7 @@ export function Pins({ open }) {
             ${pins.map(({ seq, sender, text, time }, at) => html`
               <li key=${seq} class="card">
                 <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${moment(time)}</time></p>
-                <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me, pins[at])}</div>
+                <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me, pins[at], ownRoomTitle)}</div>
                 <${Attachments} message=${pins[at]} />
                 <p class="card-foot"><a href=${conversationAddress(name, seq)}>Show in the room</a>
                   ${canModerate(room) && html`<button type="button" class="link-button"
@@ -65,7 +65,7 @@ export function Saved() {
     ${saved.map(({ conversation, seq, sender, text, time }, at) => html`
       <li key=${`${conversation}/${seq}`} class="card">
         <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${moment(time)}</time></p>
-        <div class="text" dir="auto">${formatted(text, me, fromServer(saved[at]))}</div>
+        <div class="text" dir="auto">${formatted(text, me, fromServer(saved[at]), ownRoomTitle)}</div>
         <${Attachments} message=${fromServer(saved[at])} />
         <p class="card-foot"><a href=${conversationAddress(conversation, seq)} onClick=${closeDialog}>Show</a>
           <button type="button" class="link-button" onClick=${() => remove(conversation, seq)}>Remove</button></p>

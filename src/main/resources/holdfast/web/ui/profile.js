@@ -63,7 +63,7 @@ export function Profile({ me }) {
     <section>
       <h3>Profile</h3>
       <form class="with-button" onSubmit=${saveName}>
-        <input key=${name} class="input" name="name" aria-label="Real name" placeholder="Real name" autocomplete="name" dir="auto"
+        <input key=${name} class="input" name="name" aria-label="Full name" placeholder="Full name" autocomplete="name" dir="auto"
           maxlength=${NAME_MAX} defaultValue=${name} />
         <button class="button">Save name</button>
       </form>

@@ -1,45 +1,52 @@
 // Finding, joining and creating rooms.
 
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, sentence } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
-import { useRequest } from './panel.js';
 import { count, Icon } from './parts.js';
-import { folded, suggestedName } from './folding.js';
+import { folded } from './folding.js';
+import { literalName, nameForTitle, roomsCalled } from './titles.js';
 
-const TYPED_MS = 150;
-
-const WORD_MAX = 31; // Of a pattern between two stars.
-const LISTED_MAX = 200; // Servers search by name, so only this many rooms are found by their titles.
+const ROOMS_PAGE = 200;
+const ROOMS_MAX = 20_000; // Whose titles are compared.
+const SHOWN_MAX = 50;
+const CREATE_ATTEMPTS = 3;
 export const TITLE_MAX = 80; // Characters.
 
-/** The room that is meant: "Schach Club" is #schach-club, "Küche" #kuche. Just '#' if the text has no Latin letters or digits. */
-const roomName = text => '#' + suggestedName(text, '-');
+/** Loads all rooms that the user may see. Servers search only by name. */
+async function loadRooms(onPage = _ => {}) {
+  const rooms = [];
+  for (let more = true; more && rooms.length < ROOMS_MAX;) {
+    const page = await client.request('ROOMS', { after: rooms.at(-1)?.room, limit: ROOMS_PAGE });
+    rooms.push(...page.rooms);
+    more = page.more;
+    onPage([...rooms]);
+  }
+  return rooms;
+}
+
+const randomSuffix = () => crypto.getRandomValues(new Uint32Array(1))[0].toString(36);
 
 /** Creates a room for what was typed, and returns its name. A text that differs from the name becomes the title. */
 async function create(text, options) {
-  const room =
-    roomName(text) === '#' ? `#room-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}` : roomName(text);
-  await client.createRoom(room, options);
-  const title = text.trim().replace(/^#\s*/, '');
-  if (title !== room.slice(1)) {
-    await client
-      .request('SET_ROOM', { room, title }, { write: true })
-      .catch(error => toast(`The title was not saved. ${sentence(error)}`));
+  for (let attempt = 1; ; attempt++) {
+    const room = nameForTitle(text, randomSuffix(), attempt > 1);
+    try {
+      await client.createRoom(room, options);
+    } catch (error) {
+      // The name belongs to a room with another title, which matters only if the user has asked for that very name.
+      if (error.code === 'ROOM_EXISTS' && !literalName(text) && attempt < CREATE_ATTEMPTS) continue;
+      throw error;
+    }
+    const title = text.trim().replace(/^#\s*/, '');
+    if (title !== room.slice(1)) {
+      await client
+        .request('SET_ROOM', { room, title }, { write: true })
+        .catch(error => toast(`The title was not saved. ${sentence(error)}`));
+    }
+    return room;
   }
-  return room;
-}
-
-/** As on IRC: who joins a room that does not exist creates it. The rooms there are stand below the field. */
-async function joinOrCreate(text) {
-  const room = roomName(text);
-  try {
-    if (room !== '#') return await client.joinRoom(room).then(() => room);
-  } catch (error) {
-    if (error.code !== 'NO_SUCH_ROOM') throw error;
-  }
-  return create(text, {});
 }
 
 const POSTING = { moderators: 'read-only', nobody: 'archived' };
@@ -61,44 +68,54 @@ export function Rooms() {
   const [text, setText] = useState('');
   const [rooms, setRooms] = useState(null);
   const [error, setError] = useState(null);
-  const [listed] = useRequest('ROOMS', { limit: LISTED_MAX });
-  const room = roomName(text);
+  const isBusy = useRef(false);
   const typed = folded(text).trim().replace(/^#\s*/, '');
-  const titled = listed?.rooms.filter(one => one.title && folded(one.title).includes(typed)) ?? [];
 
-  useEffect(() => {
-    const word = room.slice(1, WORD_MAX + 1);
-    const timer = setTimeout(
-      () =>
-        client.request('ROOMS', { pattern: word ? `*${word}*` : '*' }).then(
-          found => setRooms(found.rooms),
-          failure => setError(sentence(failure)),
-        ),
-      rooms ? TYPED_MS : 0,
-    );
-    return () => clearTimeout(timer);
-  }, [text]);
+  useEffect(() => void loadRooms(setRooms).catch(failure => setError(sentence(failure))), []);
 
-  const join = async name => {
+  // A second Enter must not create a second room.
+  const run = async (name, action) => {
+    if (isBusy.current) return;
+    isBusy.current = true;
     try {
-      enter(await joinOrCreate(name));
+      await action();
     } catch (failure) {
       setError(
         ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
-          ? `${roomName(name)} is private, or you are banned from it. A moderator can invite you.`
+          ? `${name} is private, or you are banned from it. A moderator can invite you.`
           : sentence(failure),
       );
+    } finally {
+      isBusy.current = false;
+    }
+  };
+  const join = async ({ room, member }) => {
+    if (!member) await client.joinRoom(room);
+    enter(room);
+  };
+  // As on IRC, joining a room that does not exist creates it.
+  const joinOrCreate = async () => {
+    const matches = roomsCalled(text, await loadRooms(setRooms));
+    if (matches.length > 1) return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
+    if (matches.length === 1) return join(matches[0]);
+    try {
+      enter(await create(text, {}));
+    } catch (failure) {
+      if (failure.code !== 'ROOM_EXISTS' || !literalName(text)) throw failure;
+      // Another user may have created it just now.
+      await join({ room: literalName(text), member: false }).catch(() => Promise.reject(failure));
     }
   };
   const submit = event => {
     event.preventDefault();
-    if (typed) join((!text.startsWith('#') && titled.find(one => folded(one.title) === typed)?.room) || text);
+    if (typed) run(literalName(text) ?? text.trim(), joinOrCreate);
   };
   const openForm = () => openDialog('Create a room', html`<${NewRoom} name=${text.trim()} />`);
-  const named = rooms?.filter(one => !typed || (room !== '#' && one.room.includes(room.slice(1)))) ?? [];
-  const shown = [...new Map([...named, ...titled].map(one => [one.room, one])).values()].sort(
-    (a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false),
-  );
+  const exact = roomsCalled(text, rooms ?? []);
+  const similar = (rooms ?? [])
+    .filter(one => one.room.includes(typed.replace(/\s+/g, '-')) || folded(one.title ?? '').includes(typed))
+    .sort((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false));
+  const shown = [...new Set([...exact, ...similar])].slice(0, SHOWN_MAX);
   return html`
     <form class="with-button" onSubmit=${submit}>
       <input class="input" aria-label="Room" placeholder="Name of a room" maxlength=${TITLE_MAX} autocapitalize="none" autocomplete="off"
@@ -109,15 +126,15 @@ export function Rooms() {
     <ul class="choose">
       ${shown.map(one => html`
         <li key=${one.room}>
-          <button type="button" class="choice" onClick=${() => (one.member ? enter(one.room) : join(one.room))}>
+          <button type="button" class="choice" onClick=${() => run(one.title ?? one.room, () => join(one))}>
             <${RoomSummary} room=${one} />
             <small>${one.member ? 'Joined' : one.invited ? 'You are invited' :
               count(one.members, 'member')}</small>
           </button>
         </li>`)}
     </ul>
-    ${rooms && shown.length === 0 && html`<p class="hint">
-      ${typed ? `There is no room ${room === '#' ? `“${text.trim()}”` : room} yet. “Join” creates it.` :
+    ${rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
+      ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” creates it.` :
         'There are no rooms yet. Enter a name, and you make the first one.'}</p>`}
     <footer class="dialog-foot">
       <button type="button" class="button" onClick=${openForm}><${Icon} name="plus" size=${16} />Create a room</button>
@@ -127,6 +144,7 @@ export function Rooms() {
 function NewRoom({ name }) {
   const [fields, setFields] = useState({ name, topic: '', isPrivate: false });
   const [error, setError] = useState(null);
+  const [isBusy, setBusy] = useState(false);
   const set = name => event =>
     setFields(old => ({
       ...old,
@@ -135,15 +153,15 @@ function NewRoom({ name }) {
   const submit = async event => {
     event.preventDefault();
     if (!fields.name.trim()) return setError('Enter a name for the room.');
+    const exists = `There is a room ${literalName(fields.name) ?? `“${fields.name.trim()}”`} already. Join it, or choose another name.`;
+    setBusy(true);
     try {
-      enter(await create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate }));
+      if (roomsCalled(fields.name, await loadRooms()).length > 0) setError(exists);
+      else enter(await create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate }));
     } catch (failure) {
-      setError(
-        failure.code === 'ROOM_EXISTS'
-          ? `There is a room ${roomName(fields.name)} already. Join it, or choose another name.`
-          : sentence(failure),
-      );
+      setError(failure.code === 'ROOM_EXISTS' ? exists : sentence(failure));
     }
+    setBusy(false);
   };
   return html`
     <form class="form" onSubmit=${submit}>
@@ -156,6 +174,6 @@ function NewRoom({ name }) {
       <label class="switch"><input type="checkbox" checked=${fields.isPrivate} onChange=${set('isPrivate')} />
         <span>Private<small>Only people you invite can join or see it.</small></span></label>
       <footer class="dialog-foot"><button type="button" class="button quiet" onClick=${closeDialog}>Cancel</button><button
-        class="button primary">Create</button></footer>
+        class="button primary" disabled=${isBusy}>Create</button></footer>
     </form>`;
 }

@@ -13,7 +13,7 @@ import { moment } from './time.js';
 import { hasMouse } from './viewport.js';
 
 const TYPED_MS = 300; // A pause in typing begins the search.
-const FILTER = /(?<!\S)(?:(?:from|in):\S*|has:file(?!\S))/gi;
+const FILTER = /(?<!\S)(?:in:["“”„‟«»][^"“”„‟«»]*["“”„‟«»]?|(?:from|in):\S*|has:file(?!\S))/gi;
 const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([\p{L}\p{M}\p{N}_.-]{0,32})$/iu;
 const SUGGESTIONS_MAX = 6;
 const RESULTS_MIN = 10; // A search that a server ends early continues until it has this many new messages.

@@ -3,8 +3,8 @@
 import { own } from '../core/messages.js';
 import { unreadIn } from '../core/state.js';
 import { html, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, title, useChat, useProfile, wantsAll } from './client.js';
-import { adminAddress, conversationAddress, MENTIONS_ADDRESS } from './address.js';
+import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTitle, wantsAll } from './client.js';
+import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, Icon, IconButton, Name, Sign } from './parts.js';
@@ -14,9 +14,13 @@ import { Saved } from './pins.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { brief } from './time.js';
+import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
 const COUNT_MAX = 99;
+
+/** Beside a conversation the list keeps its order. A phone shows the last messages, and so the newest first. */
+const listed = conversations => (WIDE.matches ? alphabetical(conversations) : conversations);
 
 /** The conversations in the order that they had when `isHeld` began, and new ones behind, so that nobody hits a neighbour. */
 function useOrder(conversations, isHeld) {
@@ -33,7 +37,7 @@ export function Sidebar({ current, page, children }) {
   const [isPointedAt, setPointedAt] = useState(false);
   // Without a mouse nobody knows where the finger will be: the order stays as long as the list is open.
   const conversations = useOrder(
-    useChat(state => state.conversations),
+    listed(useChat(state => state.conversations)),
     isPointedAt || (isAlone && !hasMouse()),
   );
   const more = useChat(state => state.moreConversations);
@@ -59,9 +63,7 @@ export function Sidebar({ current, page, children }) {
         ${isAdministrator && html`
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
             <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
-        ${invitedTo.map(name => html`
-          <a key=${name} class="row invited" href=${conversationAddress(name)}><span class="sign"><${Icon} name="hash" size=${16} /></span>
-            <span class="row-name">${name.slice(1)}</span><span class="count urgent">Invitation</span></a>`)}
+        ${invitedTo.map(name => html`<${InvitationRow} key=${name} name=${name} />`)}
         <${Section} name="Rooms" conversations=${rooms} current=${current} me=${me} />
         <button type="button" class="row add" onClick=${openRooms}><span class="sign"><${Icon} name="plus"
           size=${16} /></span>Join a room</button>
@@ -71,7 +73,7 @@ export function Sidebar({ current, page, children }) {
         ${more && html`<button type="button" class="row add"
           onClick=${() => client.loadMoreConversations()}>Show older ones</button>`}
         ${lacksName && html`<button type="button" class="row add" onClick=${openSettings}><span class="sign"><${Icon} name="edit"
-          size=${16} /></span>Add your real name</button>`}
+          size=${16} /></span>Add your full name</button>`}
       </nav>
       <div class="sidebar-foot">
         <button type="button" class="account" aria-label="Settings of ${me}" onClick=${openSettings}>
@@ -80,6 +82,21 @@ export function Sidebar({ current, page, children }) {
         <div class="sidebar-status"><${ConnectionStatus} /><a href="/cluster">Cluster</a></div>
       </div>
     </div>`;
+}
+
+/** A room's title. Its name follows if another room looks the same, and is never cut off. */
+function RoomName({ name }) {
+  const shown = useChat(state => titleOf(state, name)) || name.slice(1);
+  return useChat(state => needsName(state, name))
+    ? html`<span class="names"><bdi class="real-name">${shown}</bdi> <bdi class="username" dir="ltr">${name}</bdi></span>`
+    : html`<bdi>${shown}</bdi>`;
+}
+
+function InvitationRow({ name }) {
+  useTitle(name);
+  return html`
+    <a class="row invited" href=${conversationAddress(name)}><span class="sign"><${Icon} name="hash" size=${16} /></span>
+      <span class="row-name"><${RoomName} name=${name} /></span><span class="count urgent">Invitation</span></a>`;
 }
 
 function MentionsRow({ isCurrent }) {
@@ -112,7 +129,7 @@ function Row({ conversation, isCurrent, me }) {
   const isUrgent = unread > 0 && !muted && (mentions > 0 || notifiesOfAll);
   const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
-  const shown = name === '@' + me ? `${me} (you)` : isRoom(name) ? conversation.title || name.slice(1) : title(name);
+  const shown = name === '@' + me ? `${me} (you)` : title(name);
   // A notification shows the sender's real name only if it is loaded.
   useProfile(last?.sender ?? name);
   const { name: real } = useProfile(isRoom(name) ? name : name.slice(1));
@@ -138,7 +155,7 @@ function Row({ conversation, isCurrent, me }) {
       <${Sign} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
         onClick=${() => isCurrent && client.clearUnreadMark(name)}>
-        ${isRoom(name) ? html`<bdi>${shown}</bdi>` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
+        ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && brief(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : 'Nothing written yet'}</span>
       ${unread > 0 ? html`<span class="count ${isUrgent ? 'urgent' : ''}" aria-hidden="true">

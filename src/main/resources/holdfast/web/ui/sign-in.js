@@ -11,7 +11,7 @@ import { hasMouse } from './viewport.js';
 
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 const NAME_RULE =
-  'A name has up to 32 letters (a to z), digits, dots, hyphens or underscores, and begins with a letter or a digit.';
+  'A username has up to 32 letters (a to z), digits, dots, hyphens or underscores, and begins with a letter or a digit.';
 const PASSWORD_MIN = 8; // Characters, as the servers demand.
 
 /** Returns what is wrong with a new account's name or password, or null. */
@@ -26,7 +26,7 @@ function explanation(error, name, inviteCode) {
     case 'BAD_CREDENTIALS':
       return 'The name or the password is wrong. New here? Choose “Create account”.';
     case 'USERNAME_TAKEN':
-      return `The name ${name} is taken. Choose another one, or sign in if it is yours.`;
+      return `The username ${name} is taken. Choose another one, or sign in if it is yours.`;
     case 'PASSWORD_EXPIRED':
       return 'This password was for one use. Choose your own now.';
     case 'INVITE_CODE_NEEDED':
@@ -72,7 +72,7 @@ function RealName({ form }) {
   };
   return html`
     <div class="field">
-      <label for="real-name">Real name</label>
+      <label for="real-name">Full name</label>
       <input id="real-name" ref=${field} class="input" name="realName" autocomplete="name" dir="auto" maxlength="48" onInput=${suggest} />
     </div>`;
 }
@@ -124,7 +124,7 @@ export function SignIn({ invitation, address }) {
     const realName = fields.realName?.trim();
     if (creates && !name && !isSignUp) return setWantsAccount(true);
     if (!name || (!password && !visits)) {
-      setError(visits ? 'Enter the name that the others shall see.' : 'Enter a name and a password.');
+      setError(visits ? 'Enter the name that the others shall see.' : 'Enter a username and a password.');
       form.current.elements[name ? 'password' : 'name'].focus();
       return;
     }
@@ -158,7 +158,7 @@ export function SignIn({ invitation, address }) {
         <${Logo} size=${44} />
         <div>
           <h1>${invitation ? invited.text : 'Holdfast'}</h1>
-          <p class="lead">${invitation ? 'Choose a name and a password, and you are in. If you have an account, sign in.' :
+          <p class="lead">${invitation ? 'Choose a username and a password, and you are in. If you have an account, sign in.' :
             'Chat that goes on while servers die.'}</p>
         </div>
         ${provider && html`
@@ -167,10 +167,10 @@ export function SignIn({ invitation, address }) {
           <p class="hint">Or use a password:</p>`}
         ${isSignUp && html`<${RealName} form=${form} />`}
         <div class="field">
-          <label for="name">Name</label>
+          <label for="name">${isSignUp ? 'Username' : 'Name'}</label>
           <input id="name" class="input" name="name" autocomplete="username" autocapitalize="none" spellcheck=${false}
             maxlength="32" autofocus=${!isSignUp} />
-          ${isSignUp && html`<p class="hint">You sign in with this name, and others mention you by it.</p>`}
+          ${isSignUp && html`<p class="hint">You sign in with it, and others mention you by it.</p>`}
         </div>
         <div class="field">
           <label for="password">Password</label>

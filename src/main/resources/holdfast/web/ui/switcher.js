@@ -7,6 +7,7 @@ import { closeDialog } from './layers.js';
 import { Icon, Name, Sign } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
+import { hasInTitle } from './titles.js';
 
 const SHOWN_MAX = 8;
 const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
@@ -17,7 +18,7 @@ function matching(conversations, word) {
   return conversations
     .filter(one =>
       /^[@#]/.test(word)
-        ? one.name.startsWith(word)
+        ? one.name.startsWith(word) || (word.startsWith('#') && hasInTitle(one.title, bare))
         : one.name.includes(bare) || folded(isRoom(one.name) ? one.title : realName(one.name.slice(1))).includes(bare),
     )
     .sort(

@@ -83,9 +83,7 @@ const withWords = mention => text =>
     ({ 0: word, index }) => {
       const bare = trimmed(word);
       const after = word.slice(bare.length);
-      if (bare.startsWith('@')) return mention(word, bare);
-      if (bare.startsWith('#'))
-        return [html`<a class="mention" dir="ltr" href=${conversationAddress(bare.toLowerCase())}>${bare}</a>`, after];
+      if (/^[@#]/.test(bare)) return mention(word, bare);
       return [link(bare, text.charAt(index + word.length).search(DIRECTION_MARKS) === 0), after];
     },
     plain => plain,
@@ -119,6 +117,18 @@ const mentionsOf =
       word.slice(shown.length),
     ];
   };
+
+/** Draws a room's name as a link, under its title if that is known. A known room's name may end with punctuation. */
+function roomLink(word, bare, labelOf) {
+  const typed = [word, bare].find(each => labelOf(each.toLowerCase())) ?? bare;
+  const name = typed.toLowerCase();
+  const label = labelOf(name) ?? name;
+  const shown = label === name ? typed : `#${label}`;
+  return [
+    html`<a class="mention" dir="ltr" href=${conversationAddress(name)} title=${name}>${shown}</a>`,
+    word.slice(typed.length),
+  ];
+}
 
 /**
  * Draws a bare address. Its destination follows it, unless the part that is shown has exactly that.
@@ -190,13 +200,21 @@ function blocks(tokens, inline) {
 const withBlocks = inline => text =>
   canParse(text) ? split(text, BLOCKS, ([lines]) => blocks(parse(lines), inline), inline) : inline(text);
 
-/** Returns a message's text as elements. `notified` has the message's `notifies` and `notifiesAll`. */
-export const formatted = (text, me, notified = {}) =>
+/**
+ * Returns a message's text as elements. `notified` has the message's `notifies` and `notifiesAll`.
+ *
+ * @param {(room: string) => string | null} [labelOf] how a room is shown; null if it is not known
+ */
+export const formatted = (text, me, notified = {}, labelOf = () => null) =>
   split(
     text,
     BLOCK,
     match => html`<pre tabindex="0"><code>${match[1]}</code></pre>`,
-    withBlocks(withStyles(mentionsOf(notified, me))),
+    withBlocks(
+      withStyles((word, bare) =>
+        word.startsWith('#') ? roomLink(word, bare, labelOf) : mentionsOf(notified, me)(word, bare),
+      ),
+    ),
   );
 
 /** Returns a message's text without the signs that style it, for places that show one line. */

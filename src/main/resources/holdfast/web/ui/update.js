@@ -44,8 +44,8 @@ export function UpdateOffer() {
   if (!isShown) return null;
   return html`
     <aside class="announcement update" aria-label="Update">
-      <p role="status">A new version is available.</p>
-      <button type="button" class="button" onClick=${() => location.reload()}>Reload</button>
+      <p role="status">New version available</p>
+      <button type="button" class="link-button" onClick=${() => location.reload()}>Reload</button>
       <${IconButton} icon="close" label="Dismiss" size=${16} onClick=${() => setOffered(false)} />
     </aside>`;
 }

@@ -36,7 +36,7 @@ function Room({ name }) {
   const takeOver = async () => (await give(client.state.me)) && go(conversationAddress(name, 'about'));
   const addOwner = async username => {
     const isDone = await give(username);
-    if (isDone) toast(`${username} is an owner of ${name}.`);
+    if (isDone) toast(`${username} is an owner of ${room.title ?? name}.`);
     return isDone;
   };
   return html`
@@ -44,7 +44,7 @@ function Room({ name }) {
     <section>
       <h3>Settings</h3>
       <p class="hint">Owners can change the title, make the room read-only, archive it, and remove members.</p>
-      <${Confirmed} label="Manage as an owner" question="You become an owner of ${name}. Its members can see that." run=${takeOver} />
+      <${Confirmed} label="Manage as an owner" question="You become an owner of ${room.title ?? name}. Its members can see that." run=${takeOver} />
     </section>
     <section><h3>Add an owner</h3><${PersonForm} label="Name of the new owner" action="Add" run=${addOwner} /></section>`;
 }

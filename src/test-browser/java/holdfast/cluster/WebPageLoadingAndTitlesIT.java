@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.WaitUntilState;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,10 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The web client loads despite failed requests, downloads each file once, and follows an upgrade.
+/// Rooms go by their titles. One server serves all steps.
 @Tag("browser")
-final class WebPageLoadingIT {
+final class WebPageLoadingAndTitlesIT {
   private static final String IS_UPGRADED =
-      "() => getComputedStyle(document.body).getPropertyValue('--upgraded') !== ''";
+      "() => getComputedStyle(document.documentElement).getPropertyValue('--upgraded') !== ''";
 
   @Test
   void theClientAlwaysLoadsAndOneReloadUpgradesIt() throws Exception {
@@ -38,10 +41,11 @@ final class WebPageLoadingIT {
         Browsers browsers = Browsers.start();
         RecordingProxy proxy = new RecordingProxy()) {
       proxy.forwardTo(WebPageIT.address(servers, 1));
-      lostRequestsAreRetried(browsers.visitor(), proxy.address());
+      ChatPage bob = lostRequestsAreRetried(browsers.visitor(), proxy.address());
       aFileThatNeverArrivesIsReported(browsers.visitor(), proxy.address());
-      browsers.reset();
       ChatPage alice = eachFileIsDownloadedOnce(browsers, proxy);
+      titlesNeverCollide(alice, bob);
+      bob.page().close();
 
       Path next = withChangedStyle(servers.folder().resolve("next.jar"));
       alice.textbox("Message").fill("a draft");
@@ -58,7 +62,7 @@ final class WebPageLoadingIT {
   }
 
   /// Loses a module of the first screen, a style, a dependency of the chat, and a view.
-  private static void lostRequestsAreRetried(BrowserContext visitor, String address) {
+  private static ChatPage lostRequestsAreRetried(BrowserContext visitor, String address) {
     for (String file : List.of("core/timers.js", "chat.css", "ui/composer.js")) {
       visitor.route("**/" + file, Route::abort, new BrowserContext.RouteOptions().setTimes(1));
     }
@@ -69,6 +73,8 @@ final class WebPageLoadingIT {
     bob.createAccount("bob");
     bob.button("Settings of bob").click();
     page.getByLabel("On this device").waitFor();
+    bob.button("Close").click();
+    return bob;
   }
 
   private static void aFileThatNeverArrivesIsReported(BrowserContext visitor, String address) {
@@ -78,6 +84,7 @@ final class WebPageLoadingIT {
     Page page = visitor.newPage();
     page.navigate(address);
     new ChatPage(page).button("Reload").waitFor();
+    visitor.close();
   }
 
   private static ChatPage eachFileIsDownloadedOnce(Browsers browsers, RecordingProxy proxy) {
@@ -97,12 +104,33 @@ final class WebPageLoadingIT {
     return alice;
   }
 
+  private static void titlesNeverCollide(ChatPage alice, ChatPage bob) {
+    bob.enterRoom("Отдел 2");
+    bob.enterRoom("#search");
+    alice.enterRoom("Проект 2");
+    alice.page().locator(".about-button").click();
+    alice.textbox("Name to invite").fill("bob");
+    alice.button("Invite").click();
+    bob.page().locator(".row.invited", new Page.LocatorOptions().setHasText("Проект 2")).click();
+    bob.button("Join Проект 2").click();
+    Locator rooms = bob.page().locator("li .row-name");
+    assertThat(rooms).hasCount(4);
+    bob.page().mouse().move(700, 300);
+    assertThat(rooms).hasText(new String[] {"general", "search", "Отдел 2", "Проект 2"});
+
+    bob.textbox("Message").fill("see #отд");
+    bob.page().getByRole(AriaRole.OPTION).waitFor();
+    bob.textbox("Message").press("Tab");
+    bob.textbox("Message").press("Enter");
+    assertThat(bob.log().locator("[data-seq] a.mention")).hasText("#Отдел 2");
+  }
+
   private static Path withChangedStyle(Path copy) throws IOException {
     Files.copy(Path.of(System.getProperty("holdfast.jar")), copy);
     try (FileSystem jar = FileSystems.newFileSystem(copy)) {
       Files.writeString(
           jar.getPath("holdfast/web/style.css"),
-          "body { --upgraded: 1; }",
+          ":root { --upgraded: 1; }",
           StandardOpenOption.APPEND);
     }
     return copy;

@@ -1,0 +1,94 @@
+// Room titles, which are not unique: which rooms a text means, and how rooms are told apart.
+
+/** @import { Conversation, State } from '../core/state.js' */
+import { folded, suggestedName } from './folding.js';
+
+const NAME = /^#?[a-z0-9][a-z0-9_.-]{0,31}$/;
+const SUFFIX_LENGTH_MAX = 8; // With its hyphen.
+const NAME_MAX = 32;
+
+/** The form in which titles are compared. It keeps accents and other marks, as RoomTitles.java does. */
+const titleKey = title => title.normalize('NFKC').toLowerCase().trim().replace(/^#\s*/, '').replace(/\s+/g, ' ');
+
+/** The room's name if the text is written as one: `town` or `#Town`, but not `Town`. Otherwise null. */
+export function literalName(text) {
+  const typed = text.trim().startsWith('#') ? text.trim().toLowerCase() : text.trim();
+  return NAME.test(typed) ? typed.replace(/^#?/, '#') : null;
+}
+
+/** Returns the rooms, as ROOMS lists them, that a text means. Only `#name` is never a title. */
+export function roomsCalled(text, rooms) {
+  const name = literalName(text);
+  const key = titleKey(text);
+  if (name && text.trim().startsWith('#')) return rooms.filter(({ room }) => room === name);
+  return rooms.filter(
+    ({ room, title }) => room === name || (title ? titleKey(title) === key : room === '#' + key.replaceAll(' ', '-')),
+  );
+}
+
+/** Returns a name for a new room: "Küche" is #kuche, and "Отдел 2" is #room-SUFFIX. `isTaken`: the obvious name is in use. */
+export function nameForTitle(text, suffix, isTaken) {
+  const isLatin = !/(?![a-z])\p{L}/u.test(folded(text));
+  const name = suggestedName(text, '-');
+  if (name && isLatin && !isTaken) return '#' + name;
+  const stem = /[a-z]/.test(name) ? name.slice(0, NAME_MAX - SUFFIX_LENGTH_MAX) : 'room';
+  return `#${stem}-${suffix}`;
+}
+
+/** Whether a word of the title begins with the folded word. Scripts without spaces match anywhere. */
+export const hasInTitle = (title, word) =>
+  /^[\0-\x7f]*$/.test(word) ? ` ${folded(title)}`.includes(` ${word}`) : folded(title).includes(word);
+
+/** @param {State} state */
+export const titleOf = (state, name) =>
+  state.conversations.find(one => one.name === name)?.title ?? state.titles[name] ?? '';
+
+/** @type {WeakMap<Conversation[], Map<string, number>>} */
+const keyCounts = new WeakMap();
+
+const shownKey = (name, title) => titleKey(title || name);
+
+/** How many rooms of a list are shown under each key. Every row asks after every change, so this is cached. */
+function countsOf(conversations) {
+  if (!keyCounts.has(conversations)) {
+    const counts = new Map();
+    for (const { name, title } of conversations) {
+      const key = shownKey(name, title);
+      if (name.startsWith('#')) counts.set(key, (counts.get(key) ?? 0) + 1);
+    }
+    keyCounts.set(conversations, counts);
+  }
+  return keyCounts.get(conversations);
+}
+
+/**
+ * Whether a room's title also stands for another of the user's rooms or invitations.
+ *
+ * @param {State} state
+ */
+export function needsName(state, name) {
+  const title = titleOf(state, name);
+  if (!title) return false;
+  const key = titleKey(title);
+  const isListed = room => state.conversations.some(one => one.name === room);
+  return (
+    (countsOf(state.conversations).get(key) ?? 0) > Number(isListed(name)) ||
+    state.invitedTo.some(other => other !== name && shownKey(other, state.titles[other]) === key)
+  );
+}
+
+/** @param {State} state */
+export const roomLabel = (state, name) =>
+  needsName(state, name) ? `${titleOf(state, name)} (${name})` : titleOf(state, name) || name;
+
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+/**
+ * Sorts rooms by what is shown, and people by username: real names arrive later, and would move the rows.
+ *
+ * @param {Conversation[]} conversations
+ */
+export const alphabetical = conversations =>
+  conversations.toSorted(
+    (a, b) => collator.compare(a.title || a.name.slice(1), b.title || b.name.slice(1)) || (a.name < b.name ? -1 : 1),
+  );

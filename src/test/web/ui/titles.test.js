@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { alphabetical, hasInTitle, nameForTitle, roomLabel, roomsCalled } from '../../../main/resources/holdfast/web/ui/titles.js';
+
+const ROOMS = Object.entries({
+  '#2': 'Проект 2',
+  '#c': 'C++',
+  '#kuchen': 'Küchen',
+  '#room-a': 'バス',
+  '#room-b': 'Team',
+  '#schach-club': undefined,
+  '#team': 'Sales',
+}).map(([room, title]) => ({ room, title }));
+
+test('a text means the rooms with exactly that title or name', () => {
+  const meant = {
+    'Отдел 2': [],
+    ' проект  2': ['#2'],
+    '#Проект 2': ['#2'],
+    C: [],
+    'C#': [],
+    Kuchen: [],
+    kuchen: ['#kuchen'],
+    パス: [],
+    ﾊﾞｽ: ['#room-a'],
+    'Schach Club': ['#schach-club'],
+    team: ['#room-b', '#team'],
+    '#Team': ['#team'],
+  };
+  for (const [text, rooms] of Object.entries(meant)) assert.deepEqual(roomsCalled(text, ROOMS).map(one => one.room), rooms, text);
+});
+
+test('a new room gets the obvious name only if that stands for the whole title', () => {
+  const names = ['Büro Berlin', 'Отдел 2', 'IT отдел', '🎉', '#Town'].map(text => nameForTitle(text, 'x', false));
+  assert.deepEqual(names, ['#buro-berlin', '#room-x', '#it-x', '#room-x', '#town']);
+  assert.equal(nameForTitle('A'.repeat(80), 'zzzzzzz', true).length, 33);
+});
+
+test('a title that stands for two rooms is shown with the name', () => {
+  const conversations = Object.entries({ '#general': '', '#fake': '#General', '#a': 'Plans', '#b': 'Trip', '@trip': '' })
+    .map(([name, title]) => ({ name, title }));
+  const state = { conversations, invitedTo: ['#c'], titles: { '#c': 'plans', '#d': 'Other' } };
+  assert.deepEqual(['#general', '#fake', '#a', '#b', '#c', '#d', '#e'].map(name => roomLabel(state, name)),
+    ['#general', '#General (#fake)', 'Plans (#a)', 'Trip', 'plans (#c)', 'Other', '#e']);
+});
+
+test('completion finds the start of a word, or any part of a title in another script', () => {
+  assert.deepEqual([['Büro Berlin', 'ber'], ['Büro Berlin', 'lin'], ['日本語', '本語']].map(pair => hasInTitle(...pair)), [true, false, true]);
+});
+
+test('the order of the list does not depend on the newest message', () => {
+  const conversations = [['#z', 'Team 10'], ['#y', 'Team 9'], ['#x', 'Team 9'], ['#alpha', '']].map(([name, title]) => ({ name, title }));
+  for (const list of [conversations, conversations.toReversed()])
+    assert.deepEqual(alphabetical(list).map(one => one.name), ['#alpha', '#x', '#y', '#z']);
+});
