@@ -171,24 +171,27 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   @Override
   public void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException {
     ServerId from = new ServerId(peer);
-    List<PeerFrame> frames = new ArrayList<>(lines.size());
+    List<PeerCodec.PeerReceived> frames = new ArrayList<>(lines.size());
     int bytes = 0;
     for (byte[] line : lines) {
-      frames.add(frameOf(from, line));
-      bytes += line.length;
+      PeerCodec.PeerReceived received = frameOf(from, line);
+      frames.add(received);
+      // Decoded commands take about as much memory as their bytes.
+      bytes += received.decoded().isEmpty() ? line.length : 2 * line.length;
     }
-    tasks.accept(() -> frames.forEach(frame -> deliver(from, memberKey, frame)), bytes);
+    tasks.accept(() -> frames.forEach(frame -> deliver(memberKey, frame)), bytes);
   }
 
-  private void deliver(ServerId from, String memberKey, PeerFrame frame) {
-    if (frame instanceof PeerFrame.FileFrame file) {
-      files.accept(from, file);
+  private void deliver(String memberKey, PeerCodec.PeerReceived received) {
+    if (received.frame() instanceof PeerFrame.FileFrame file) {
+      files.accept(received.from(), file);
     } else {
-      driver.onFrame(from, memberKey, frame);
+      received.decoded().forEach(driver.applier()::onDecoded);
+      driver.onFrame(received.from(), memberKey, received.frame());
     }
   }
 
-  private static PeerFrame frameOf(ServerId from, byte[] line) throws FrameException {
+  private static PeerCodec.PeerReceived frameOf(ServerId from, byte[] line) throws FrameException {
     PeerCodec.PeerReceived received = decode(line);
     if (!received.from().equals(from)) {
       throw new FrameException(
@@ -196,7 +199,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
           "the link belongs to server %s, but the frame names server %s"
               .formatted(from, received.from()));
     }
-    return received.frame();
+    return received;
   }
 
   private void post(Runnable task) {

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
 
 /// The log's commands as bytes: compact JSON text that begins `{"v":1,`. A command is turned into
 /// bytes once, without its time; the primary splices its stamp in, and from there on only these
@@ -100,12 +102,16 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// The version of a command, which a server must know to read it; 0: these bytes are no command.
   public static int versionOf(byte[] command) {
-    if (command.length < HEAD_BYTES
-        || !startsWith(command, 0, VERSION_NAME)
-        || command[HEAD_BYTES - 1] != ',') {
+    return versionAt(command, 0);
+  }
+
+  private static int versionAt(byte[] bytes, int start) {
+    if (bytes.length < start + HEAD_BYTES
+        || !startsWith(bytes, start, VERSION_NAME)
+        || bytes[start + HEAD_BYTES - 1] != ',') {
       return 0;
     }
-    int version = command[HEAD_BYTES - 2] - '0';
+    int version = bytes[start + HEAD_BYTES - 2] - '0';
     return version >= 1 && version <= VERSION_MAX ? version : 0;
   }
 
@@ -145,7 +151,27 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   ///
   /// @throws UnreadableCommandException if this version cannot; never skip it
   public static Command decode(byte[] command) throws UnreadableCommandException {
-    return read(command, parser -> command(typeOf(command), parser));
+    return read(command, parser -> command(typeAt(command, 0), parser));
+  }
+
+  /// Reads the command that begins at the parser's current token, as `decode` would read its bytes.
+  /// `line` is the text that the parser reads. The parser is always left at the command's end.
+  ///
+  /// @return empty if this version cannot read it. `decode` reports why when it is to be applied
+  public static Optional<Command> decodeEmbedded(JsonParser parser, byte[] line) {
+    int start = (int) parser.currentTokenLocation().getByteOffset();
+    int depth = parser.streamReadContext().getNestingDepth() - 1;
+    try {
+      if (versionAt(line, start) <= VERSION) {
+        return Optional.of(command(typeAt(line, start), parser));
+      }
+    } catch (StreamReadException | StreamConstraintsException malformedFrame) {
+      throw malformedFrame;
+    } catch (FrameException | RuntimeException _) {
+      // The entry must be stored and acknowledged even so.
+    }
+    Json.skipTo(depth, parser);
+    return Optional.empty();
   }
 
   private static <T> T read(byte[] command, Json.Reading<T> reading)
@@ -266,29 +292,30 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Whether a stamped command is `Command.SetReadOnly`. Reads only its first bytes.
   public static boolean isSetReadOnly(byte[] command) {
-    return typeOf(command).equals("SET_READ_ONLY");
+    return typeAt(command, 0).equals("SET_READ_ONLY");
   }
 
   private static boolean statesMembers(byte[] command) {
-    String type = typeOf(command);
+    String type = typeAt(command, 0);
     return type.equals("FOUND") || type.equals("MEMBERS");
   }
 
-  /// Returns the `type`, which follows the version and the time; empty if it is not there.
-  private static String typeOf(byte[] command) {
-    int field =
-        startsWith(command, HEAD_BYTES, TIME)
-            ? digitsEnd(command, HEAD_BYTES + TIME.length) + 1
-            : HEAD_BYTES;
-    if (versionOf(command) == 0 || !startsWith(command, field, TYPE)) {
+  /// Returns the `type` of the command at `start`. It follows the version and the time; empty if it
+  /// is not there.
+  private static String typeAt(byte[] bytes, int start) {
+    int field = start + HEAD_BYTES;
+    if (startsWith(bytes, field, TIME)) {
+      field = digitsEnd(bytes, field + TIME.length) + 1;
+    }
+    if (versionAt(bytes, start) == 0 || !startsWith(bytes, field, TYPE)) {
       return "";
     }
-    int start = field + TYPE.length;
-    int end = start;
-    while (end < command.length && command[end] != '"') {
+    int name = field + TYPE.length;
+    int end = name;
+    while (end < bytes.length && bytes[end] != '"') {
       end++;
     }
-    return new String(command, start, end - start, StandardCharsets.ISO_8859_1);
+    return new String(bytes, name, end - name, StandardCharsets.ISO_8859_1);
   }
 
   /// Checks a list of members that was read.

@@ -4,7 +4,6 @@ import holdfast.api.InvalidRequestException;
 import holdfast.chat.model.Digest;
 import holdfast.replication.log.ServerId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -92,14 +91,6 @@ public final class JsonValues {
       items.add(item.apply(parser));
     }
     return items;
-  }
-
-  /// Returns the exact bytes of an object. `json` is the text that the parser reads.
-  public static byte[] rawObject(JsonParser parser, byte[] json) {
-    expectObject(parser);
-    int start = (int) parser.currentTokenLocation().getByteOffset();
-    int end = (int) parser.skipChildren().currentLocation().getByteOffset();
-    return Arrays.copyOfRange(json, start, end);
   }
 
   /// Reads a server's id.

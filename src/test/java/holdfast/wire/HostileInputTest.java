@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import holdfast.api.OkPayload;
+import holdfast.replication.PeerMessage;
+import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Cases;
 import holdfast.wire.ClientCodec.RequestFrame;
@@ -14,6 +17,7 @@ import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeCodecTest;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerCodecTest;
+import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -191,5 +195,36 @@ class HostileInputTest {
     int taken = attack(valid, CommandCodec::decode, UnreadableCommandException.class, 6);
     assertTrue(taken > 0, "taken " + taken);
     attack(valid, CommandCodec::timeOf, UnreadableCommandException.class, 7);
+  }
+
+  /// Otherwise a backup would apply something else than the primary, or than itself after a
+  /// restart.
+  @Test
+  void aCommandIsReadInAFrameExactlyAsItIsReadAlone() {
+    List<byte[]> valid =
+        CommandCodecTest.writes().stream()
+            .map(write -> CommandCodec.stamp(CommandCodec.body(write), 1_790_000_000_000L))
+            .toList();
+    int taken = attack(valid, HostileInputTest::compareWithEmbedded, FrameException.class, 8);
+    assertTrue(taken > ROUNDS / 100, "taken " + taken);
+  }
+
+  private static Object compareWithEmbedded(byte[] command) throws FrameException {
+    List<LogEntry> sent = List.of(new LogEntry(1, 1, command));
+    byte[] line =
+        PeerCodec.encode(
+            SELF, new PeerFrame.Core(new PeerMessage.Replicate(1, LogPosition.NONE, sent, 0)));
+    PeerCodec.PeerReceived received = PeerCodec.decode(Arrays.copyOf(line, line.length - 1));
+    PeerMessage message = ((PeerFrame.Core) received.frame()).message();
+    List<PeerCodec.DecodedEntry> expected = new ArrayList<>();
+    for (LogEntry entry : ((PeerMessage.Replicate) message).entries()) {
+      try {
+        expected.add(new PeerCodec.DecodedEntry(entry, CommandCodec.decode(entry.command())));
+      } catch (UnreadableCommandException _) {
+        // It must not be decoded in the frame either.
+      }
+    }
+    assertEquals(expected, received.decoded(), new String(command, UTF_8));
+    return received;
   }
 }

@@ -12,7 +12,9 @@ import holdfast.session.AppliedEntry;
 import holdfast.storage.Store;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
+import holdfast.wire.peer.PeerCodec.DecodedEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,9 @@ public final class Applier {
   /// primary began is continued if the digest at its last entry is known to be the same.
   private static final int RECENT_DIGESTS = 1 << 14;
 
+  /// The most bytes of commands that wait in decoded form.
+  private static final long DECODED_BYTES_MAX = 2L << 20;
+
   /// A committed entry that this server cannot read. It is never skipped: this replica would differ
   /// from the others.
   ///
@@ -56,6 +61,11 @@ public final class Applier {
   /// By index modulo the length.
   private final byte[][] recentDigests = new byte[RECENT_DIGESTS][];
 
+  /// Entries that were decoded on arrival and are not applied yet, by index. This is only a cache:
+  /// the log may have rejected or replaced any of them.
+  private final Map<Long, DecodedEntry> decoded = new HashMap<>();
+
+  private long decodedBytes;
   private ChatMachine machine;
   private RunningDigest digest;
   private long appliedIndex;
@@ -163,7 +173,7 @@ public final class Applier {
     for (LogEntry entry : entries) {
       Command command;
       try {
-        command = CommandCodec.decode(entry.command());
+        command = commandOf(entry);
       } catch (UnreadableCommandException e) {
         stopped = Optional.of(new UnreadableEntry(entry.index(), e.getMessage(), e.isNewer()));
         break;
@@ -181,6 +191,33 @@ public final class Applier {
     if (!applied.isEmpty()) {
       store.setApplied(appliedIndex, applied.getLast().id(), digest.value());
     }
+  }
+
+  /// Keeps the command of a received entry, so that it is not decoded again when it is applied.
+  public void onDecoded(DecodedEntry received) {
+    if (decodedBytes > DECODED_BYTES_MAX) {
+      decoded.clear();
+      decodedBytes = 0;
+    }
+    LogEntry entry = received.entry();
+    if (entry.index() > appliedIndex) {
+      takeDecoded(entry.index());
+      decoded.put(entry.index(), received);
+      decodedBytes += entry.command().length;
+    }
+  }
+
+  private Optional<DecodedEntry> takeDecoded(long index) {
+    Optional<DecodedEntry> taken = Optional.ofNullable(decoded.remove(index));
+    taken.ifPresent(received -> decodedBytes -= received.entry().command().length);
+    return taken;
+  }
+
+  /// Uses a cached command only if it was decoded from exactly the bytes that the log has.
+  private Command commandOf(LogEntry entry) throws UnreadableCommandException {
+    Optional<DecodedEntry> cached =
+        takeDecoded(entry.index()).filter(received -> received.entry().equals(entry));
+    return cached.isPresent() ? cached.get().command() : CommandCodec.decode(entry.command());
   }
 
   private void remember(long index, byte[] value) {

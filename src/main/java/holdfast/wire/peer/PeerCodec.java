@@ -1,6 +1,8 @@
 package holdfast.wire.peer;
 
+import holdfast.chat.Command;
 import holdfast.replication.PeerMessage;
+import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
 import holdfast.util.RecordShape;
@@ -27,7 +29,12 @@ public final class PeerCodec {
 
   /// A frame and the server that says it sent it: the caller checks that this is the server its
   /// link was authenticated as.
-  public record PeerReceived(ServerId from, PeerFrame frame) {}
+  ///
+  /// @param decoded the entries of a REPLICATE whose commands this version can read
+  public record PeerReceived(ServerId from, PeerFrame frame, List<DecodedEntry> decoded) {}
+
+  /// A log entry, and the command that was decoded from its bytes.
+  public record DecodedEntry(LogEntry entry, Command command) {}
 
   public static byte[] encode(ServerId self, PeerFrame frame) {
     return switch (frame) {

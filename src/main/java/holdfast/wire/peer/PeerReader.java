@@ -12,6 +12,9 @@ import holdfast.wire.FrameException;
 import holdfast.wire.Json;
 import holdfast.wire.JsonValues;
 import holdfast.wire.Utf8;
+import holdfast.wire.peer.PeerCodec.DecodedEntry;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.core.JsonParser;
@@ -51,25 +54,29 @@ final class PeerReader {
     Long term = null;
     ServerId sender = null;
     PeerFrame frame = null;
+    List<DecodedEntry> decoded = new ArrayList<>();
     while (JsonValues.nextField(parser)) {
       switch (parser.currentName()) {
         case "type" -> type = JsonValues.string(parser);
         case "term" -> term = JsonValues.count(parser, Json.INTEGER_MAX);
         case "server_id" -> sender = JsonValues.serverId(parser);
         case "payload" ->
-            frame = frame(required("type", type), required("term", term), parser, line);
+            frame = frame(required("type", type), required("term", term), parser, line, decoded);
         default -> parser.skipChildren();
       }
     }
-    return new PeerCodec.PeerReceived(required("server_id", sender), required("payload", frame));
+    return new PeerCodec.PeerReceived(
+        required("server_id", sender), required("payload", frame), decoded);
   }
 
-  private static PeerFrame frame(String type, long term, JsonParser payload, byte[] line)
+  private static PeerFrame frame(
+      String type, long term, JsonParser payload, byte[] line, List<DecodedEntry> decoded)
       throws FrameException {
     JsonValues.expectObject(payload);
     return switch (type) {
       case "FORWARD" -> ReplicationCodecs.readForward(term, payload, line);
-      case "REPLICATE" -> new PeerFrame.Core(ReplicationCodecs.readReplicate(term, payload, line));
+      case "REPLICATE" ->
+          new PeerFrame.Core(ReplicationCodecs.readReplicate(term, payload, line, decoded));
       case "REPLICATE_ACK" -> new PeerFrame.Core(ReplicationCodecs.readAck(term, payload));
       case "COMMIT" -> new PeerFrame.Core(ReplicationCodecs.readCommit(term, payload));
       case "REQUEST_VOTE" ->

@@ -89,7 +89,8 @@ final class RawRows {
     return new PeerCodec.PeerReceived(
         head.from(),
         new PeerFrame.SnapshotRows(
-            frame.term(), withRows(frame.part(), Arrays.copyOf(rows, length))));
+            frame.term(), withRows(frame.part(), Arrays.copyOf(rows, length))),
+        head.decoded());
   }
 
   private static FrameException bad() {

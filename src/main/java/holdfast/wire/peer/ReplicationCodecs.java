@@ -4,12 +4,17 @@ import static holdfast.wire.JsonValues.nextField;
 import static holdfast.wire.JsonValues.required;
 
 import holdfast.api.RequestHeader.AckLevel;
+import holdfast.chat.Command;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.wire.CommandCodec;
 import holdfast.wire.Json;
 import holdfast.wire.JsonValues;
+import holdfast.wire.peer.PeerCodec.DecodedEntry;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
@@ -36,7 +41,10 @@ final class ReplicationCodecs {
         case "session" -> session = count(parser);
         case "number" -> number = count(parser);
         case "ack" -> ack = AckLevel.of(JsonValues.string(parser));
-        case "command" -> command = JsonValues.rawObject(parser, line);
+        case "command" -> {
+          int start = objectStart(parser);
+          command = slice(line, start, parser.skipChildren());
+        }
         default -> parser.skipChildren();
       }
     }
@@ -63,7 +71,9 @@ final class ReplicationCodecs {
     json.writeEndArray();
   }
 
-  static PeerMessage readReplicate(long term, JsonParser parser, byte[] line) {
+  /// Reads REPLICATE, and adds its readable entries to `decoded` in the same pass.
+  static PeerMessage readReplicate(
+      long term, JsonParser parser, byte[] line, List<DecodedEntry> decoded) {
     Long prevIndex = null;
     Long prevTerm = null;
     Long commitIndex = null;
@@ -73,7 +83,7 @@ final class ReplicationCodecs {
         case "prev_log_index" -> prevIndex = count(parser);
         case "prev_log_term" -> prevTerm = count(parser);
         case "commit_index" -> commitIndex = count(parser);
-        case "entries" -> entries = JsonValues.list(parser, item -> readEntry(item, line));
+        case "entries" -> entries = JsonValues.list(parser, item -> readEntry(item, line, decoded));
         default -> parser.skipChildren();
       }
     }
@@ -84,21 +94,28 @@ final class ReplicationCodecs {
         required("commit_index", commitIndex));
   }
 
-  private static LogEntry readEntry(JsonParser parser, byte[] line) {
+  private static LogEntry readEntry(JsonParser parser, byte[] line, List<DecodedEntry> decoded) {
     JsonValues.expectObject(parser);
     Long index = null;
     Long term = null;
-    byte[] command = null;
+    byte[] bytes = null;
+    Optional<Command> command = Optional.empty();
     while (nextField(parser)) {
       switch (parser.currentName()) {
         case "index" -> index = count(parser);
         case "term" -> term = count(parser);
-        case "command" -> command = JsonValues.rawObject(parser, line);
+        case "command" -> {
+          int start = objectStart(parser);
+          command = CommandCodec.decodeEmbedded(parser, line);
+          bytes = slice(line, start, parser);
+        }
         default -> parser.skipChildren();
       }
     }
-    return new LogEntry(
-        required("index", index), required("term", term), required("command", command));
+    LogEntry entry =
+        new LogEntry(required("index", index), required("term", term), required("command", bytes));
+    command.ifPresent(readable -> decoded.add(new DecodedEntry(entry, readable)));
+    return entry;
   }
 
   static void write(PeerMessage.ReplicateAck ack, JsonGenerator json) {
@@ -150,6 +167,16 @@ final class ReplicationCodecs {
       }
     }
     return new PeerMessage.Commit(term, required("commit_index", commitIndex));
+  }
+
+  private static int objectStart(JsonParser parser) {
+    JsonValues.expectObject(parser);
+    return (int) parser.currentTokenLocation().getByteOffset();
+  }
+
+  /// Returns the bytes from `start` to the parser's position.
+  private static byte[] slice(byte[] line, int start, JsonParser parser) {
+    return Arrays.copyOfRange(line, start, (int) parser.currentLocation().getByteOffset());
   }
 
   /// The core computes with these numbers. The bound keeps them from overflowing.

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;
@@ -20,6 +21,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.replication.member.MemberChange;
 import holdfast.util.Check;
+import holdfast.wire.CommandCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.Json;
 import java.util.List;
@@ -266,6 +268,44 @@ public class PeerCodecTest {
     PeerMessage.Replicate message = (PeerMessage.Replicate) core.message();
     assertArrayEquals(bytes, message.entries().get(0).command());
     assertArrayEquals(bytes, message.entries().get(1).command());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{'v':9,'type':'NOOP'}",
+        "{'v':1,'type':'TELEPORT','to':[{'index':9}]}",
+        "{'v':1,'time':5,'type':'SEEN'}",
+        "{'v':1,'time':5,'type':'SEEN','accounts':[[{'index':9}]],'term':9}",
+        "{'v':1,'time':5,'type':'SEND','files':[{'content':{'id':{}}}],'term':9}",
+        "{'v':1,'time':5,'type':'PURGE','room':0,'messages':[1]}",
+        "{'v':1,'time':5,'type':'FOUND','cluster_id':'a','token_key':'!','members':[]}"
+      })
+  void anUnreadableEntryIsPassedOnBetweenDecodedOnes(String unreadable) throws FrameException {
+    String noop = new String(CommandCodec.noop(), UTF_8);
+    List<LogEntry> entries =
+        List.of(entry(1, 7, noop), entry(2, 7, unreadable.replace('\'', '"')), entry(3, 7, noop));
+    PeerFrame frame = replicate(entries);
+
+    PeerCodec.PeerReceived received = PeerCodec.decode(line(frame));
+
+    assertEquals(frame, received.frame());
+    assertEquals(
+        List.of(
+            new PeerCodec.DecodedEntry(entries.getFirst(), new Command.Noop()),
+            new PeerCodec.DecodedEntry(entries.getLast(), new Command.Noop())),
+        received.decoded());
+  }
+
+  @Test
+  void aMalformedCommandIsAMalformedFrame() {
+    byte[] line = line(replicate(List.of(entry(1, 7, "{\"v\":1,\"type\":\"NOOP\",\"x\":01}"))));
+    assertThrows(FrameException.class, () -> PeerCodec.decode(line));
+  }
+
+  private static PeerFrame replicate(List<LogEntry> entries) {
+    return new PeerFrame.Core(new PeerMessage.Replicate(7, LogPosition.NONE, entries, 0));
   }
 
   @Test

@@ -1,0 +1,78 @@
+package holdfast.node.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.chat.Command;
+import holdfast.chat.model.ChatLimits;
+import holdfast.replication.log.HardState;
+import holdfast.replication.log.LogEntry;
+import holdfast.storage.SqliteStore;
+import holdfast.storage.StoreBench;
+import holdfast.storage.StoreSettings;
+import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerCodec.DecodedEntry;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Which command is applied for an entry. The cluster's time tells the commands apart.
+final class ApplierTest {
+  private static final long LOGGED_TIME = 1_000;
+  private static final long CACHED_TIME = 2_000;
+
+  @TempDir Path temp;
+
+  private SqliteStore store;
+  private Applier applier;
+
+  @BeforeEach
+  void logOneEntry() throws Exception {
+    CommandCodec codec = new CommandCodec();
+    store = SqliteStore.open(temp.resolve("data"), StoreSettings.defaults(), codec, codec);
+    StoreBench.save(store, new HardState(1, Optional.empty()));
+    StoreBench.append(store, List.of(entry(LOGGED_TIME)));
+    applier = new Applier(store, ChatLimits.defaults());
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private static Command seen(long time) {
+    return new Command.Seen(time, List.of());
+  }
+
+  private static LogEntry entry(long time) {
+    return new LogEntry(1, 1, CommandCodec.stamp(CommandCodec.body(seen(0)), time));
+  }
+
+  @Test
+  void anEntryThatWasDecodedOnArrivalIsNotDecodedAgain() {
+    applier.onDecoded(new DecodedEntry(entry(LOGGED_TIME), seen(CACHED_TIME)));
+    applier.applyRest();
+    assertEquals(CACHED_TIME, store.chat().time());
+  }
+
+  @Test
+  void aCommandThatWasDecodedFromOtherBytesIsNotApplied() {
+    applier.onDecoded(new DecodedEntry(entry(CACHED_TIME), seen(CACHED_TIME)));
+    applier.applyRest();
+    assertEquals(LOGGED_TIME, store.chat().time());
+  }
+
+  @Test
+  void theCacheOfDecodedCommandsIsBounded() {
+    applier.onDecoded(new DecodedEntry(entry(LOGGED_TIME), seen(CACHED_TIME)));
+    byte[] large = new byte[1 << 20];
+    for (long index = 2; index < 10; index++) {
+      applier.onDecoded(new DecodedEntry(new LogEntry(index, 1, large), seen(0)));
+    }
+    applier.applyRest();
+    assertEquals(LOGGED_TIME, store.chat().time());
+  }
+}
