@@ -391,7 +391,7 @@ public sealed interface OkPayload {
     /// The text of a deleted message is written as `null`.
     @JsonGetter("text")
     @JsonInclude(ALWAYS)
-    private Optional<String> textUnlessDeleted() {
+    Optional<String> textUnlessDeleted() {
       return Optional.of(text).filter(_ -> !text.isEmpty());
     }
 
@@ -462,7 +462,7 @@ public sealed interface OkPayload {
     /// The text of a deleted message is written as `null`.
     @JsonGetter("text")
     @JsonInclude(ALWAYS)
-    private Optional<String> textUnlessDeleted() {
+    Optional<String> textUnlessDeleted() {
       return Optional.of(text).filter(_ -> !text.isEmpty());
     }
 

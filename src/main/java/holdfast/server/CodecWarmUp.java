@@ -6,6 +6,7 @@ import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.PeerMessage;
@@ -68,7 +69,16 @@ final class CodecWarmUp {
     ClientCodec.parse(withoutNewline(ClientCodec.request(Optional.of("1"), request)));
     RequestKey key = new RequestKey(1, Optional.empty(), "1", PayloadDigest.of(request));
     byte[] body =
-        CommandCodec.body(new Command.Send(0, key, ConversationId.room(1), "a", Optional.empty()));
+        CommandCodec.body(
+            new Command.Send(
+                0,
+                key,
+                ConversationId.room(1),
+                "a",
+                Optional.empty(),
+                false,
+                List.of(),
+                Optional.of(new Audience(List.of(1L), false))));
     LogEntry entry = new LogEntry(1, 1, CommandCodec.stamp(body, 1));
     CommandCodec.decode(entry.command());
     for (PeerFrame frame :

@@ -79,7 +79,7 @@ final class MessageCodecs {
         case "reply_to" -> replyTo = JsonValues.count(parser);
         case "notice" -> notice = JsonValues.bool(parser);
         case "files" -> files = records(Attachment.class, parser);
-        case "audience" -> audience = Json.bind(Audience.class, parser);
+        case "audience" -> audience = readAudience(parser);
         default -> common.read(parser);
       }
     }
@@ -92,6 +92,21 @@ final class MessageCodecs {
         notice,
         files,
         Optional.ofNullable(audience));
+  }
+
+  /// Every message to a room has an audience.
+  static Audience readAudience(JsonParser parser) {
+    JsonValues.expectObject(parser);
+    List<Long> accounts = List.of();
+    boolean all = false;
+    while (JsonValues.nextField(parser)) {
+      switch (parser.currentName()) {
+        case "accounts" -> accounts = JsonValues.list(parser, JsonValues::count);
+        case "all" -> all = JsonValues.bool(parser);
+        default -> parser.skipChildren();
+      }
+    }
+    return new Audience(accounts, all);
   }
 
   static void writeCommand(Command.Send send, JsonGenerator json) {

@@ -5,6 +5,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -65,6 +66,7 @@ final class WireModule extends SimpleModule {
 
     addSerializer(ClientRequest.Send.class, new Writer<>(MessageCodecs::writeRequest));
     addDeserializer(Command.Send.class, new Reader<>(MessageCodecs::readCommand));
+    addDeserializer(Audience.class, new Reader<>(MessageCodecs::readAudience));
     addSerializer(Command.Send.class, new Writer<>(MessageCodecs::writeCommand));
     addSerializer(OkPayload.Sent.class, new Writer<>(MessageCodecs::writeResponse));
     addSerializer(ServerEvent.Message.class, new Writer<>(MessageCodecs::writeEvent));
