@@ -24,7 +24,7 @@ printf '%s\n' http.address=off web.address=off >> "$config"
 holdfast() { "$program" "$@" --config "$config"; }
 trap 'holdfast down > /dev/null || true; rm -rf "$folder"' EXIT
 trap 'exit 130' INT TERM
-import=("$program" import "$folder/export.jsonl" --owner user0 --folder "$folder/work" --yes --config "$config")
+import=("$program" import "$folder/export.jsonl" --owner user0 --folder "$folder/work" --yes --allow-open-registration --config "$config")
 
 "${JAVA_HOME:+$JAVA_HOME/bin/}java" "$root/src/test/java/holdfast/tools/GeneratedExport.java" "$folder/export.jsonl" "$messages" 100
 holdfast up > /dev/null

@@ -14,8 +14,8 @@ out=$root/target/package
 # for an operator with a problem.
 MODULES_ADDED=jdk.charsets,jdk.management,jdk.unsupported,jdk.jcmd,jdk.jfr
 
-# What only unused parts of libraries need, such as JLine's terminal in a window.
-MODULES_UNUSED='java.desktop'
+# The import converts avatars with java.desktop, but needs no windows, fonts or sound.
+FILES_UNUSED='**/libawt_xawt.*,**/libjawt.*,**/libsplashscreen.*,**/libfontmanager.*,**/libfreetype.*,**/libjsound.*'
 
 # The pages for people who run it.
 PAGES="GUIDE OPERATING PROTOCOL DESIGN DECISIONS CHANGELOG"
@@ -40,8 +40,9 @@ mkdir -p "$program"
 
 say "Linking a Java runtime ..."
 modules=$("$jdk/bin/jdeps" --ignore-missing-deps --multi-release 25 --list-deps "$root/target/holdfast.jar" |
-  sed -nE 's,^ *((java|jdk)\.[a-z.]+).*,\1,p' | sort -u | grep -vxE "$MODULES_UNUSED" | paste -sd, -)
+  sed -nE 's,^ *((java|jdk)\.[a-z.]+).*,\1,p' | sort -u | paste -sd, -)
 "$jdk/bin/jlink" --add-modules "$modules,$MODULES_ADDED" --strip-java-debug-attributes --no-header-files --no-man-pages \
+  --exclude-files="$FILES_UNUSED" \
   --output "$program/runtime"
 cp -p "$root/target/holdfast.jar" "$root/src/main/launcher/holdfast" "$root/LICENSE" "$program"
 "$jdk/bin/java" -cp "$program/holdfast.jar" "$here/Inventory.java" "$root/target/libraries" "$here/licenses" "$program"

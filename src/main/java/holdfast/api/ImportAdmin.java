@@ -7,9 +7,11 @@ import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import holdfast.chat.Command;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
 import holdfast.util.Secret;
+import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +33,11 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   /// Whether a text shows anything, as that of a message must.
   static boolean isVisible(String text) {
     return !text.codePoints().allMatch(TextRules::isInvisible);
+  }
+
+  /// Whether an image in base64 can be an account's avatar.
+  static boolean isAvatar(String base64) {
+    return ProfileRules.isSmallJpeg(base64);
   }
 
   /// The name of a person or, with its suffix, of a bot.
@@ -66,6 +73,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   }
 
   /// Creates an account that nobody can sign in to, or assigns the item to an `existing` one.
+  ///
+  /// @param face the avatar of a new account, as in SET_PROFILE
   record ImportAccount(
       RequestHeader header,
       long source,
@@ -73,7 +82,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       String username,
       @JsonSetter(nulls = AS_EMPTY) String name,
       @JsonInclude(NON_DEFAULT) boolean disabled,
-      @JsonInclude(NON_DEFAULT) boolean existing)
+      @JsonInclude(NON_DEFAULT) boolean existing,
+      @Since(Command.VERSION_1_2) Optional<String> face)
       implements ImportAdmin {
     public ImportAccount {
       Rules.count("source", source);
@@ -83,6 +93,12 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
         throw new InvalidRequestException("`username` cannot be " + username);
       }
       name = ProfileRules.name(name);
+      face.ifPresent(ProfileRules::face);
+    }
+
+    /// Returns this request with another avatar.
+    public ImportAccount withFace(Optional<String> avatar) {
+      return new ImportAccount(header, source, item, username, name, disabled, existing, avatar);
     }
   }
 
@@ -145,6 +161,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   ///
   /// @param time when it was sent there, ms since the epoch, as is `edited`
   /// @param replyTo the seq of an earlier message
+  /// @param broadcast whether this reply was also sent to the room
   record ImportedMessage(
       long item,
       long seq,
@@ -156,7 +173,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       @JsonInclude(NON_DEFAULT) boolean deleted,
       @JsonInclude(NON_DEFAULT) boolean notice,
       @JsonInclude(NON_EMPTY) List<ImportedReaction> reactions,
-      @JsonInclude(NON_EMPTY) List<ClientRequest.SentFile> files) {
+      @JsonInclude(NON_EMPTY) List<ClientRequest.SentFile> files,
+      @Since(Command.VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast) {
     public ImportedMessage {
       Rules.seq("item", item);
       Rules.seq("seq", seq);
@@ -166,6 +184,9 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       Rules.count("edited", edited);
       reactions = atMost("reactions", reactions.stream().distinct().toList(), REACTIONS_MAX);
       files = Rules.files(files);
+      if (broadcast && replyTo.isEmpty()) {
+        throw new InvalidRequestException("`broadcast` needs `reply_to`");
+      }
       if (!deleted) {
         Rules.message(text);
       } else if (!text.isEmpty() || edited > 0 || !reactions.isEmpty() || !files.isEmpty()) {
@@ -178,6 +199,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       StringBuilder all = new StringBuilder();
       all.append(seq).append(' ').append(sender).append(' ').append(time).append(' ');
       all.append(replyTo.orElse(0L)).append(' ').append(edited).append(deleted).append(notice);
+      // Version 1.1.0 computes the same checksum for every message that it can store.
+      all.append(broadcast ? " broadcast" : "");
       reactions.forEach(one -> all.append(' ').append(one.emoji()).append(' ').append(one.by()));
       files.forEach(file -> all.append('/').append(file.name()));
       long checksum = Digest.of(Digest.bytesOf(all.append('\n').append(text).toString())).high();

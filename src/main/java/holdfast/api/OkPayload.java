@@ -616,7 +616,17 @@ public sealed interface OkPayload {
   ///
   /// @param fileBytes what `files.limit` still allows
   /// @param diskBytes what this server's disk can take without using its reserve
-  record ImportItems(List<ImportItem> items, boolean more, long fileBytes, long diskBytes)
+  /// @param sources of the imports that have items; only on the first page
+  /// @param registration as in HELLO, but after every earlier change
+  /// @param upgraded whether the cluster accepts an account's `face` and a message's `broadcast`
+  record ImportItems(
+      List<ImportItem> items,
+      boolean more,
+      long fileBytes,
+      long diskBytes,
+      Optional<List<Long>> sources,
+      Optional<String> registration,
+      @JsonInclude(NON_DEFAULT) boolean upgraded)
       implements OkPayload {}
 
   /// An imported account or conversation.

@@ -80,7 +80,7 @@ final class ProfileRules {
 
   /// Reads the size from the frame header, without decoding the picture. A small file may declare a
   /// huge picture, for which every viewer would allocate memory.
-  private static boolean isSmallJpeg(String base64) {
+  static boolean isSmallJpeg(String base64) {
     try {
       ByteBuffer jpeg = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
       if (jpeg.limit() > FACE_BYTES_MAX || jpeg.getChar() != START_OF_IMAGE) {

@@ -546,7 +546,7 @@ public sealed interface Command {
   sealed interface ImportWrite extends Write {}
 
   /// Creates an unclaimed account or that of a bot, or assigns the item to an `existing` account.
-  /// `folded` as in `SetProfile`.
+  /// `folded` and `face` as in `SetProfile`.
   @Since(VERSION_1_1)
   record ImportAccount(
       long time,
@@ -557,7 +557,8 @@ public sealed interface Command {
       String name,
       String folded,
       boolean disabled,
-      boolean existing)
+      boolean existing,
+      @Since(VERSION_1_2) Optional<String> face)
       implements ImportWrite {}
 
   /// Creates a locked room without members.

@@ -129,7 +129,8 @@ public final class IdTranslation {
                   c.name(),
                   c.folded(),
                   c.disabled(),
-                  c.existing()));
+                  c.existing(),
+                  c.face()));
       case Command.ImportRoom c ->
           Optional.of(
               new Command.ImportRoom(

@@ -96,9 +96,17 @@ final class ImportRules {
       if (command.disabled()) {
         state.setDisabled(change.id(), change.time());
       }
-      if (!command.name().isEmpty()) {
+      String face = command.face().orElse("");
+      if (!command.name().isEmpty() || !face.isEmpty()) {
         Profile.Changes none = Profile.empty(change.id()).changes();
-        state.putProfile(new Profile(change.id(), command.name(), command.folded(), "", 0, none));
+        state.putProfile(
+            new Profile(
+                change.id(),
+                command.name(),
+                command.folded(),
+                face,
+                face.isEmpty() ? 0 : change.id(),
+                none));
       }
     }
     long account = named.map(Account::id).orElse(change.id());

@@ -57,6 +57,10 @@ final class ExportCommand extends ConfiguredCommand {
                   written.rooms(),
                   written.messages(),
                   written.files()));
+      if (!written.changes().isEmpty()) {
+        say("Changed so that Mattermost accepts it:");
+        written.changes().forEach(spec.commandLine().getOut()::println);
+      }
       if (written.missingFiles() > 0) {
         complain("incomplete: the backup lacks %d files".formatted(written.missingFiles()));
       }

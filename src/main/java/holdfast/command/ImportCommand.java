@@ -31,14 +31,21 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Without --yes nothing changes: it prints what would come, and writes a table of names that you can correct. If an import is interrupted, the same command continues it.",
+      "An import cannot be undone or updated: rehearse it on a throwaway cluster.",
       "Exit status: 0 done, 4 refused before the first write, 1 failed.",
       "Examples: import slack.zip --owner anna        import slack.zip --owner anna --yes"
     },
     mixinStandardHelpOptions = true)
 final class ImportCommand extends ConfiguredCommand {
+  /// Conversations that are named as examples in an error message.
+  private static final int EXAMPLES_MAX = 3;
+
   private static final String ROW = "%-22s %14s %14s";
 
-  @Parameters(paramLabel = "FILE", arity = "0..1", description = "The export: a zip or a folder.")
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "The export: a zip, a directory, or Mattermost's JSON lines.")
   private Optional<Path> export = Optional.empty();
 
   @Option(
@@ -61,6 +68,22 @@ final class ImportCommand extends ConfiguredCommand {
       description =
           "Let --fetch-files also contact this server, such as https://files.example.org.")
   private List<URI> origins = new ArrayList<>();
+
+  @Option(
+      names = "--skip-files",
+      description =
+          "Import without the linked files that were not downloaded. They cannot be added later.")
+  private boolean skipFiles;
+
+  @Option(
+      names = "--allow-open-registration",
+      description = "Import although everybody can sign up, and then read the public rooms.")
+  private boolean allowOpenRegistration;
+
+  @Option(
+      names = "--allow-duplicates",
+      description = "Import although another export with these channels was imported before.")
+  private boolean allowDuplicates;
 
   @Option(
       names = "--folder",
@@ -104,6 +127,15 @@ final class ImportCommand extends ConfiguredCommand {
   }
 
   private int run(Importer importer) throws IOException, InterruptedException {
+    List<String> duplicates = importer.compare();
+    if (!duplicates.isEmpty() && !allowDuplicates) {
+      complain(
+          "another export of this workspace was imported before: the cluster has %d of its conversations (%s). An import cannot be updated. If that was a trial, import this export into a new cluster. To import a second copy of every account, room and message, or if this is a different workspace, add --allow-duplicates"
+              .formatted(
+                  duplicates.size(),
+                  String.join(", ", duplicates.stream().limit(EXAMPLES_MAX).toList())));
+      return ExitStatus.REFUSED;
+    }
     if (fetchFiles) {
       say("downloading files");
       for (String refused : importer.fetchFiles(origins)) {
@@ -112,17 +144,21 @@ final class ImportCommand extends ConfiguredCommand {
     }
     importer.plan(owner.orElseThrow());
     printTable(importer.counts(), Map.of());
-    if (!importer.omissions().isEmpty()) {
-      say("Left out:");
-      importer.omissions().forEach(spec.commandLine().getOut()::println);
-    }
+    printSection("Left out:", importer.skipped());
+    printSection("Imported with changes:", importer.changed());
     say(
         "Space needed on each server: about %s for messages and %s for files"
             .formatted(
                 HumanUnits.size(importer.databaseBytes()), HumanUnits.size(importer.fileBytes())));
-    Optional<String> lack = importer.lackOfSpace();
-    lack.ifPresent(this::complain);
-    if (lack.isPresent()) {
+    List<String> errors = errors(importer);
+    List<String> risks = risks(importer);
+    errors.forEach(this::complain);
+    risks.forEach(
+        yes
+            ? this::complain
+            : risk -> spec.commandLine().getOut().println("Before you add --yes: " + risk));
+    if (!errors.isEmpty() || (yes && !risks.isEmpty())) {
+      complain("nothing was imported");
       return ExitStatus.REFUSED;
     }
     if (!yes) {
@@ -143,6 +179,46 @@ final class ImportCommand extends ConfiguredCommand {
       return ExitStatus.FAILED;
     }
     return 0;
+  }
+
+  /// Returns why the command cannot do what it was asked to, with or without `--yes`.
+  private List<String> errors(Importer importer) {
+    List<String> errors = new ArrayList<>(importer.lackOfSpace().stream().toList());
+    if (fetchFiles && !skipFiles && importer.filesTooLate() > 0) {
+      errors.add(
+          "it is too late for %d files: their messages were imported without them, and cannot be changed. If that import is unfinished, run `import --abandon` and repeat this command; otherwise import into a new cluster. To continue without these files, add --skip-files"
+              .formatted(importer.filesTooLate()));
+    }
+    return errors;
+  }
+
+  /// Returns what `--yes` would expose or lose, unless an option accepts it.
+  private List<String> risks(Importer importer) throws IOException, InterruptedException {
+    List<String> risks = new ArrayList<>();
+    Optional<String> registration = importer.openRegistration();
+    if (registration.isPresent() && !allowOpenRegistration) {
+      risks.add(
+          "registration is %s, so everybody who reaches a server could sign up and read the public rooms. Run `%s` first, or add --allow-open-registration"
+              .formatted(registration.get(), PrintedCommand.of(spec, "registration invite")));
+    }
+    if (importer.filesNotDownloaded() > 0 && !skipFiles) {
+      risks.add(
+          "%d linked files %s, and cannot be added after the import. %s, or add --skip-files to import without them"
+              .formatted(
+                  importer.filesNotDownloaded(),
+                  fetchFiles ? "could not be downloaded" : "are not downloaded",
+                  fetchFiles
+                      ? "Repeat the command, export again if the links have expired"
+                      : "Add --fetch-files"));
+    }
+    return risks;
+  }
+
+  private void printSection(String heading, List<String> lines) {
+    if (!lines.isEmpty()) {
+      say(heading);
+      lines.forEach(spec.commandLine().getOut()::println);
+    }
   }
 
   private void printTable(Map<String, Long> planned, Map<String, Long> stored) {

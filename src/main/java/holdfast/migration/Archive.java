@@ -12,16 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.text.Normalizer;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Enumeration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -31,23 +34,49 @@ import java.util.zip.ZipFile;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The files of an export, in a zip or a folder. They are listed once, without following symbolic
-/// links, and only listed files can be opened. So no path in an export leads outside it.
+/// The files of an export, in a zip or a directory. They are listed once, without following
+/// symbolic links, and only listed files can be opened. So no path in an export leads outside it.
 final class Archive implements Closeable {
-  /// One JSON record, such as a message with its replies, must fit into memory.
-  private static final long RECORD_BYTES_MAX = 16L << 20;
+  /// The longest JSON string. Slack's messages have 40,000 characters, Mattermost's 65,535.
+  private static final int STRING_CHARACTERS_MAX = 4 << 20;
+
+  /// The heap that a listed file takes, besides its name.
+  private static final int ENTRY_BYTES = 160;
+
+  /// The part of a file by which its format is recognized.
+  private static final int HEAD_BYTES = 1_024;
+
+  /// Files that mark the root of an export, the most certain first. Repacking often adds an outer
+  /// directory.
+  private static final List<Pattern> ROOT_FILES =
+      List.of(
+          Pattern.compile("([^/]*/)?((org_)?users\\.json|channels\\.json|[^/]*\\.jsonl)"),
+          Pattern.compile("([^/]*/)?[^/]*\\.json"));
+
+  private static final Pattern MAC_METADATA =
+      Pattern.compile("^__MACOSX/|(^|/)\\.(_[^/]*|DS_Store)$");
 
   /// The longest path on macOS, whose file names are the ones that need normalization.
   private static final int PATH_CHARACTERS_MAX = 1_024;
 
   private static final JsonMapper JSON =
-      JsonMapper.builder(new IsolatedJsonFactory(JsonFactory.builder()))
+      JsonMapper.builder(
+              new IsolatedJsonFactory(
+                  JsonFactory.builder()
+                      .streamReadConstraints(
+                          StreamReadConstraints.builder()
+                              .maxStringLength(STRING_CHARACTERS_MAX)
+                              // Any limit makes the parser count its tokens.
+                              .maxTokenCount(Long.MAX_VALUE)
+                              .build())))
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
           .build();
@@ -55,61 +84,110 @@ final class Archive implements Closeable {
   private final Path path;
   private final Optional<ZipFile> zip;
 
-  /// The stored name of each file, by its name in NFC below the export's root.
-  private final NavigableMap<String, String> files = new TreeMap<>();
+  private final HeapBudget budget;
+
+  /// The files by their names in NFC, with the `root`.
+  private final NavigableMap<String, Entry> files = new TreeMap<>();
+
+  /// The directory of the export within the archive: empty, or a name that ends with a slash.
+  private String root = "";
+
+  private static final class Entry {
+    final String storedName;
+
+    /// Whether it was read, or something refers to it.
+    boolean isUsed;
+
+    boolean isVerified;
+
+    Entry(String storedName) {
+      this.storedName = storedName;
+    }
+  }
 
   /// Takes a record and its place, such as `users.json, line 7`.
   interface RecordVisitor {
     void visit(JsonNode record, String place) throws IOException;
   }
 
-  private Archive(Path path, Optional<ZipFile> zip, List<String> stored) {
+  private Archive(Path path, Optional<ZipFile> zip, HeapBudget budget) {
     this.path = path;
     this.zip = zip;
-    Map<String, String> all = new HashMap<>();
-    stored.forEach(name -> all.put(normal(name.replace('\\', '/')), name));
-    all.keySet().removeIf(name -> name.startsWith("__MACOSX/") || name.matches("(.*/)?\\._[^/]*"));
-    // Repacking often adds an outer folder.
-    String root =
-        all.keySet().stream()
-            .filter(name -> name.matches("([^/]*/)?(users\\.json|channels\\.json|[^/]*\\.jsonl)"))
-            .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
-            .min(Comparator.naturalOrder())
-            .orElse("");
-    all.forEach((name, original) -> {
-      if (name.startsWith(root)) {
-        files.put(name.substring(root.length()), original);
-      }
-    });
+    this.budget = budget;
   }
 
-  /// Opens a zip, a folder, or a JSONL file with the folder `data` beside it.
-  static Archive open(Path given) throws IOException {
+  /// Opens a zip, a directory, or a file of JSON lines with the directory `data` beside it.
+  static Archive open(Path given, HeapBudget budget) throws IOException {
     Path path = given.toRealPath();
     if (Files.isDirectory(path)) {
-      return new Archive(path, Optional.empty(), list(path, path));
+      Archive archive = new Archive(path, Optional.empty(), budget);
+      archive.addDirectory(path);
+      return archive.withRoot();
     }
-    if (path.toString().endsWith(".jsonl")) {
-      List<String> names = new ArrayList<>(List.of(path.getFileName().toString()));
-      if (Files.exists(path.resolveSibling("data"))) {
-        names.addAll(list(path.getParent(), path.resolveSibling("data")));
+    if (path.toString().matches("(?is).*\\.jsonl?")
+        && !head(Files.newInputStream(path)).startsWith("PK")) {
+      Archive archive = new Archive(path.getParent(), Optional.empty(), budget);
+      archive.add(path.getFileName().toString());
+      if (Files.isDirectory(path.resolveSibling("data"))) {
+        archive.addDirectory(path.resolveSibling("data"));
       }
-      return new Archive(path.getParent(), Optional.empty(), names);
+      return archive;
     }
+    // The directory itself, and up to a quarter as much for its hash table.
+    budget.charge("files", ZipDirectory.bytes(path) * 5 / 4);
     ZipFile zip = openZip(given);
-    return new Archive(
-        given,
-        Optional.of(zip),
-        zip.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName).toList());
+    try {
+      Archive archive = new Archive(given, Optional.of(zip), budget);
+      for (Enumeration<? extends ZipEntry> all = zip.entries(); all.hasMoreElements(); ) {
+        ZipEntry entry = all.nextElement();
+        if (!entry.isDirectory()) {
+          archive.add(entry.getName());
+        }
+      }
+      return archive.withRoot();
+    } catch (ImportException e) {
+      zip.close();
+      throw e;
+    }
   }
 
-  private static List<String> list(Path root, Path folder) throws IOException {
+  private void addDirectory(Path directory) throws IOException {
     try (Stream<Path> found =
-        Files.find(folder, Integer.MAX_VALUE, (_, it) -> it.isRegularFile())) {
-      return found.map(file -> root.relativize(file).toString()).toList();
+        Files.find(directory, Integer.MAX_VALUE, (_, it) -> it.isRegularFile())) {
+      for (Iterator<Path> all = found.iterator(); all.hasNext(); ) {
+        add(path.relativize(all.next()).toString());
+      }
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  private void add(String storedName) throws ImportException {
+    if (storedName.length() > PATH_CHARACTERS_MAX) {
+      throw new ImportException(
+          "%s has a file name of more than %d characters, which no export has: %s",
+          path, PATH_CHARACTERS_MAX, Texts.line(storedName, PATH_CHARACTERS_MAX / 16));
+    }
+    String name = normal(storedName.replace('\\', '/'));
+    if (!MAC_METADATA.matcher(name).find()) {
+      boolean isSame = name.equals(storedName);
+      budget.charge("files", ENTRY_BYTES, storedName, isSame ? "" : name);
+      files.put(isSame ? storedName : name, new Entry(storedName));
+    }
+  }
+
+  private Archive withRoot() {
+    root =
+        ROOT_FILES.stream()
+            .flatMap(marker ->
+                files.keySet().stream()
+                    .filter(marker.asMatchPredicate())
+                    .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
+                    .min(Comparator.naturalOrder())
+                    .stream())
+            .findFirst()
+            .orElse("");
+    return this;
   }
 
   /// Slack writes names in UTF-8 without the flag for it. Windows uses code page 437.
@@ -138,40 +216,88 @@ final class Archive implements Closeable {
     return path;
   }
 
-  /// The names of all files, sorted.
-  NavigableSet<String> names() {
-    return files.navigableKeySet();
+  /// Returns the names of the export's files, sorted.
+  Iterable<String> names() {
+    return () ->
+        files.keySet().stream()
+            .filter(name -> name.startsWith(root))
+            .map(name -> name.substring(root.length()))
+            .iterator();
+  }
+
+  boolean has(String name) {
+    return files.containsKey(root + name);
+  }
+
+  private Entry entry(String name) {
+    return Objects.requireNonNull(files.get(root + name), name);
+  }
+
+  /// Records that something refers to a file, and returns its name.
+  String use(String name) {
+    entry(name).isUsed = true;
+    return name;
+  }
+
+  /// Passes on the files that were not read and to which nothing refers.
+  void forEachUnused(Consumer<String> action) {
+    files.forEach((name, entry) -> {
+      if (!entry.isUsed) {
+        action.accept(name);
+      }
+    });
   }
 
   InputStream read(String name) throws IOException {
-    String stored = Objects.requireNonNull(files.get(name), name);
+    String stored = entry(name).storedName;
     return zip.isPresent()
         ? zip.get().getInputStream(zip.get().getEntry(stored))
         : Files.newInputStream(path.resolve(stored), LinkOption.NOFOLLOW_LINKS);
   }
 
+  /// Returns the first bytes of a file, one character each.
+  String head(String name) throws IOException {
+    try {
+      return head(read(name));
+    } catch (ZipException | EOFException e) {
+      throw damaged(name, e.getMessage());
+    }
+  }
+
+  /// Returns the first bytes of a stream, one character each, and closes it.
+  static String head(InputStream in) throws IOException {
+    try (in) {
+      return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
+    }
+  }
+
   long size(String name) throws IOException {
-    String stored = files.get(name);
+    String stored = entry(name).storedName;
     return zip.isPresent()
         ? zip.get().getEntry(stored).getSize()
         : Files.size(path.resolve(stored));
   }
 
-  /// Reads a file to its end, so that damage shows before the first write.
+  /// Reads a file to its end, so that corruption shows before the first write.
   void verify(String name) throws IOException {
+    if (entry(name).isVerified) {
+      return;
+    }
     try (CheckedInputStream in = new CheckedInputStream(read(name), new CRC32())) {
       in.skipNBytes(size(name));
       checkEnd(name, in);
     } catch (IOException e) {
       throw damaged(name, e.getMessage());
     }
+    entry(name).isVerified = true;
   }
 
   /// `ZipFile` does not compare checksums.
   private void checkEnd(String name, CheckedInputStream in) throws IOException {
     if (zip.isPresent()
         && (in.read() >= 0
-            || in.getChecksum().getValue() != zip.get().getEntry(files.get(name)).getCrc())) {
+            || in.getChecksum().getValue()
+                != zip.get().getEntry(entry(name).storedName).getCrc())) {
       throw new ZipException("wrong checksum");
     }
   }
@@ -179,8 +305,9 @@ final class Archive implements Closeable {
   /// Passes on the objects of a JSON array or of JSON lines, one at a time.
   void records(String name, RecordVisitor visitor) throws IOException {
     String place = name;
-    try (RecordStream in = new RecordStream(read(name));
+    try (RecordStream in = new RecordStream(read(use(name)));
         JsonParser parser = JSON.createParser(in)) {
+      in.tokens = parser::currentTokenCount;
       JsonToken token = parser.nextToken();
       boolean isArray = token == JsonToken.START_ARRAY;
       if (token == null) {
@@ -195,13 +322,19 @@ final class Archive implements Closeable {
           throw damaged(place, "a JSON object is expected");
         }
         visitor.visit(JSON.readTree(parser), place);
-        in.bytesLeft = RECORD_BYTES_MAX;
+        in.startRecord();
         token = parser.nextToken();
       }
       if (parser.nextToken() != null) {
         throw damaged(place, "more follows the end of the list");
       }
       checkEnd(name, in);
+    } catch (RecordTooLarge e) {
+      throw budget.exceeded(path + ": the record in " + place + " is too large");
+    } catch (StreamConstraintsException e) {
+      throw new ImportException(
+          "%s: %s has a value that is too long or too deeply nested for an export (%s): remove that record",
+          path, place, e.getOriginalMessage().replaceFirst(", from `.*`", ""));
     } catch (JacksonException e) {
       boolean hasLine = e.getLocation() != null && e.getLocation().getLineNr() > 0;
       throw damaged(
@@ -231,6 +364,18 @@ final class Archive implements Closeable {
     return Stream.of(texts).filter(text -> !text.isBlank()).findFirst().orElse("");
   }
 
+  /// Returns the number of characters in all values of a node, except in fields with these names.
+  static long characters(JsonNode node, Set<String> ignored) {
+    long count = text(node).length();
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      count += ignored.contains(field.getKey()) ? 0 : characters(field.getValue(), ignored);
+    }
+    for (int i = 0; node.isArray() && i < node.size(); i++) {
+      count += characters(node.get(i), ignored);
+    }
+    return count;
+  }
+
   static boolean is(JsonNode node, String field) {
     return text(node, field).equals("true");
   }
@@ -242,21 +387,35 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Bounds the bytes of each record, however well they are compressed.
-  private static final class RecordStream extends CheckedInputStream {
-    private long bytesLeft = RECORD_BYTES_MAX;
+  /// Unchecked, so that the parser passes it on as it is.
+  private static final class RecordTooLarge extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /// Limits the bytes and tokens of each record, however well they are compressed.
+  private final class RecordStream extends CheckedInputStream {
+    /// The number of tokens that the parser has read from the whole file.
+    private LongSupplier tokens = () -> 0;
+
+    private long tokensBeforeRecord;
+    private long recordBytes;
 
     RecordStream(InputStream in) {
       super(in, new CRC32());
     }
 
+    void startRecord() {
+      tokensBeforeRecord = tokens.getAsLong();
+      recordBytes = 0;
+    }
+
     @Override
     public int read(byte[] buffer, int offset, int length) throws IOException {
-      if (bytesLeft < 0) {
-        throw new IOException("a record is larger than " + (RECORD_BYTES_MAX >> 20) + " MiB");
+      if (!budget.fitsRecord(recordBytes, tokens.getAsLong() - tokensBeforeRecord)) {
+        throw new RecordTooLarge();
       }
       int count = super.read(buffer, offset, length);
-      bytesLeft -= count;
+      recordBytes += count;
       return count;
     }
   }

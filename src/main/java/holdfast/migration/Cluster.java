@@ -21,7 +21,16 @@ public final class Cluster {
   private final OperatorClient client;
 
   /// The items of one export and the locked ones of all, by their ids, and the free space.
-  record Status(Map<Long, ImportItem> items, long fileBytes, long diskBytes) {}
+  ///
+  /// @param sources of all imports; empty if the server has version 1.1.0, as is `registration`
+  /// @param isUpgraded whether all servers can store avatars and broadcast replies
+  record Status(
+      Map<Long, ImportItem> items,
+      long fileBytes,
+      long diskBytes,
+      Optional<List<Long>> sources,
+      Optional<String> registration,
+      boolean isUpgraded) {}
 
   public Cluster(OperatorClient client) {
     this.client = client;
@@ -51,13 +60,24 @@ public final class Cluster {
 
   Status status(long source) throws IOException, InterruptedException {
     NavigableMap<Long, ImportItem> items = new TreeMap<>();
-    OkPayload.ImportItems page;
-    do {
-      long after = items.isEmpty() ? 0 : items.lastKey();
-      page = ask(new ImportAdmin.ImportStatus(PLAIN, source, after), OkPayload.ImportItems.class);
+    OkPayload.ImportItems first = page(source, 0);
+    for (OkPayload.ImportItems page = first; ; page = page(source, items.lastKey())) {
       page.items().forEach(item -> items.put(item.item(), item));
-    } while (page.more());
-    return new Status(items, page.fileBytes(), page.diskBytes());
+      if (!page.more()) {
+        return new Status(
+            items,
+            first.fileBytes(),
+            first.diskBytes(),
+            first.sources(),
+            first.registration(),
+            first.upgraded());
+      }
+    }
+  }
+
+  private OkPayload.ImportItems page(long source, long after)
+      throws IOException, InterruptedException {
+    return ask(new ImportAdmin.ImportStatus(PLAIN, source, after), OkPayload.ImportItems.class);
   }
 
   /// Abandons every unfinished conversation, and returns their number.

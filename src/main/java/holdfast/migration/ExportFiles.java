@@ -5,16 +5,32 @@ import holdfast.migration.Workspace.FileRef;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The contents of attached files: from the export, or downloaded into a folder.
+/// The contents of attached files and avatars: from the export, or downloaded into a directory.
 final class ExportFiles {
-  private static final int HEAD_BYTES = 256;
-  private static final Pattern PAGE = Pattern.compile("(?i)\\W{0,200}<(!doctype html|html)");
+  private static final Pattern HTML_PAGE =
+      Pattern.compile(
+          "(?i)(?:[^\\w<]++|<[!?](?:--|xml)[^>]*+>)*+<(?:!doctype\\s++html|html|head|body)\\b");
+
+  private static final Pattern TEXT_FILE_NAME = Pattern.compile("(?is).*\\.(x?html?|txt)");
+
+  /// Why a file cannot be imported.
+  enum Fault {
+    MISSING("files that the export does not contain"),
+    NOT_DOWNLOADED("files that the export only links, and that were not downloaded"),
+    BAD_SIZE("files that are empty or larger than " + (StoredFile.BYTES_MAX >> 20) + " MiB"),
+    SIGN_IN_PAGE("files that are a sign-in page instead of their content");
+
+    final String description;
+
+    Fault(String description) {
+      this.description = description;
+    }
+  }
 
   private final Archive archive;
   private final Path downloads;
@@ -28,62 +44,92 @@ final class ExportFiles {
     return downloads.resolve(Long.toHexString(Workspace.hash(file.url())));
   }
 
+  boolean isDownloaded(FileRef file) {
+    return !file.url().isEmpty() && Files.exists(download(file));
+  }
+
   InputStream open(FileRef file) throws IOException {
-    return file.entry().isEmpty()
-        ? Files.newInputStream(download(file))
-        : archive.read(file.entry());
+    return isDownloaded(file) ? Files.newInputStream(download(file)) : archive.read(file.entry());
   }
 
   long size(FileRef file) throws IOException {
-    return file.entry().isEmpty() ? Files.size(download(file)) : archive.size(file.entry());
+    return isDownloaded(file) ? Files.size(download(file)) : archive.size(file.entry());
   }
 
   /// Returns why a file cannot be imported, or empty.
-  Optional<String> fault(FileRef file) throws IOException {
-    if (file.entry().isEmpty() && !Files.exists(download(file))) {
+  Optional<Fault> fault(FileRef file) throws IOException {
+    if (file.entry().isEmpty() && !isDownloaded(file)) {
+      if (file.url().isEmpty()) {
+        return Optional.of(Fault.MISSING);
+      }
       return Optional.of(
-          file.url().isEmpty()
-              ? "files that the export does not contain"
-              : "files that are only links, and were not downloaded (--fetch-files)");
+          file.statedSize() > StoredFile.BYTES_MAX ? Fault.BAD_SIZE : Fault.NOT_DOWNLOADED);
     }
     if (size(file) < 1 || size(file) > StoredFile.BYTES_MAX) {
-      return Optional.of(
-          "files that are empty or larger than " + (StoredFile.BYTES_MAX >> 20) + " MiB");
+      return Optional.of(Fault.BAD_SIZE);
     }
-    if (file.url().isEmpty() || file.name().matches("(?i).*\\.(x?html?|txt)")) {
-      return Optional.empty();
-    }
-    try (InputStream in = open(file)) {
-      return PAGE.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1))
-              .lookingAt()
-          ? Optional.of("files that are a sign-in page instead of their content")
-          : Optional.empty();
-    }
+    return isSignInPage(file) ? Optional.of(Fault.SIGN_IN_PAGE) : Optional.empty();
   }
 
-  /// Refuses a file that is damaged in the export.
+  /// Slack responds to a link without a valid token with its sign-in page. The stated size tells
+  /// that page from a user's own; without a size, only the file's name can.
+  private boolean isSignInPage(FileRef file) throws IOException {
+    boolean isSuspect =
+        file.statedSize() > 0
+            ? file.statedSize() != size(file)
+            : !file.url().isEmpty() && !TEXT_FILE_NAME.matcher(file.name()).matches();
+    return isSuspect
+        && HTML_PAGE
+            .matcher(isDownloaded(file) ? Archive.head(open(file)) : archive.head(file.entry()))
+            .lookingAt();
+  }
+
+  /// Rejects a file that is corrupt in the export.
   void verify(FileRef file) throws IOException {
-    if (!file.entry().isEmpty()) {
+    if (!isDownloaded(file)) {
       archive.verify(file.entry());
     }
   }
 
-  /// Downloads the linked files that the folder lacks. One that fails stays missing.
+  /// Returns an image as an avatar in base64; empty if it is not available or not usable.
+  Optional<String> avatar(FileRef image) throws IOException {
+    if (fault(image).isPresent() || size(image) > Avatars.FILE_BYTES_MAX) {
+      return Optional.empty();
+    }
+    verify(image);
+    try (InputStream in = open(image)) {
+      return Avatars.convert(in.readNBytes(Avatars.FILE_BYTES_MAX));
+    }
+  }
+
+  /// Downloads the linked files and avatars that are not available. One that fails stays missing.
   void fetchAll(Workspace workspace, Downloader downloader)
       throws IOException, InterruptedException {
     OwnerOnly.createDirectories(downloads);
-    Path part = downloads.resolve("part");
     workspace.forEachPost(post -> {
       for (FileRef file : post.files()) {
-        if (file.entry().isEmpty()
-            && !Files.exists(download(file))
-            && downloader.download(file.url(), part)) {
-          Files.move(part, download(file));
-          if (fault(file).isPresent()) {
-            Files.delete(download(file));
-          }
-        }
+        fetch(file, downloader);
       }
     });
+    for (Workspace.Person person : workspace.people.values()) {
+      if (person.avatar().isPresent()) {
+        fetch(person.avatar().get(), downloader);
+      }
+    }
+  }
+
+  private void fetch(FileRef file, Downloader downloader) throws IOException, InterruptedException {
+    Path part = downloads.resolve("part");
+    boolean isWanted =
+        fault(file)
+            .filter(it -> it == Fault.NOT_DOWNLOADED || it == Fault.SIGN_IN_PAGE)
+            .isPresent();
+    if (isWanted && !isDownloaded(file) && downloader.download(file.url(), part)) {
+      Files.move(part, download(file));
+      // The next run tries again.
+      if (isSignInPage(file) || (size(file) == 0 && file.statedSize() > 0)) {
+        Files.delete(download(file));
+      }
+    }
   }
 }

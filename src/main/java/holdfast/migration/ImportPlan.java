@@ -16,8 +16,10 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload.ImportItem;
 import holdfast.chat.model.Webhook;
 import holdfast.migration.NameTable.Row;
+import holdfast.migration.Workspace.Access;
 import holdfast.migration.Workspace.Channel;
 import holdfast.migration.Workspace.Person;
+import holdfast.migration.Workspace.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,6 +49,9 @@ final class ImportPlan {
   /// The cluster before this run.
   final Cluster.Status before;
 
+  final Findings skipped = new Findings();
+  final Findings changed = new Findings();
+
   private final Workspace workspace;
   private final Cluster cluster;
   private final NameTable table;
@@ -55,6 +60,9 @@ final class ImportPlan {
   /// Usernames, `#rooms` and pairs of usernames that this plan has assigned.
   private final Set<String> assigned = new HashSet<>();
 
+  /// The highest suffix that was tried for a name, so that equal names take linear time.
+  private final Map<String, Integer> suffixes = new HashMap<>();
+
   private final Map<String, String> roomNames = new HashMap<>();
 
   /// @param creation an `ImportRoom` or an `ImportDirect`
@@ -62,20 +70,23 @@ final class ImportPlan {
   record Conversation(
       long item, String name, ImportAdmin creation, List<String> owners, List<String> members) {}
 
-  ImportPlan(Workspace workspace, Cluster cluster, NameTable table, String owner)
+  /// @param abandoned see `EarlierImports.usernames`
+  ImportPlan(
+      Workspace workspace,
+      Cluster cluster,
+      Cluster.Status before,
+      Map<String, String> abandoned,
+      NameTable table,
+      String owner)
       throws IOException, InterruptedException {
     this.workspace = workspace;
     this.cluster = cluster;
     this.table = table;
     this.owner = owner;
     source = workspace.source();
-    before = cluster.status(source);
-    if (before.items().values().stream().anyMatch(item -> item.source() != source)) {
-      throw new ImportException(
-          "the import of another export is unfinished: repeat its command, or run `import --abandon`");
-    }
+    this.before = before;
     assigned.add(NameSyntax.fold(cluster.hello().cluster()));
-    planAccounts();
+    planAccounts(abandoned);
     if (accounts.values().stream().noneMatch(it -> it.username().equals(owner) && !it.disabled())
         && !(NameSyntax.account(owner).isPresent() && cluster.lookUp(owner).person())) {
       throw new ImportException(
@@ -85,8 +96,13 @@ final class ImportPlan {
     planConversations();
   }
 
-  private long item(String kind, String key) {
+  /// Returns the id of an item. Clusters store these ids, so the formula must not change.
+  static long item(long source, String kind, String key) {
     return Workspace.hash(source + " " + kind + " " + key);
+  }
+
+  private long item(String kind, String key) {
+    return item(source, kind, key);
   }
 
   private Optional<String> created(String kind, String key) {
@@ -98,22 +114,38 @@ final class ImportPlan {
   }
 
   private String freeName(String prefix, String slug) throws IOException, InterruptedException {
-    int number = 1;
-    while (!take(prefix + Texts.numbered(slug, NameSyntax.LENGTH_MAX, number))) {
-      number++;
-    }
-    return prefix + Texts.numbered(slug, NameSyntax.LENGTH_MAX, number);
+    String stem = Texts.cut(slug, NameSyntax.LENGTH_MAX);
+    String name;
+    do {
+      int number = suffixes.merge(prefix + stem, 1, Integer::sum);
+      name = prefix + Texts.numbered(stem, NameSyntax.LENGTH_MAX, number);
+    } while (!take(name));
+    return name;
   }
 
-  private void planAccounts() throws IOException, InterruptedException {
+  private void planAccounts(Map<String, String> abandoned)
+      throws IOException, InterruptedException {
     List<Person> people = workspace.people.values().stream().distinct().toList();
     Map<Person, String> names = new HashMap<>();
+    Set<Person> existing = new HashSet<>();
     for (Person person : people) {
-      Optional<String> fixed =
-          person.isBot() ? Optional.of(person.key()) : created(PERSON, person.key());
+      Optional<String> created = created(PERSON, person.key());
       Optional<Row> row = table.row(PERSON, person.key());
-      if (fixed.isPresent() || row.isPresent()) {
-        names.put(person, fixed.isPresent() ? fixed.get() : checked(row.get()));
+      Optional<String> left =
+          Optional.ofNullable(abandoned.get(person.key()))
+              .filter(name -> row.isEmpty() || row.get().name().equals(name));
+      if (person.isBot()) {
+        names.put(person, person.key());
+      } else if (created.isPresent()) {
+        names.put(person, created.get());
+      } else if (left.isPresent() && cluster.lookUp(left.get()).person()) {
+        names.put(person, left.get());
+        existing.add(person);
+      } else if (row.isPresent()) {
+        names.put(person, checked(row.get()));
+        if (row.get().setting().equals(EXISTING)) {
+          existing.add(person);
+        }
       }
     }
     // Those who can keep their names come before those who need a suffix.
@@ -128,28 +160,49 @@ final class ImportPlan {
           names.containsKey(person)
               ? names.get(person)
               : freeName("", first(Texts.slug(person.handle()), Texts.slug(person.name()), "user"));
-      boolean isExisting =
-          table
-              .row(PERSON, person.key())
-              .filter(row -> row.setting().equals(EXISTING) && row.name().equals(username))
-              .isPresent();
-      String name =
-          Texts.line(person.name().replaceAll("[@\uFF20\uFE6B]", " "), REAL_NAME_CHARACTERS_MAX);
-      boolean isKept = isExisting || created(PERSON, person.key()).isPresent();
-      accounts.put(
-          person.key(),
-          new ImportAccount(
-              PLAIN,
-              source,
-              item(PERSON, person.key()),
-              username,
-              name,
-              person.disabled() && !isExisting,
-              isKept));
-      if (!person.isBot()) {
-        table.propose(PERSON, person.key(), person.handle() + " " + person.name(), username, NEW);
-      }
+      planAccount(person, username, existing.contains(person));
     }
+  }
+
+  private void planAccount(Person person, String username, boolean isExisting) {
+    boolean isMerged =
+        table
+            .row(PERSON, person.key())
+            .filter(row -> row.setting().equals(EXISTING) && row.name().equals(username))
+            .isPresent();
+    String name = person.name().replaceAll("[@\uFF20\uFE6B]", " ");
+    accounts.put(
+        person.key(),
+        new ImportAccount(
+            PLAIN,
+            source,
+            item(PERSON, person.key()),
+            username,
+            shortened(Texts.line(name, Integer.MAX_VALUE), REAL_NAME_CHARACTERS_MAX, username),
+            person.status() == Status.DISABLED && !isMerged,
+            isExisting || created(PERSON, person.key()).isPresent(),
+            Optional.empty()));
+    if (person.isBot()) {
+      return;
+    }
+    table.propose(PERSON, person.key(), person.handle() + " " + person.name(), username, NEW);
+    if (!username.equalsIgnoreCase(person.handle())) {
+      changed.add("usernames", person.handle() + " is now " + username);
+    }
+    if (person.status() == Status.GUEST && !isMerged) {
+      changed.list(
+          "guests, who get no claim link because they could join every public room (`user claim NAME` admits one)",
+          username);
+    }
+  }
+
+  /// Cuts a text, and reports it under the name of its account or room.
+  private String shortened(String text, int max, String of) {
+    String kept = Texts.cut(text, max);
+    if (!kept.equals(text)) {
+      changed.add("real names, titles and topics that were shortened", of);
+    }
+    return kept;
   }
 
   private String checked(Row row) throws IOException, InterruptedException {
@@ -168,7 +221,11 @@ final class ImportPlan {
     List<Channel> rooms = new ArrayList<>();
     for (Channel channel : workspace.channels.values()) {
       boolean isWanted = channel.hasPosts || (channel.isListed && !channel.name.isEmpty());
-      if (isWanted && !planDirect(channel)) {
+      boolean isRoom = isWanted && !planDirect(channel);
+      if (!isRoom && !channel.topic.isBlank()) {
+        skipped.add("topics of direct conversations");
+      }
+      if (isRoom) {
         rooms.add(channel);
         Optional<String> exact =
             table.row(ROOM, channel.key).map(Row::name).or(() -> NameSyntax.account(channel.name));
@@ -223,26 +280,29 @@ final class ImportPlan {
 
   private void planRoom(Channel channel, String name) throws ImportException {
     Optional<Row> row = table.row(ROOM, channel.key);
-    String setting = row.map(Row::setting).orElse(channel.isPrivate ? PRIVATE : PUBLIC);
-    if (channel.isPrivate && setting.equals(PUBLIC)) {
+    String setting =
+        row.map(Row::setting).orElse(channel.access == Access.EVERYBODY ? PUBLIC : PRIVATE);
+    if (channel.access == Access.NOBODY && setting.equals(PUBLIC)) {
       throw new ImportException(
           "%s: a private room stays private; its owner can change that after the import",
           row.orElseThrow().place());
     }
     List<String> members = new ArrayList<>(usernames(active(channel.members)));
     List<String> owners = new ArrayList<>(usernames(active(channel.owners)));
-    owners.retainAll(members);
+    reportAccess(channel, name, setting, members.size());
     boolean mayOwn = setting.equals(PUBLIC) || members.contains(owner);
     if (!owners.contains(owner) && (setting.equals(WITH_OWNER) || (owners.isEmpty() && mayOwn))) {
       owners.add(owner);
     } else if (owners.isEmpty() && !members.isEmpty()) {
       owners.add(members.getFirst());
     }
-    members.removeAll(owners);
+    members.removeAll(new HashSet<>(owners));
     long item = item(ROOM, channel.key);
     String title =
-        name.equals("#" + channel.title) ? "" : Texts.line(channel.title, TITLE_CHARACTERS_MAX);
-    String topic = Texts.cut(resolve(channel.topic), TOPIC_CHARACTERS_MAX);
+        name.equals("#" + channel.title)
+            ? ""
+            : shortened(Texts.line(channel.title, Integer.MAX_VALUE), TITLE_CHARACTERS_MAX, name);
+    String topic = shortened(resolve(channel.topic, channel, changed), TOPIC_CHARACTERS_MAX, name);
     ImportAdmin creation =
         new ImportAdmin.ImportRoom(
             PLAIN, source, item, name, title, topic, !setting.equals(PUBLIC), channel.isArchived);
@@ -253,6 +313,24 @@ final class ImportPlan {
         first(channel.title, channel.name, String.join(", ", usernames(channel.members))),
         name,
         setting);
+  }
+
+  private void reportAccess(Channel channel, String name, String setting, int members) {
+    skipped.add(
+        "memberships of bots, and of deactivated or unknown users",
+        channel.members.size() - active(channel.members).size());
+    if (channel.access == Access.TEAM && !setting.equals(PUBLIC)) {
+      changed.list(
+          "public channels of invite-only teams, now private (`public` in the table of names opens one)",
+          name);
+    }
+    if (members == 0 && setting.equals(PRIVATE)) {
+      changed.list(
+          "private rooms without members, which nobody can read (`private+owner` in the table of names adds the --owner)",
+          name);
+    } else if (members == 0) {
+      changed.list("rooms without members, which only the --owner joins", name);
+    }
   }
 
   private List<String> active(Collection<String> people) {
@@ -276,13 +354,41 @@ final class ImportPlan {
     return accounts.get(workspace.people.get(person).key()).username();
   }
 
-  /// Returns a text with the new names in its mentions.
-  String resolve(String text) {
+  /// Returns a text of the channel `in` with the new names in its mentions.
+  String resolve(String text, Channel in, Findings findings) {
     return Texts.resolve(
         text,
-        (sigil, key) ->
-            sigil == '@'
-                ? Optional.of(key).filter(workspace.people::containsKey).map(this::username)
-                : Optional.ofNullable(roomNames.get(key)).map(room -> room.substring(1)));
+        (sigil, key) -> {
+          if (sigil == '@') {
+            return Optional.of(key)
+                .filter(workspace.people::containsKey)
+                .map(person -> "@" + username(person));
+          }
+          Optional<String> room =
+              Optional.ofNullable(
+                      workspace.channels.getOrDefault(
+                          in.team + "/" + key, workspace.channels.get(key)))
+                  .filter(mentioned -> isKnownToReaders(mentioned, in))
+                  .map(mentioned -> roomNames.get(mentioned.key));
+          if (room.isEmpty()) {
+            findings.add("mentions of private or missing channels, not replaced by a room's name");
+          }
+          return room;
+        });
+  }
+
+  /// Whether everybody who can read the channel `in` could see the channel `mentioned`.
+  private static boolean isKnownToReaders(Channel mentioned, Channel in) {
+    if (mentioned.access == Access.EVERYBODY) {
+      return true;
+    }
+    return switch (in.access) {
+      case EVERYBODY -> false;
+      case TEAM -> mentioned.access == Access.TEAM && mentioned.team.equals(in.team);
+      case NOBODY ->
+          (mentioned.access == Access.TEAM && mentioned.team.equals(in.team))
+              || (!in.members.isEmpty() && mentioned.members.containsAll(in.members))
+              || mentioned.key.equals(in.key);
+    };
   }
 }

@@ -7,8 +7,10 @@ import holdfast.api.ImportAdmin.ImportAccount;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload.ImportItem;
 import holdfast.api.OkPayload.Tally;
+import holdfast.chat.model.Registration;
 import holdfast.chat.model.StoredFile;
 import holdfast.chat.model.Webhook;
+import holdfast.migration.ExportFiles.Fault;
 import holdfast.migration.ImportPlan.Conversation;
 import holdfast.migration.Workspace.FileRef;
 import holdfast.util.OwnerOnly;
@@ -22,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +35,9 @@ import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// One run of an import. `plan` reads and checks the whole export and changes nothing; `write`
-/// imports what the cluster lacks. All progress is in the cluster, so any run can continue another.
+/// One run of an import. `read`, `compare` and `plan` check the whole export and change nothing;
+/// `write` imports what the cluster lacks. All progress is in the cluster, so any run can continue
+/// another.
 public final class Importer implements Closeable {
   /// What a message takes in the database and its indexes, besides twice its text.
   private static final int MESSAGE_BYTES = 160;
@@ -48,11 +52,18 @@ public final class Importer implements Closeable {
   /// What each item must contain.
   private final Map<Long, Tally> expected = new HashMap<>();
 
+  /// The keys of the people whose avatars can be imported.
+  private final Set<String> withAvatar = new HashSet<>();
+
+  private Cluster.Status before;
+  private Map<String, String> abandoned = Map.of();
   private ImportPlan plan;
   private MessagePass planned;
   private long messagesLeft;
   private long databaseBytes;
   private long fileBytes;
+  private long filesNotDownloaded;
+  private long filesTooLate;
 
   /// The result of an import.
   ///
@@ -64,7 +75,8 @@ public final class Importer implements Closeable {
   public Importer(Path export, Path folder, Cluster cluster) throws IOException {
     this.cluster = cluster;
     this.folder = folder;
-    archive = Archive.open(export);
+    HeapBudget budget = new HeapBudget(Runtime.getRuntime().maxMemory());
+    archive = Archive.open(export, budget);
     OwnerOnly.createDirectories(folder);
     lock =
         FileChannel.open(
@@ -72,7 +84,7 @@ public final class Importer implements Closeable {
     if (lock.tryLock() == null) {
       throw new ImportException("another import is using %s: wait for its end", folder);
     }
-    workspace = new Workspace(folder.resolve("sorted.db"));
+    workspace = new Workspace(folder.resolve("sorted.db"), budget);
     files = new ExportFiles(archive, folder.resolve("downloads"));
   }
 
@@ -88,19 +100,61 @@ public final class Importer implements Closeable {
 
   /// Reads the export, and returns the name of its format.
   public String read() throws IOException {
-    Optional<String> lines =
-        archive.names().contains("users.json")
-            ? Optional.empty()
-            : Stream.concat(
-                    Stream.of("import.jsonl").filter(archive.names()::contains),
-                    archive.names().stream().filter(name -> name.matches("[^/]+\\.jsonl")))
-                .findFirst();
-    if (lines.isPresent()) {
-      new MattermostReader(archive, workspace).read(lines.get());
-      return "Mattermost";
+    return read(archive, workspace);
+  }
+
+  static String read(Archive archive, Workspace workspace) throws IOException {
+    boolean isSlack = SlackReader.recognizes(archive);
+    if (isSlack) {
+      new SlackReader(archive, workspace).read();
+    } else {
+      String lines =
+          MattermostReader.find(archive)
+              .orElseThrow(() ->
+                  new ImportException(
+                      "%s has no users.json or org_users.json (Slack), and no JSON lines that begin with a version (Mattermost): give the complete export",
+                      archive.path()));
+      new MattermostReader(archive, workspace).read(lines);
     }
-    new SlackReader(archive, workspace).read();
-    return "Slack";
+    archive.forEachUnused(name ->
+        workspace.skipped.add(
+            name.endsWith(".json") || name.endsWith(".jsonl")
+                ? "JSON files that were not read, such as canvases and lists"
+                : "files to which no message refers",
+            name));
+    return isSlack ? "Slack" : "Mattermost";
+  }
+
+  /// Compares the export with the cluster's earlier imports. Returns the conversations that another
+  /// export of this workspace has brought; none if this export's own import has begun.
+  public List<String> compare() throws IOException, InterruptedException {
+    long source = workspace.source();
+    before = cluster.status(source);
+    if (before.items().values().stream().anyMatch(item -> item.source() != source)) {
+      throw new ImportException(
+          "the import of another export is unfinished: repeat its command, or run `import --abandon`");
+    }
+    boolean hasBegun =
+        workspace.channels.keySet().stream()
+            .anyMatch(
+                key -> before.items().containsKey(ImportPlan.item(source, NameTable.ROOM, key)));
+    if (hasBegun) {
+      return List.of();
+    }
+    EarlierImports earlier = EarlierImports.find(workspace, cluster, source, before);
+    abandoned = earlier.usernames();
+    return earlier.conversations();
+  }
+
+  /// Returns the cluster's registration mode if it lets everybody sign up.
+  public Optional<String> openRegistration() throws IOException, InterruptedException {
+    // Downloads may have taken hours since `compare`.
+    Optional<String> current = cluster.status(0).registration();
+    Registration registration =
+        Registration.ofPreference(current.isPresent() ? current : cluster.hello().registration());
+    return registration == Registration.OPEN || registration == Registration.GUESTS
+        ? Optional.of(registration.text())
+        : Optional.empty();
   }
 
   /// Downloads the files of which the export has only links. Returns origins that it did not
@@ -117,21 +171,66 @@ public final class Importer implements Closeable {
   /// Names everything, converts every message once, and writes the table of names if there is none.
   public void plan(String owner) throws IOException, InterruptedException {
     NameTable table = new NameTable(names(), workspace);
-    plan = new ImportPlan(workspace, cluster, table, NameSyntax.fold(owner));
+    plan = new ImportPlan(workspace, cluster, before, abandoned, table, NameSyntax.fold(owner));
+    planAvatars();
     planned = new MessagePass(workspace, plan, files);
-    planned.run((message, origins) -> {
+    Map<Long, StoredPart> storedParts = new HashMap<>();
+    planned.run((message, origins, notDownloaded) -> {
       expected.merge(message.item(), message.tally(), Tally::plus);
-      ImportItem item = plan.before.items().get(message.item());
+      ImportItem item = before.items().get(message.item());
       if (item == null || (item.locked() && message.seq() > item.lastSeq())) {
         messagesLeft++;
+        filesNotDownloaded += notDownloaded;
         databaseBytes += MESSAGE_BYTES + 2L * message.text().length();
         for (FileRef file : origins) {
           files.verify(file);
           fileBytes += StoredFile.charge(files.size(file));
         }
+      } else {
+        StoredPart part = storedParts.computeIfAbsent(message.item(), _ -> new StoredPart());
+        part.messages++;
+        part.files += origins.size() + notDownloaded;
+        part.hasLinks |= notDownloaded > 0 || origins.stream().anyMatch(files::isDownloaded);
       }
     });
+    for (Map.Entry<Long, StoredPart> stored : storedParts.entrySet()) {
+      StoredPart part = stored.getValue();
+      if (part.hasLinks) {
+        filesTooLate += Math.max(0, part.files - readBack(stored.getKey(), part.messages).files());
+      }
+    }
     table.saveProposal();
+  }
+
+  /// The messages of a conversation that an earlier run has imported.
+  private static final class StoredPart {
+    long messages;
+
+    /// Their files in the export, whether they are available or only linked.
+    long files;
+
+    boolean hasLinks;
+  }
+
+  /// Converts each avatar on trial. They are not kept, since they may be many.
+  private void planAvatars() throws IOException {
+    for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
+      Optional<FileRef> image = workspace.people.get(account.getKey()).avatar();
+      if (image.isEmpty() || account.getValue().existing()) {
+        continue;
+      }
+      String username = account.getValue().username();
+      if (!before.isUpgraded()) {
+        plan.skipped.add("avatars, since not all servers are upgraded", username);
+      } else if (files.fault(image.get()).equals(Optional.of(Fault.NOT_DOWNLOADED))) {
+        plan.skipped.add(
+            "avatars that the export only links, and that were not downloaded", username);
+      } else if (files.avatar(image.get()).isEmpty()) {
+        plan.skipped.add("avatars that are missing, too large, or no PNG, JPEG or GIF", username);
+      } else {
+        withAvatar.add(account.getKey());
+      }
+    }
   }
 
   /// The numbers of things in the export, by their labels.
@@ -166,9 +265,29 @@ public final class Importer implements Closeable {
   }
 
   /// What is left out and why, one line per reason.
-  public List<String> omissions() {
-    return Stream.concat(workspace.omissions.lines().stream(), planned.omissions.lines().stream())
-        .toList();
+  public List<String> skipped() {
+    return lines(workspace.skipped, plan.skipped, planned.skipped);
+  }
+
+  /// What is imported in another form, one line per kind.
+  public List<String> changed() {
+    return lines(workspace.changed, plan.changed, planned.changed);
+  }
+
+  private static List<String> lines(Findings... sections) {
+    Findings all = new Findings();
+    Stream.of(sections).forEach(all::addAll);
+    return all.lines();
+  }
+
+  /// The number of linked files that `write` would replace by placeholders.
+  public long filesNotDownloaded() {
+    return filesNotDownloaded;
+  }
+
+  /// The number of linked files whose messages an earlier run has imported without them.
+  public long filesTooLate() {
+    return filesTooLate;
   }
 
   /// The number of messages that the cluster lacks.
@@ -188,10 +307,10 @@ public final class Importer implements Closeable {
 
   /// Returns why the import does not fit into the cluster, or empty.
   public Optional<String> lackOfSpace() {
-    if (fileBytes > plan.before.fileBytes()) {
+    if (fileBytes > before.fileBytes()) {
       return Optional.of("the files exceed what files.limit leaves: raise it on all servers");
     }
-    return fileBytes + databaseBytes > plan.before.diskBytes()
+    return fileBytes + databaseBytes > before.diskBytes()
         ? Optional.of(
             "the servers' disks are too full: each keeps 1 GiB and twice its database free")
         : Optional.empty();
@@ -201,13 +320,13 @@ public final class Importer implements Closeable {
   ///
   /// @param onSent takes the number of messages in each batch
   public Result write(LongConsumer onSent) throws IOException, InterruptedException {
-    for (ImportAccount account : plan.accounts.values()) {
-      if (!plan.before.items().containsKey(account.item())) {
-        cluster.write(account);
+    for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
+      if (!before.items().containsKey(account.getValue().item())) {
+        cluster.write(account.getValue().withFace(avatar(account.getKey())));
       }
     }
     for (Conversation conversation : plan.conversations.values()) {
-      if (!plan.before.items().containsKey(conversation.item())) {
+      if (!before.items().containsKey(conversation.item())) {
         cluster.write(conversation.creation());
       }
     }
@@ -222,8 +341,7 @@ public final class Importer implements Closeable {
       Tally wanted = expected.getOrDefault(conversation.item(), Tally.NONE);
       Tally stored = readBack(conversation.item(), wanted.messages());
       total = total.plus(stored);
-      ImportItem before = plan.before.items().get(conversation.item());
-      if (before == null || before.locked()) {
+      if (isUnfinished(conversation)) {
         if (!stored.equals(wanted)) {
           differing.add(conversation.name());
         }
@@ -231,6 +349,18 @@ public final class Importer implements Closeable {
       }
     }
     return finish(total, differing);
+  }
+
+  private Optional<String> avatar(String person) throws IOException {
+    return withAvatar.contains(person)
+        ? files.avatar(workspace.people.get(person).avatar().orElseThrow())
+        : Optional.empty();
+  }
+
+  /// Whether a conversation was left for this run to finish.
+  private boolean isUnfinished(Conversation conversation) {
+    ImportItem item = before.items().get(conversation.item());
+    return item == null || item.locked();
   }
 
   private Tally readBack(long item, long last) throws IOException, InterruptedException {
@@ -273,8 +403,23 @@ public final class Importer implements Closeable {
             .map(it -> now.get(it.item()))
             .filter(Objects::nonNull)
             .toList();
+    // The cluster skips a member who, or whose room, is at a limit.
+    for (Conversation conversation : plan.conversations.values()) {
+      int wanted = conversation.owners().size() + conversation.members().size();
+      ImportItem item = now.get(conversation.item());
+      int joined = item == null ? 0 : item.members();
+      if (isUnfinished(conversation) && joined < wanted) {
+        differing.add(conversation.name() + " (" + joined + " of " + wanted + " members)");
+      }
+    }
     List<String> unclaimed =
-        accounts.stream().filter(ImportItem::needsClaim).map(ImportItem::name).distinct().toList();
+        plan.accounts.entrySet().stream()
+            .filter(it -> workspace.people.get(it.getKey()).status() != Workspace.Status.GUEST)
+            .map(it -> now.get(it.getValue().item()))
+            .filter(item -> item != null && item.needsClaim())
+            .map(ImportItem::name)
+            .distinct()
+            .toList();
     if (!unclaimed.isEmpty()) {
       new ClaimLinks(cluster).issueAll(unclaimed, links());
     }

@@ -5,19 +5,23 @@ import static holdfast.migration.Archive.is;
 import static holdfast.migration.Archive.text;
 import static holdfast.migration.Workspace.shortKey;
 
+import holdfast.migration.Workspace.Access;
 import holdfast.migration.Workspace.Channel;
 import holdfast.migration.Workspace.FileRef;
 import holdfast.migration.Workspace.Flag;
-import holdfast.migration.Workspace.Person;
 import holdfast.migration.Workspace.Post;
 import holdfast.migration.Workspace.Reaction;
+import holdfast.migration.Workspace.Status;
 import holdfast.service.webhook.format.SlackFormat;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +36,12 @@ final class MattermostReader {
   private static final Pattern LINK =
       Pattern.compile("!?\\[([^\\[\\]\\n]*+)]\\((https?://[^\\s()]++)\\)");
 
+  private static final Pattern VERSION_LINE = Pattern.compile("\"type\"\\s*+:\\s*+\"version\"");
+
+  /// Fields of a user or bot for which an account has no place.
+  private static final List<String> PROFILE_DETAILS =
+      List.of("email", "nickname", "position", "description");
+
   private final Archive archive;
   private final Workspace workspace;
 
@@ -41,6 +51,9 @@ final class MattermostReader {
   /// Whether `MattermostWriter` wrote the file. Its texts need no conversion.
   private boolean isOwn;
 
+  /// Whether an active user is in none of the `teams`.
+  private boolean hasUserWithoutTeam;
+
   private boolean hasVersion;
   private long posts;
 
@@ -49,14 +62,37 @@ final class MattermostReader {
     this.workspace = workspace;
   }
 
+  /// Returns the file with the export's lines, if the archive has one.
+  static Optional<String> find(Archive archive) throws IOException {
+    if (archive.has("import.jsonl")) {
+      return Optional.of("import.jsonl");
+    }
+    for (String name : archive.names()) {
+      if (name.matches("(?i)[^/]+\\.jsonl")
+          || (name.matches("(?i)[^/]+\\.json")
+              && VERSION_LINE.matcher(archive.head(name)).find())) {
+        return Optional.of(name);
+      }
+    }
+    return Optional.empty();
+  }
+
   void read(String file) throws IOException {
     archive.records(file, this::line);
+    Set<String> teamsInUse = new HashSet<>(teams.keySet());
+    workspace.channels.values().stream()
+        .filter(channel -> channel.hasStableKey)
+        .forEach(channel -> teamsInUse.add(channel.team));
+    // A single team of all users is the whole workspace. The cluster's registration limits access
+    // to it.
+    boolean isWholeWorkspace = teamsInUse.size() <= 1 && !hasUserWithoutTeam;
     for (Channel channel : workspace.channels.values()) {
-      if (teams.size() > 1 && !channel.name.isEmpty()) {
-        String team = channel.key.substring(0, channel.key.indexOf('/'));
-        channel.name = team + "-" + channel.name;
-        // Other teams could not read even the public channels of an invite-only team.
-        channel.isPrivate |= !teams.getOrDefault(team, false);
+      if (teamsInUse.size() > 1 && !channel.name.isEmpty()) {
+        channel.name = channel.team + "-" + channel.name;
+      }
+      boolean isOpen = isWholeWorkspace || teams.getOrDefault(channel.team, false);
+      if (channel.access == Access.EVERYBODY && !isOpen) {
+        channel.access = Access.TEAM;
       }
     }
   }
@@ -68,101 +104,183 @@ final class MattermostReader {
       throw new ImportException(
           "%s: %s does not begin a Mattermost bulk export of version 1", archive.path(), place);
     }
+    String required =
+        switch (type) {
+          case "team", "channel" -> "name";
+          case "user", "bot" -> "username";
+          case "post" -> "channel";
+          default -> "";
+        };
+    if (!required.isEmpty() && text(record, required).isBlank()) {
+      workspace.skipped.add(type + " records without a " + required, place);
+      return;
+    }
     switch (type) {
       case "version" -> {
         hasVersion = true;
         isOwn = text(line, "info", "generator").equals(MattermostWriter.GENERATOR);
       }
-      case "team" ->
-          teams.put(shortKey(required(record, "name", place)), text(record, "type").equals("O"));
-      case "channel" -> channel(record, place);
-      case "user" -> user(record, required(record, "username", place));
-      case "bot" -> {
-        String username = required(record, "username", place);
-        workspace.people.put(
-            username,
-            workspace.people.get(
-                workspace.bot(first(text(record, MattermostWriter.OWN_NAME), username))));
+      case "team" -> team(record);
+      case "channel" -> channel(record);
+      case "user" -> user(record);
+      case "bot" -> bot(record);
+      case "direct_channel" -> directChannel(record, place);
+      case "post" -> thread(named(text(record, "team"), text(record, "channel")), record, place);
+      case "direct_post" -> directThread(record, place);
+      case "role", "scheme" -> workspace.skipped.add("roles and permission schemes");
+      case "emoji" -> {
+        entry(text(record, "image"));
+        workspace.skipped.add("custom emoji, whose names stay as text", text(record, "name"));
       }
-      case "direct_channel" ->
-          direct(
-                      record.path("members").isEmpty()
-                          ? record.path("participants")
-                          : record.path("members"),
-                      place)
-                  .topic =
-              text(record, "header");
-      case "post" ->
-          thread(named(text(record, "team"), required(record, "channel", place)), record, place);
-      case "direct_post" -> thread(direct(record.path("channel_members"), place), record, place);
-      default -> workspace.omissions.add("settings, such as roles and custom emoji");
+      default -> workspace.skipped.add("records of other types", type + " in " + place);
     }
   }
 
-  private String required(JsonNode record, String field, String place) throws ImportException {
-    if (text(record, field).isBlank()) {
-      throw new ImportException("%s: %s has no %s: export it again", archive.path(), place, field);
+  /// Mattermost gives the type `O` to every team that is created in its web client. What admits
+  /// uninvited users is `allow_open_invite`, which only hand-written files lack.
+  private void team(JsonNode team) throws ImportException {
+    boolean isOpen =
+        text(team, "type").equals("O")
+            && (!team.has("allow_open_invite") || is(team, "allow_open_invite"));
+    teams.put(workspace.retainKey(shortKey(text(team, "name"))), isOpen);
+    if (!isOwn && !first(text(team, "display_name"), text(team, "description")).isEmpty()) {
+      workspace.skipped.add("display names and descriptions of teams", text(team, "name"));
     }
-    return text(record, field);
   }
 
-  private Channel named(String team, String name) {
+  private Channel named(String team, String name) throws ImportException {
     Channel channel = workspace.channel(shortKey(team) + "/" + shortKey(name));
-    channel.name = first(channel.name, name);
+    if (channel.name.isEmpty()) {
+      channel.team = shortKey(team);
+      channel.name = workspace.retain(name);
+    }
     return channel;
   }
 
-  private void channel(JsonNode record, String place) throws ImportException {
-    Channel channel = named(text(record, "team"), required(record, "name", place));
+  private void channel(JsonNode record) throws ImportException {
+    Channel channel = named(text(record, "team"), text(record, "name"));
     channel.isListed = true;
-    channel.name = first(text(record, MattermostWriter.OWN_NAME), channel.name);
-    channel.title = text(record, "display_name");
-    channel.topic = first(text(record, "header"), text(record, "purpose"));
-    channel.isPrivate = !text(record, "type").equals("O");
+    channel.hasStableKey = true;
+    channel.name = first(workspace.retain(text(record, MattermostWriter.OWN_NAME)), channel.name);
+    channel.title =
+        workspace.retain(
+            first(text(record, MattermostWriter.OWN_TITLE), text(record, "display_name")));
+    channel.topic = topic(record);
+    channel.access = text(record, "type").equals("O") ? Access.EVERYBODY : Access.NOBODY;
     channel.isArchived = record.path("deleted_at").asLong(0) > 0;
   }
 
-  private void user(JsonNode user, String username) {
+  private String topic(JsonNode channel) throws ImportException {
+    String topic =
+        workspace.retain(Texts.lines(Stream.of(text(channel, "header"), text(channel, "purpose"))));
+    return isOwn ? topic : Texts.withEmoji(withPlainLinks(topic));
+  }
+
+  private void bot(JsonNode bot) throws ImportException {
+    String username = shortKey(text(bot, "username"));
+    workspace.putBot(username, first(text(bot, MattermostWriter.OWN_NAME), username));
+    countProfileDetails(bot);
+    if (avatar(bot).isPresent()) {
+      workspace.skipped.add("avatars of bots", username);
+    }
+  }
+
+  private void user(JsonNode user) throws ImportException {
+    String username = shortKey(text(user, "username"));
     String name =
         first(
             (text(user, "first_name") + " " + text(user, "last_name")).strip(),
             text(user, "nickname"));
+    Status status =
+        user.path("delete_at").asLong(0) > 0
+            ? Status.DISABLED
+            : text(user, "roles").contains("system_guest") ? Status.GUEST : Status.ACTIVE;
     if (!workspace.people.containsKey(username) || !workspace.people.get(username).isBot()) {
-      workspace.people.put(
-          username,
-          new Person(username, username, name, user.path("delete_at").asLong(0) > 0, false));
+      String handle = first(text(user, MattermostWriter.OWN_NAME), username);
+      workspace.putPerson(username, handle, name, status, avatar(user));
     }
-    if (text(user, "roles").contains("system_guest")) {
-      workspace.omissions.add(
-          "restrictions of guests, who can join every public room here", username);
-    }
+    countProfileDetails(user);
+    // Older versions write bots as users with such an address.
+    hasUserWithoutTeam |=
+        status == Status.ACTIVE
+            && !teams.isEmpty()
+            && !text(user, "email").endsWith("@localhost")
+            && user.path("teams")
+                .valueStream()
+                .noneMatch(team -> teams.containsKey(shortKey(text(team, "name"))));
     for (JsonNode team : user.path("teams")) {
       String teamKey = shortKey(text(team, "name"));
       for (JsonNode membership : team.path("channels")) {
-        Channel channel = named(teamKey, first(text(membership, "name"), "unnamed"));
-        channel.members.add(username);
-        if (text(membership, "roles").contains("channel_admin")) {
-          channel.owners.add(username);
-        }
+        workspace.addMember(
+            named(teamKey, first(text(membership, "name"), "unnamed")),
+            username,
+            text(membership, "roles").contains("channel_admin"));
       }
     }
   }
 
-  /// @param members usernames, or in newer exports objects with a username
-  private Channel direct(JsonNode members, String place) throws ImportException {
-    Set<String> usernames = new TreeSet<>();
-    members.forEach(member ->
-        usernames.add(workspace.known(first(text(member), text(member, "username"), "unknown"))));
-    if (usernames.isEmpty()) {
-      throw new ImportException("%s: %s has no members: export it again", archive.path(), place);
+  private Optional<FileRef> avatar(JsonNode user) {
+    String path = text(user, "profile_image");
+    return path.isEmpty() ? Optional.empty() : Optional.of(new FileRef("", entry(path), "", 0));
+  }
+
+  private void countProfileDetails(JsonNode user) {
+    if (!isOwn
+        && (!text(user, "custom_status", "text").isEmpty()
+            || PROFILE_DETAILS.stream().anyMatch(field -> !text(user, field).isBlank()))) {
+      workspace.skipped.add(Workspace.SKIPPED_PROFILES);
     }
+  }
+
+  private void directChannel(JsonNode record, String place) throws ImportException {
+    Set<String> members =
+        usernames(record.path(record.path("members").isEmpty() ? "participants" : "members"));
+    if (members.isEmpty()) {
+      workspace.skipped.add("direct channels without members", place);
+    } else {
+      direct(members).topic = topic(record);
+    }
+  }
+
+  /// Mattermost writes no members if they were removed from its database. Only the authors are then
+  /// known to have had access.
+  private void directThread(JsonNode root, String place) throws IOException {
+    Set<String> members = usernames(root.path("channel_members"));
+    if (members.isEmpty()) {
+      workspace.changed.add("direct posts without members, kept for their authors only", place);
+      members.add(author(root));
+      for (JsonNode reply : root.path("replies")) {
+        members.add(author(reply));
+      }
+    }
+    thread(direct(members), root, place);
+  }
+
+  /// @param members usernames, or in newer exports objects with a username
+  private Set<String> usernames(JsonNode members) throws ImportException {
+    Set<String> usernames = new TreeSet<>();
+    for (JsonNode member : members) {
+      usernames.add(workspace.known(first(text(member), text(member, "username"), "unknown")));
+    }
+    return usernames;
+  }
+
+  private String author(JsonNode record) throws ImportException {
+    return workspace.known(first(text(record, "user"), "unknown"));
+  }
+
+  private Channel direct(Set<String> usernames) throws ImportException {
     Channel channel = workspace.channel(Workspace.membersKey(usernames));
     channel.isListed = true;
-    channel.members.addAll(usernames);
+    // With a single team, `~name` in a direct post can only mean a channel of that team.
+    channel.team = teams.size() == 1 ? teams.keySet().iterator().next() : "";
+    for (String username : usernames) {
+      workspace.addMember(channel, username, false);
+    }
     return channel;
   }
 
-  private void thread(Channel channel, JsonNode root, String place) throws ImportException {
+  private void thread(Channel channel, JsonNode root, String place) throws IOException {
     String key = post(channel, root, "", place);
     for (JsonNode reply : root.path("replies")) {
       post(channel, reply, key, place);
@@ -171,24 +289,16 @@ final class MattermostReader {
 
   /// Adds a post and returns its key.
   private String post(Channel channel, JsonNode post, String parent, String place)
-      throws ImportException {
+      throws IOException {
     String key = Long.toString(++posts);
     JsonNode props = post.path("props");
     if (text(post, "type").startsWith("system_")) {
-      workspace.omissions.add("events, such as joins and changes of a topic");
+      workspace.skipped.add(Workspace.SKIPPED_EVENTS);
       return key;
     }
-    String message = text(post, "message");
-    if (text(post, "type").equals("me")) {
-      message = "/me " + message.replaceFirst("(?s)^\\*(.*)\\*$", "$1");
+    if (!workspace.admits(post, place)) {
+      return key;
     }
-    String text =
-        markup(
-            channel,
-            Texts.lines(
-                Stream.concat(
-                    Stream.of(message),
-                    props.path("attachments").valueStream().map(SlackFormat::attachmentOf))));
     String sender =
         is(props, "from_webhook")
             ? workspace.bot(
@@ -196,7 +306,7 @@ final class MattermostReader {
                     text(props, "override_username"),
                     text(props, "webhook_display_name"),
                     "webhook"))
-            : workspace.known(required(post, "user", place));
+            : author(post);
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     if (is(props, "from_bot") || workspace.people.get(sender).isBot()) {
       flags.add(Flag.NOTICE);
@@ -207,15 +317,17 @@ final class MattermostReader {
     if (is(props, MattermostWriter.DELETED)) {
       flags.add(Flag.DELETED);
     }
-    List<Reaction> reactions =
-        post.path("reactions")
-            .valueStream()
-            .map(it ->
-                new Reaction(
-                    EmojiNames.reaction(text(it, "emoji_name")),
-                    workspace.known(first(text(it, "user"), "unknown"))))
-            .toList();
-    List<FileRef> files = post.path("attachments").valueStream().map(it -> file(it)).toList();
+    if (is(props, MattermostWriter.BROADCAST)) {
+      flags.add(Flag.BROADCAST);
+    }
+    List<Reaction> reactions = new ArrayList<>();
+    for (String field : List.of("reactions", MattermostWriter.OWN_REACTIONS)) {
+      for (JsonNode reaction : post.path(field)) {
+        workspace.addReaction(reactions, text(reaction, "emoji_name"), author(reaction));
+      }
+    }
+    workspace.skipped.add("marks of saved messages", post.path("flagged_by").size());
+    List<JsonNode> files = workspace.limitFiles(post.path("attachments").valueStream().toList());
     long micros = TimeUnit.MILLISECONDS.toMicros(post.path("create_at").asLong(0));
     workspace.add(
         new Post(
@@ -223,14 +335,29 @@ final class MattermostReader {
             key,
             micros,
             sender,
-            text,
+            markup(channel, content(post)),
             parent,
             post.path("edit_at").asLong(0),
             flags,
             reactions,
-            files),
+            files.stream().map(this::file).toList()),
         place);
     return key;
+  }
+
+  /// Returns the message of a post, with the attachments and the card that an integration added.
+  private static String content(JsonNode post) {
+    String message = text(post, "message");
+    if (text(post, "type").equals("me")) {
+      message = "/me " + message.replaceFirst("(?s)^\\*(.*)\\*$", "$1");
+    }
+    JsonNode props = post.path("props");
+    return Texts.lines(
+        Stream.of(
+                Stream.of(message),
+                props.path("attachments").valueStream().map(SlackFormat::attachmentOf),
+                Stream.of(text(props, "card")))
+            .flatMap(parts -> parts));
   }
 
   private FileRef file(JsonNode attachment) {
@@ -238,34 +365,44 @@ final class MattermostReader {
     return new FileRef(
         first(
             text(attachment, MattermostWriter.OWN_NAME), path.substring(path.lastIndexOf('/') + 1)),
-        Stream.of("data/" + path, path).filter(archive.names()::contains).findFirst().orElse(""),
-        "");
+        entry(path),
+        "",
+        0);
+  }
+
+  /// Returns the name of a file in the archive; empty if it is not there.
+  private String entry(String path) {
+    String name = Archive.normal(path);
+    return Stream.of("data/" + name, name)
+        .filter(archive::has)
+        .findFirst()
+        .map(archive::use)
+        .orElse("");
   }
 
   private String markup(Channel channel, String text) {
-    String converted = text;
-    if (!isOwn && text.contains("](")) {
-      converted =
-          Texts.outsideCode(
-              text,
-              part ->
-                  Texts.replace(
-                      LINK,
-                      part,
-                      link ->
-                          link.group(1).isBlank() || link.group(1).equals(link.group(2))
-                              ? link.group(2)
-                              : link.group(1) + " (" + link.group(2) + ")"));
-    }
-    converted = isOwn ? converted : Texts.withEmoji(converted);
-    String team = channel.key.substring(0, channel.key.indexOf('/') + 1);
-    String prefix =
-        team.isEmpty() && teams.size() == 1 ? teams.keySet().iterator().next() + "/" : team;
     return Texts.inProse(
-        converted,
+        isOwn ? text : Texts.withEmoji(withPlainLinks(text)),
         prose ->
             Texts.replace(
-                MENTION, prose, it -> mention(prefix, it.group(1).charAt(0), it.group(2))));
+                MENTION, prose, it -> mention(channel.team, it.group(1).charAt(0), it.group(2))));
+  }
+
+  /// Replaces Markdown's links by `label (address)`, which every client can show.
+  private static String withPlainLinks(String text) {
+    if (!text.contains("](")) {
+      return text;
+    }
+    return Texts.outsideCode(
+        text,
+        part ->
+            Texts.replace(
+                LINK,
+                part,
+                link ->
+                    link.group(1).isBlank() || link.group(1).equals(link.group(2))
+                        ? link.group(2)
+                        : link.group(1) + " (" + link.group(2) + ")"));
   }
 
   /// A name may be followed by punctuation that names can contain, as in `thanks @anna.`.
@@ -279,10 +416,11 @@ final class MattermostReader {
       if (sigil == '@'
           && workspace.people.containsKey(name)
           && !(isOwn && workspace.people.get(name).isBot())) {
-        return Texts.reference('@', name, label) + word.substring(end);
+        return Texts.reference('@', name, sigil + label) + word.substring(end);
       }
-      if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + name)) {
-        return Texts.reference('#', team + name, label) + word.substring(end);
+      if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + "/" + name)) {
+        // A private channel's name stays as it was typed, which every reader could see.
+        return Texts.reference('#', name, sigil + label) + word.substring(end);
       }
       if (Character.isLetterOrDigit(word.charAt(end - 1))) {
         break;

@@ -1,5 +1,6 @@
 package holdfast.migration;
 
+import holdfast.api.NameSyntax;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -22,12 +23,15 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -35,9 +39,15 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Writes a backup in Mattermost's bulk format: `import.jsonl`, and the files in `data`. Fields
 /// that begin with `holdfast_` keep what that format cannot express; Mattermost ignores them.
+///
+/// Mattermost stops at the first line that breaks one of its rules, so such values are changed and
+/// reported.
 public final class MattermostWriter {
   static final String GENERATOR = "holdfast";
   static final String OWN_NAME = "holdfast_name";
+  static final String OWN_TITLE = "holdfast_title";
+  static final String OWN_REACTIONS = "holdfast_reactions";
+  static final String BROADCAST = "holdfast_broadcast";
   static final String DELETED = "holdfast_deleted";
 
   private static final String TEAM = "holdfast";
@@ -48,7 +58,26 @@ public final class MattermostWriter {
   /// Keeps a name within the 255 bytes that file systems allow.
   private static final int FILE_NAME_CHARACTERS_MAX = 60;
 
+  /// Mattermost's limit for usernames, and for the names and display names of channels.
   private static final int NAME_CHARACTERS_MAX = 64;
+
+  /// A thread is one line, which Mattermost limits to 16 MiB. `import` accepts this size with its
+  /// default heap.
+  private static final int THREAD_BYTES_MAX = 3 << 20;
+
+  private static final Set<String> RESERVED_USERNAMES =
+      Set.of("all", "channel", "matterbot", "system");
+
+  /// Channels that Mattermost makes every new member of a team join.
+  private static final Set<String> DEFAULT_CHANNELS = Set.of("town-square", "off-topic");
+
+  private static final Pattern EMOJI_NAME = Pattern.compile("[A-Za-z0-9_+-]{1,64}");
+
+  /// What a username cannot contain. It is also a part of an e-mail address, which restricts dots.
+  private static final Pattern NOT_IN_USERNAME = Pattern.compile("[^a-z0-9_.-]|\\.(?=\\.|$)");
+
+  private static final Pattern MENTION =
+      Pattern.compile("(?<![\\w/])@([A-Za-z0-9][\\w.-]{0,30}[A-Za-z0-9])(?![\\w-]|\\.\\w)");
 
   private final BackupContent backup;
   private final List<FileDirectory> sources;
@@ -56,12 +85,29 @@ public final class MattermostWriter {
   private final Writer out;
   private final Map<Long, String> usernames = new HashMap<>();
   private final Map<Long, String> channels = new HashMap<>();
+
+  /// The new usernames of renamed people, by their old ones.
+  private final Map<String, String> renamed = new HashMap<>();
+
+  private final Findings changed = new Findings();
+
+  /// The sender of messages whose account a salvaged database lacks.
+  private String unknownUser = "unknown";
+
   private long messages;
   private long files;
   private long missingFiles;
 
   /// What was written, and the number of files that the backup lacks.
-  public record Summary(long accounts, long rooms, long messages, long files, long missingFiles) {}
+  ///
+  /// @param changes what was changed for Mattermost, one line per kind
+  public record Summary(
+      long accounts,
+      long rooms,
+      long messages,
+      long files,
+      long missingFiles,
+      List<String> changes) {}
 
   private MattermostWriter(
       BackupContent backup, List<FileDirectory> sources, Path folder, Writer out) {
@@ -92,9 +138,9 @@ public final class MattermostWriter {
     out.write(version + "\n");
     line("team", object().put("name", TEAM).put("display_name", "Holdfast").put("type", "I"));
     List<Room> rooms = backup.rooms();
-    Set<String> taken = new HashSet<>();
+    nameChannels(rooms);
     for (Room room : rooms) {
-      channel(room, unique(room.name().substring(1).replace('.', '-'), taken));
+      channel(room);
     }
     accounts();
     for (Room room : rooms) {
@@ -118,72 +164,157 @@ public final class MattermostWriter {
         thread("direct_post", object().set("channel_members", members(direct)), root, List.of());
       }
     }
-    return new Summary(usernames.size(), rooms.size(), messages, files, missingFiles);
+    return new Summary(
+        usernames.size(), rooms.size(), messages, files, missingFiles, changed.lines());
   }
 
-  private void channel(Room room, String name) throws IOException {
+  /// Rooms that can keep their names come first.
+  private void nameChannels(List<Room> rooms) {
+    Set<String> taken = new HashSet<>();
+    for (Room room : rooms) {
+      String own = room.name().substring(1);
+      boolean isOpen = !room.isPrivate() && !backup.options(room.id()).isArchived();
+      if (!own.contains(".") && (isOpen || !DEFAULT_CHANNELS.contains(own))) {
+        channels.put(room.id(), unique(own, taken));
+      }
+    }
+    taken.addAll(DEFAULT_CHANNELS);
+    for (Room room : rooms) {
+      if (!channels.containsKey(room.id())) {
+        channels.put(room.id(), unique(room.name().substring(1).replace('.', '-'), taken));
+        changed.list("channel names", room.name() + " is now " + channels.get(room.id()));
+      }
+    }
+  }
+
+  private void channel(Room room) throws IOException {
     String own = room.name().substring(1);
+    String name = channels.get(room.id());
     RoomOptions options = backup.options(room.id());
-    channels.put(room.id(), name);
+    String title = Archive.first(options.title(), own);
+    String displayName = Texts.cut(title, NAME_CHARACTERS_MAX);
     ObjectNode channel =
         object()
             .put("team", TEAM)
             .put("name", name)
-            .put("display_name", Archive.first(options.title(), own))
+            .put("display_name", displayName)
             .put("type", room.isPrivate() ? "P" : "O")
             .put("header", room.topic())
             .put("deleted_at", options.isArchived() ? ENDED : 0);
+    if (!displayName.equals(title)) {
+      channel.put(OWN_TITLE, title);
+      changed.list("titles shortened to " + NAME_CHARACTERS_MAX + " characters", room.name());
+    }
     line("channel", name.equals(own) ? channel : channel.put(OWN_NAME, own));
   }
 
   private void accounts() throws IOException {
-    Set<String> taken = new HashSet<>();
-    List<Account> accounts = backup.accounts();
-    List<Account> people =
-        accounts.stream().filter(it -> !it.username().endsWith(Webhook.SUFFIX)).toList();
+    Map<Boolean, List<Account>> byIsBot =
+        backup.accounts().stream()
+            .collect(Collectors.partitioningBy(it -> it.username().endsWith(Webhook.SUFFIX)));
+    List<Account> people = byIsBot.get(false);
+    Set<String> taken = new HashSet<>(RESERVED_USERNAMES);
+    nameAccounts(people, taken);
+    nameAccounts(byIsBot.get(true), taken);
     for (Account person : people) {
-      String username = unique(person.username().replace('~', '-'), taken);
-      usernames.put(person.id(), username);
-      boolean isGone = person.isDeleted() || person.isDisabled();
-      String[] name = backup.realName(person.id()).split(" ", 2);
-      // Mattermost requires an address, and Holdfast has none.
-      ObjectNode user =
+      line("user", user(person));
+    }
+    unknownUser = unique(unknownUser, taken);
+    if (backup.lacksAccounts() || (people.isEmpty() && !usernames.isEmpty())) {
+      line("user", user(unknownUser, true));
+      changed.add("deactivated user added for missing accounts", unknownUser);
+    }
+    String owner =
+        people.stream()
+            .min(Comparator.comparing(MattermostWriter::isGone))
+            .map(person -> usernames.get(person.id()))
+            .orElse(unknownUser);
+    for (Account bot : byIsBot.get(true)) {
+      line(
+          "bot",
           object()
-              .put("username", username)
-              .put("email", username + "@holdfast.invalid")
-              .put("first_name", name[0])
-              .put("last_name", name.length > 1 ? name[1] : "")
-              .put("delete_at", isGone ? ENDED : 0);
-      ArrayNode memberships =
-          user.putArray("teams")
-              .addObject()
-              .put("name", TEAM)
-              .put("roles", "team_user")
-              .putArray("channels");
-      for (RoomMember member : isGone ? List.<RoomMember>of() : backup.memberships(person.id())) {
-        memberships
+              .put("username", usernames.get(bot.id()))
+              .put("display_name", ownName(bot))
+              .put("owner", owner)
+              .put(OWN_NAME, ownName(bot)));
+    }
+  }
+
+  private static String ownName(Account account) {
+    return account.username().replace(Webhook.SUFFIX, "");
+  }
+
+  private static boolean isGone(Account person) {
+    return person.isDeleted() || person.isDisabled();
+  }
+
+  /// Accounts that can keep their names come first.
+  private void nameAccounts(List<Account> accounts, Set<String> taken) {
+    for (Account account : accounts) {
+      if (!NOT_IN_USERNAME.matcher(ownName(account)).find() && taken.add(ownName(account))) {
+        usernames.put(account.id(), ownName(account));
+      }
+    }
+    for (Account account : accounts) {
+      if (!usernames.containsKey(account.id())) {
+        String username = unique(NOT_IN_USERNAME.matcher(ownName(account)).replaceAll("-"), taken);
+        usernames.put(account.id(), username);
+        changed.list("usernames", account.username() + " is now " + username);
+        if (!NameSyntax.mentionsAll(account.username())) {
+          renamed.put(account.username(), username);
+        }
+      }
+    }
+  }
+
+  /// Mattermost requires an e-mail address, and Holdfast has none.
+  private static ObjectNode user(String username, boolean isGone) {
+    return object()
+        .put("username", username)
+        .put("email", username + "@holdfast.invalid")
+        .put("delete_at", isGone ? ENDED : 0);
+  }
+
+  private ObjectNode user(Account person) throws IOException {
+    String username = usernames.get(person.id());
+    String[] name = backup.realName(person.id()).split(" ", 2);
+    ObjectNode user =
+        user(username, isGone(person))
+            .put("first_name", name[0])
+            .put("last_name", name.length > 1 ? name[1] : "");
+    if (!username.equals(person.username()) && NameSyntax.account(person.username()).isPresent()) {
+      user.put(OWN_NAME, person.username());
+    }
+    String avatar = backup.avatar(person.id());
+    if (!avatar.isEmpty()) {
+      String path = "avatars/" + username + ".jpg";
+      try (OutputStream image = newDataFile(path)) {
+        image.write(Base64.getDecoder().decode(avatar));
+      }
+      user.put("profile_image", path);
+    }
+    ArrayNode memberships =
+        user.putArray("teams")
             .addObject()
-            .put("name", channels.get(member.room()))
-            .put(
-                "roles",
-                member.role() == RoomRole.OWNER ? "channel_admin channel_user" : "channel_user");
-      }
-      line("user", user);
+            .put("name", TEAM)
+            .put("roles", "team_user")
+            .putArray("channels");
+    for (RoomMember member :
+        isGone(person) ? List.<RoomMember>of() : backup.memberships(person.id())) {
+      memberships
+          .addObject()
+          .put("name", channels.get(member.room()))
+          .put(
+              "roles",
+              member.role() == RoomRole.OWNER ? "channel_admin channel_user" : "channel_user");
     }
-    for (Account bot : accounts) {
-      if (!usernames.containsKey(bot.id())) {
-        String own = bot.username().replace(Webhook.SUFFIX, "");
-        usernames.put(bot.id(), unique(own, taken));
-        String owner = people.isEmpty() ? "" : usernames.get(people.getFirst().id());
-        line(
-            "bot",
-            object()
-                .put("username", usernames.get(bot.id()))
-                .put("display_name", own)
-                .put("owner", owner)
-                .put(OWN_NAME, own));
-      }
-    }
+    return user;
+  }
+
+  private OutputStream newDataFile(String path) throws IOException {
+    Path target = folder.resolve("data").resolve(path);
+    OwnerOnly.createDirectories(target.getParent());
+    return OwnerOnly.newFile(target);
   }
 
   private static String unique(String name, Set<String> taken) {
@@ -200,48 +331,98 @@ public final class MattermostWriter {
     return members;
   }
 
-  /// A salvaged database may have messages without a sender.
   private String username(long account) {
-    return usernames.getOrDefault(account, "unknown");
+    return usernames.getOrDefault(account, unknownUser);
   }
 
-  /// Writes a root with its replies. A deleted message is kept only as the root of others.
-  private void thread(String type, ObjectNode post, long id, List<Long> pins) throws IOException {
+  /// Writes a root with its replies. A deleted message is kept only as the root of others. A thread
+  /// that is too long for a line continues in a new one.
+  ///
+  /// @param place the fields that name the conversation
+  private void thread(String type, ObjectNode place, long id, List<Long> pins) throws IOException {
     Message root = backup.message(id);
     List<Long> replies = backup.replies(id);
     if (root.deleted() && replies.isEmpty()) {
       return;
     }
-    fill(post, root, pins);
-    for (long reply : replies) {
-      fill(post.withArray("replies").addObject(), backup.message(reply), pins);
+    ObjectNode post = place.deepCopy().setAll(post(root, 1, pins));
+    long bytes = 0;
+    for (long replyId : replies) {
+      ObjectNode reply = post(backup.message(replyId), post.path("create_at").asLong(), pins);
+      bytes += reply.toString().getBytes(StandardCharsets.UTF_8).length;
+      if (bytes <= THREAD_BYTES_MAX) {
+        post.withArray("replies").add(reply);
+      } else {
+        line(type, post);
+        changed.add("splits of very long threads");
+        post = place.deepCopy().setAll(reply);
+        bytes = 0;
+      }
     }
     line(type, post);
   }
 
-  private void fill(ObjectNode post, Message message, List<Long> pins) throws IOException {
+  /// @param earliest the time that Mattermost requires at least, ms since the epoch
+  private ObjectNode post(Message message, long earliest, List<Long> pins) throws IOException {
     messages++;
-    post.put("user", username(message.sender()))
-        .put("message", message.deleted() ? "(deleted)" : message.text())
-        .put("create_at", message.sentAt())
-        .put("edit_at", message.edited());
+    long time = Math.max(message.sentAt(), earliest);
+    if (time != message.sentAt()) {
+      changed.add("times that were zero, or before that of the thread's root");
+    }
+    ObjectNode post =
+        object()
+            .put("user", username(message.sender()))
+            .put("message", message.deleted() ? "(deleted)" : withNewUsernames(message.text()))
+            .put("create_at", time)
+            .put("edit_at", message.edited());
     if (message.deleted()) {
       post.putObject("props").put(DELETED, true);
     } else if (message.kind().isNotice()) {
       post.putObject("props").put("from_bot", "true");
     }
+    if (message.broadcast()) {
+      post.withObjectProperty("props").put(BROADCAST, true);
+    }
     if (pins.contains(message.seq())) {
       post.put("is_pinned", true);
     }
-    for (Message.Reaction reaction : backup.reactions(message.id())) {
-      post.withArray("reactions")
-          .addObject()
-          .put("user", username(reaction.account()))
-          .put("emoji_name", EmojiNames.name(reaction.emoji()))
-          .put("create_at", message.sentAt());
-    }
+    addReactions(message, time, post);
     for (Attachment file : message.files()) {
       copy(file, post);
+    }
+    return post;
+  }
+
+  private String withNewUsernames(String text) {
+    if (renamed.isEmpty()) {
+      return text;
+    }
+    return Texts.inProse(
+        text,
+        prose ->
+            Texts.replace(
+                MENTION,
+                prose,
+                it -> "@" + renamed.getOrDefault(NameSyntax.fold(it.group(1)), it.group(1))));
+  }
+
+  private void addReactions(Message message, long time, ObjectNode post) {
+    ArrayNode unnamed = post.arrayNode();
+    for (Message.Reaction reaction : backup.reactions(message.id())) {
+      String name = EmojiNames.name(reaction.emoji());
+      boolean isValid =
+          EMOJI_NAME.matcher(name).matches() && usernames.containsKey(reaction.account());
+      (isValid ? post.withArray("reactions") : unnamed)
+          .addObject()
+          .put("user", username(reaction.account()))
+          .put("emoji_name", isValid ? name : reaction.emoji())
+          .put("create_at", time);
+      if (!isValid) {
+        changed.add("reactions left out, since Mattermost has no name for them", reaction.emoji());
+      }
+    }
+    if (!unnamed.isEmpty()) {
+      post.set(OWN_REACTIONS, unnamed);
     }
   }
 
@@ -250,14 +431,13 @@ public final class MattermostWriter {
       if (source.isIntact(file.content())) {
         String name = Texts.fileName(file.name(), FILE_NAME_CHARACTERS_MAX);
         String path = ++files + "/" + name;
-        Path target = folder.resolve("data").resolve(path);
-        OwnerOnly.createDirectories(target.getParent());
-        try (OutputStream copy = OwnerOnly.newFile(target)) {
+        try (OutputStream copy = newDataFile(path)) {
           Files.copy(source.path(file.content()), copy);
         }
         ObjectNode attachment = post.withArray("attachments").addObject().put("path", path);
         if (!name.equals(file.name())) {
           attachment.put(OWN_NAME, file.name());
+          changed.add("file names that were shortened", file.name());
         }
         return;
       }

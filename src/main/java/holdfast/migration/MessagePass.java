@@ -4,6 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportedMessage;
 import holdfast.api.ImportAdmin.ImportedReaction;
+import holdfast.migration.ExportFiles.Fault;
 import holdfast.migration.Workspace.FileRef;
 import holdfast.migration.Workspace.Flag;
 import holdfast.migration.Workspace.Post;
@@ -34,7 +35,8 @@ final class MessagePass {
 
   private static final long TIME_MS_MAX = 1L << 52;
 
-  final Omissions omissions = new Omissions();
+  final Findings skipped = new Findings();
+  final Findings changed = new Findings();
 
   /// The seqs of each item's newest pinned messages.
   final Map<Long, Deque<Long>> pins = new HashMap<>();
@@ -44,9 +46,10 @@ final class MessagePass {
   private final ExportFiles files;
   private final Map<Long, Long> lastSeqs = new HashMap<>();
 
-  /// Takes a message, and the origin of each of its files.
+  /// Takes a message, the origin of each of its files, and the number of its placeholders for files
+  /// that were not downloaded.
   interface Visitor {
-    void visit(ImportedMessage message, List<FileRef> origins)
+    void visit(ImportedMessage message, List<FileRef> origins, int notDownloaded)
         throws IOException, InterruptedException;
   }
 
@@ -67,17 +70,27 @@ final class MessagePass {
     int max =
         ClientRequest.TEXT_CHARACTERS_MAX
             - (post.files().isEmpty() ? 0 : PLACEHOLDERS_CHARACTERS_MAX);
-    List<String> texts = isDeleted ? List.of("") : Texts.split(plan.resolve(post.text()), max);
+    String text = plan.resolve(post.text(), workspace.channels.get(post.channel()), changed);
+    List<String> texts = isDeleted ? List.of("") : Texts.split(text, max);
     List<List<FileRef>> groups =
         isDeleted
             ? List.of()
             : post.files().stream().gather(Gatherers.windowFixed(ClientRequest.FILES_MAX)).toList();
     int firstGroup = Math.max(0, texts.size() - 1);
     int count = Math.max(texts.size(), firstGroup + groups.size());
-    if (count == 0) {
-      omissions.add("messages with nothing in them");
-    }
     Optional<Long> replyTo = workspace.parentSeq(post);
+    if (count == 0) {
+      skipped.add(Workspace.SKIPPED_EMPTY);
+    } else if (count > 1) {
+      changed.add("long messages, split into several");
+    }
+    if (count > 0 && replyTo.isEmpty() && !post.parent().isEmpty()) {
+      changed.add("replies whose root is not imported, now plain messages");
+    }
+    boolean isBroadcast = replyTo.isPresent() && post.flags().contains(Flag.BROADCAST);
+    if (isBroadcast && !plan.before.isUpgraded()) {
+      changed.add("broadcast replies, now plain replies: not all servers are upgraded");
+    }
     for (int i = 0; i < count; i++) {
       long seq = lastSeqs.merge(item, 1L, Long::sum);
       if (i == 0 && post.parent().isEmpty()) {
@@ -87,9 +100,10 @@ final class MessagePass {
         pin(plan.conversations.get(post.channel()), seq);
       }
       List<String> lines = new ArrayList<>(i < texts.size() ? List.of(texts.get(i)) : List.of());
-      List<FileRef> attached =
-          attach(
-              i >= firstGroup && !groups.isEmpty() ? groups.get(i - firstGroup) : List.of(), lines);
+      List<FileRef> group =
+          i >= firstGroup && !groups.isEmpty() ? groups.get(i - firstGroup) : List.of();
+      List<FileRef> attached = new ArrayList<>();
+      int notDownloaded = attach(group, attached, lines);
       visitor.visit(
           new ImportedMessage(
               item,
@@ -102,8 +116,10 @@ final class MessagePass {
               isDeleted,
               post.flags().contains(Flag.NOTICE),
               i == 0 && !isDeleted ? reactions(post) : List.of(),
-              attached.stream().map(MessagePass::sent).toList()),
-          attached);
+              attached.stream().map(MessagePass::sent).toList(),
+              isBroadcast && plan.before.isUpgraded()),
+          attached,
+          notDownloaded);
     }
   }
 
@@ -112,20 +128,28 @@ final class MessagePass {
     seqs.addLast(seq);
     if (seqs.size() > (conversation.name().startsWith("#") ? ImportAdmin.PINS_MAX : 0)) {
       seqs.removeFirst();
-      omissions.add(
+      skipped.add(
           "pins in direct conversations, or beyond a room's newest " + ImportAdmin.PINS_MAX);
     }
   }
 
-  /// Returns the available files, and adds a placeholder to `lines` for each other one.
-  private List<FileRef> attach(List<FileRef> group, List<String> lines) throws IOException {
-    List<FileRef> available = new ArrayList<>();
+  /// Adds each file to `available`, or a placeholder for it to `lines`. Returns the number of those
+  /// that were not downloaded.
+  private int attach(List<FileRef> group, List<FileRef> available, List<String> lines)
+      throws IOException {
+    int notDownloaded = 0;
     for (FileRef file : group) {
-      Optional<String> fault = files.fault(file);
+      Optional<Fault> fault = files.fault(file);
       if (fault.isEmpty()) {
         available.add(file);
+        if (file.statedSize() > 0 && file.statedSize() != files.size(file)) {
+          changed.list(
+              "files whose size differs from the export's record",
+              name(file) + " (" + files.size(file) + " bytes, not " + file.statedSize() + ")");
+        }
       } else {
-        omissions.add(fault.get());
+        notDownloaded += fault.get() == Fault.NOT_DOWNLOADED ? 1 : 0;
+        skipped.add(fault.get().description, file.name());
         lines.add(
             file.name().isEmpty()
                 ? "[file not imported]"
@@ -136,7 +160,7 @@ final class MessagePass {
       lines.add(
           ImportAdmin.isVisible(name(available.getFirst())) ? name(available.getFirst()) : "file");
     }
-    return available;
+    return notDownloaded;
   }
 
   private static String name(FileRef file) {
@@ -158,13 +182,11 @@ final class MessagePass {
           emoji.equals(Texts.line(emoji, EMOJI_CHARACTERS_MAX))
               && !emoji.matches(".*\\p{Z}.*")
               && ImportAdmin.isVisible(emoji);
-      if (fits
-          && kept.size() < ImportAdmin.REACTIONS_MAX
-          && (kinds.size() < EMOJI_KINDS_MAX || kinds.contains(emoji))) {
+      if (fits && (kinds.size() < EMOJI_KINDS_MAX || kinds.contains(emoji))) {
         kinds.add(emoji);
         kept.add(new ImportedReaction(emoji, plan.username(reaction.person())));
       } else {
-        omissions.add("reactions with a long custom name, or beyond a message's limit");
+        skipped.add(Workspace.SKIPPED_REACTIONS);
       }
     }
     return kept;

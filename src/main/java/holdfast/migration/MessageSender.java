@@ -58,7 +58,7 @@ final class MessageSender implements MessagePass.Visitor {
   }
 
   @Override
-  public void visit(ImportedMessage message, List<FileRef> origins)
+  public void visit(ImportedMessage message, List<FileRef> origins, int notDownloaded)
       throws IOException, InterruptedException {
     if (isStored(message)) {
       return;

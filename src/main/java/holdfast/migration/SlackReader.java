@@ -3,36 +3,70 @@ package holdfast.migration;
 import static holdfast.migration.Archive.first;
 import static holdfast.migration.Archive.is;
 import static holdfast.migration.Archive.text;
+import static holdfast.migration.Workspace.shortKey;
 
+import holdfast.migration.Workspace.Access;
 import holdfast.migration.Workspace.Channel;
 import holdfast.migration.Workspace.FileRef;
 import holdfast.migration.Workspace.Flag;
 import holdfast.migration.Workspace.Person;
 import holdfast.migration.Workspace.Post;
 import holdfast.migration.Workspace.Reaction;
+import holdfast.migration.Workspace.Status;
 import holdfast.service.webhook.format.SlackFormat;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Reads an export by Slack or by slackdump: lists of users and channels, and for each channel a
-/// folder with one file per day.
+/// directory with one file per day. An Enterprise Grid has the same again for each of its
+/// workspaces, in `teams/NAME/`.
 final class SlackReader {
-  private static final Pattern DAY = Pattern.compile("([^/]+)/\\d{4}-\\d\\d-\\d\\d\\.json");
+  private static final Pattern DAY =
+      Pattern.compile("((?:teams/[^/]+/)?[^/]+)/\\d{4}-\\d\\d-\\d\\d\\.json");
   private static final Pattern TIME = Pattern.compile("(\\d{1,11})(?:\\.(\\d{0,6})\\d*)?");
   private static final Pattern MARKUP = Pattern.compile("<([^<>|]++)(?:\\|([^<>]*+))?+>");
-  private static final Pattern BARE_ID = Pattern.compile("([@#])([UWCG][A-Z0-9]{6,})\\b");
+
+  /// An id with its sigil, unless it is in a reference already.
+  private static final Pattern BARE_ID = Pattern.compile("(?<!\\x02)([@#])([UWCG][A-Z0-9]{6,})\\b");
+
   private static final Pattern LINK_TOKEN = Pattern.compile("[?&]t=xox[a-z]-[\\w-]++");
+
+  private static final Pattern CHANNEL_MARKUP = Pattern.compile("<#([^<>|]++)(?:\\|[^<>]*+)?+>");
+  private static final Pattern SCHEME = Pattern.compile("^(mailto:|tel:|https?://)");
+  private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^\\p{L}\\p{N}]++");
+  private static final Pattern TEAM_LIST =
+      Pattern.compile("(teams/[^/]+/)(?:users|channels|groups|mpims|dms)\\.json");
+
+  /// Replaces the mention of a channel that not all readers could see, as in Slack.
+  private static final String HIDDEN_CHANNEL = "[private channel]";
+
+  /// Precedes the comment in the text that announced a file until 2018.
+  private static final String COMMENT_PREFIX = " and commented: ";
+
+  /// Fields of a profile for which an account has no place.
+  private static final List<String> PROFILE_DETAILS =
+      List.of("email", "display_name", "title", "phone", "skype", "status_text", "pronouns");
+
+  /// Where slackdump stores an avatar, by the user's id.
+  private static final Pattern STORED_AVATAR = Pattern.compile("__avatars/(\\w+)/[^/]+");
 
   /// Where slackdump stores a file, by the file's id.
   private static final Pattern STORED_FILE =
@@ -46,6 +80,8 @@ final class SlackReader {
   private final Archive archive;
   private final Workspace workspace;
   private final Map<String, Channel> byFolder = new HashMap<>();
+
+  /// The names of files and avatars in the archive, by the id of the file or user.
   private final Map<String, String> storedFiles = new HashMap<>();
 
   SlackReader(Archive archive, Workspace workspace) {
@@ -53,105 +89,166 @@ final class SlackReader {
     this.workspace = workspace;
   }
 
+  /// Whether the archive is an export of Slack.
+  static boolean recognizes(Archive archive) {
+    return archive.has("users.json") || archive.has("org_users.json");
+  }
+
   void read() throws IOException {
-    if (!archive.names().contains("users.json")) {
-      throw new ImportException(
-          "%s has no users.json (Slack) and no import.jsonl (Mattermost): give the complete export",
-          archive.path());
-    }
-    archive.records("users.json", this::user);
-    // Private lists come last, so that they win if two lists name one folder.
-    for (String list : List.of("channels.json", "groups.json", "mpims.json", "dms.json")) {
-      if (archive.names().contains(list)) {
-        archive.records(list, (channel, place) -> channel(list, channel, place));
+    Set<String> teams = new TreeSet<>();
+    for (String name : archive.names()) {
+      Matcher file = STORED_FILE.matcher(name);
+      Matcher avatar = STORED_AVATAR.matcher(name);
+      Matcher team = TEAM_LIST.matcher(name);
+      if (file.matches()) {
+        storedFiles.put(file.group(file.group(1) == null ? 2 : 1), workspace.retainKey(name));
+      } else if (avatar.matches()) {
+        storedFiles.put(avatar.group(1), workspace.retainKey(name));
+      } else if (team.matches()) {
+        teams.add(workspace.retainKey(team.group(1)));
       }
     }
-    for (String name : archive.names()) {
-      Matcher stored = STORED_FILE.matcher(name);
-      if (stored.matches()) {
-        storedFiles.put(stored.group(1) == null ? stored.group(2) : stored.group(1), name);
+    List<String> directories = Stream.concat(Stream.of(""), teams.stream()).toList();
+    for (String directory : directories) {
+      readList(directory + "users.json", (user, _) -> user(user));
+    }
+    // It comes last, since only the organization knows whether a user has left all workspaces.
+    readList("org_users.json", (user, _) -> user(user));
+    // Private lists come last, so that they win if two lists name one channel.
+    for (String list : List.of("channels.json", "groups.json", "mpims.json", "dms.json")) {
+      for (String directory : directories) {
+        readList(
+            directory + list, (channel, _) -> channel(directory, list, teams.size() > 1, channel));
       }
     }
     for (String name : archive.names()) {
       Matcher day = DAY.matcher(name);
       if (day.matches()) {
-        Channel channel = byFolder.computeIfAbsent(day.group(1), this::unlisted);
+        Channel channel = channelIn(day.group(1));
         archive.records(name, (message, place) -> message(channel, message, place));
-      } else if (name.endsWith(".json")
-          && !name.matches("(users|channels|groups|mpims|dms)\\.json")
-          && !STORED_FILE.matcher(name).matches()) {
-        workspace.omissions.add("JSON files without messages, such as canvases", name);
       }
     }
   }
 
-  private String id(JsonNode record, String place) throws ImportException {
-    if (text(record, "id").isEmpty()) {
-      throw new ImportException("%s: %s has no id: export it again", archive.path(), place);
+  private void readList(String name, Archive.RecordVisitor visitor) throws IOException {
+    if (archive.has(name)) {
+      archive.records(
+          name,
+          (record, place) -> {
+            if (text(record, "id").isEmpty()) {
+              workspace.skipped.add("users and channels without an id", place);
+            } else {
+              visitor.visit(record, place);
+            }
+          });
     }
-    return text(record, "id");
   }
 
-  private void user(JsonNode user, String place) throws ImportException {
-    String id = id(user, place);
+  private void user(JsonNode user) throws ImportException {
+    String id = shortKey(text(user, "id"));
     String handle = first(text(user, "name"), id);
-    String name = first(text(user, "real_name"), text(user, "profile", "real_name"));
-    workspace.people.put(
-        id,
-        is(user, "is_bot") || id.equals("USLACKBOT")
-            ? workspace.people.get(workspace.bot(handle))
-            : new Person(id, handle, name, is(user, "deleted"), false));
-    if (is(user, "is_restricted") && !is(user, "deleted")) {
-      workspace.omissions.add(
-          "restrictions of guests, who can join every public room here", handle);
+    if (is(user, "is_bot") || id.equals("USLACKBOT")) {
+      workspace.putBot(id, handle);
+      return;
     }
+    JsonNode profile = user.path("profile");
+    String name =
+        first(text(user, "real_name"), text(profile, "real_name"), text(profile, "display_name"));
+    boolean isGuest =
+        is(user, "is_restricted") || is(user, "is_ultra_restricted") || is(user, "is_stranger");
+    Status status = is(user, "deleted") ? Status.DISABLED : isGuest ? Status.GUEST : Status.ACTIVE;
+    if (!workspace.people.containsKey(id)
+        && (!profile.path("fields").isEmpty()
+            || PROFILE_DETAILS.stream().anyMatch(field -> !text(profile, field).isBlank()))) {
+      workspace.skipped.add(Workspace.SKIPPED_PROFILES);
+    }
+    workspace.putPerson(id, handle, name, status, avatar(id, profile));
   }
 
-  private void channel(String list, JsonNode record, String place) throws ImportException {
-    Channel channel = workspace.channel(Workspace.shortKey(id(record, place)));
-    String name = Archive.normal(text(record, "name"));
+  /// Slack also links a generated image for users who have not chosen one.
+  private Optional<FileRef> avatar(String user, JsonNode profile) {
+    boolean isChosen = is(profile, "is_custom_image") || profile.has("image_original");
+    String url = isChosen ? first(text(profile, "image_192"), text(profile, "image_original")) : "";
+    String entry = storedFile(user);
+    return entry.isEmpty() && url.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new FileRef("", entry, url, 0));
+  }
+
+  private String storedFile(String id) {
+    return storedFiles.containsKey(id) ? archive.use(storedFiles.get(id)) : "";
+  }
+
+  /// @param directory of the list: empty, or `teams/NAME/`
+  private void channel(String directory, String list, boolean hasSeveralTeams, JsonNode record)
+      throws ImportException {
+    Channel channel = workspace.channel(shortKey(text(record, "id")));
+    String name = workspace.retain(Archive.normal(text(record, "name")));
     boolean hasName =
         !list.equals("dms.json")
             && !list.equals("mpims.json")
             && !is(record, "is_mpim")
             && !is(record, "is_im");
+    boolean isPrivate = !list.equals("channels.json") || !hasName || is(record, "is_private");
     channel.isListed = true;
-    channel.name = hasName ? first(name, channel.key) : "";
-    channel.title = channel.name;
-    channel.isPrivate = !list.equals("channels.json") || !hasName || is(record, "is_private");
+    channel.hasStableKey = true;
+    channel.team = directory.isEmpty() ? "" : workspace.retain(directory.split("/", -1)[1]);
+    channel.title = hasName ? first(name, channel.key) : "";
+    channel.name =
+        hasName && hasSeveralTeams && !channel.team.isEmpty()
+            ? channel.team + "-" + channel.title
+            : channel.title;
+    // The export does not say which workspaces of a Grid were open to the whole organization.
+    channel.access = isPrivate ? Access.NOBODY : hasSeveralTeams ? Access.TEAM : Access.EVERYBODY;
     channel.isArchived = is(record, "is_archived");
+    // Slack generates the purpose of a group conversation.
+    String purpose = hasName ? text(record, "purpose", "value") : "";
     channel.topic =
-        markup(
-            first(text(record, "topic", "value"), hasName ? text(record, "purpose", "value") : ""));
-    channel.owners.add(text(record, "creator"));
-    record.path("members").forEach(member -> channel.members.add(text(member)));
-    record.path("pins").forEach(pin -> channel.pins.add(text(pin, "id")));
-    byFolder.put(channel.key, channel);
-    byFolder.put(name, channel);
+        markup(workspace.retain(Texts.lines(Stream.of(text(record, "topic", "value"), purpose))));
+    for (JsonNode member : record.path("members")) {
+      workspace.addMember(
+          channel, shortKey(text(member)), text(member).equals(text(record, "creator")));
+    }
+    for (JsonNode pin : record.path("pins")) {
+      channel.pins.add(workspace.retainKey(shortKey(text(pin, "id"))));
+    }
+    byFolder.put(workspace.retainKey(directory + channel.key), channel);
+    byFolder.put(workspace.retainKey(directory + name), channel);
   }
 
-  private Channel unlisted(String folder) {
-    Channel channel = workspace.channel(folder);
-    channel.name = folder;
-    channel.title = folder;
-    return channel;
+  /// Returns the channel whose messages are in `directory`. No list needs to name it.
+  private Channel channelIn(String directory) throws ImportException {
+    if (!byFolder.containsKey(directory)) {
+      Channel channel = workspace.channel(directory);
+      channel.name = workspace.retain(directory.substring(directory.lastIndexOf('/') + 1));
+      channel.title = channel.name;
+      byFolder.put(directory, channel);
+    }
+    return byFolder.get(directory);
   }
 
-  private void message(Channel channel, JsonNode message, String place) {
+  private void message(Channel channel, JsonNode message, String place) throws IOException {
     String subtype = text(message, "subtype");
     if (EVENT.matcher(subtype).matches()) {
-      workspace.omissions.add("events, such as joins and changes of a topic");
+      workspace.skipped.add(Workspace.SKIPPED_EVENTS);
+      return;
+    }
+    if (!workspace.admits(message, place)) {
       return;
     }
     boolean isDeleted = subtype.equals("tombstone");
-    String text = isDeleted ? "" : LINK_TOKEN.matcher(content(message, subtype)).replaceAll("");
-    List<FileRef> files = isDeleted || subtype.equals("file_comment") ? List.of() : files(message);
-    if (text.isBlank() && files.isEmpty() && !isDeleted) {
-      workspace.omissions.add("messages with nothing in them");
+    List<JsonNode> files =
+        isDeleted || subtype.equals("file_comment") ? List.of() : fileRecords(message);
+    String text =
+        isDeleted ? "" : LINK_TOKEN.matcher(content(message, subtype, files)).replaceAll("");
+    List<FileRef> hosted =
+        files.stream().filter(file -> !isExternal(file)).map(this::file).toList();
+    if (text.isBlank() && hosted.isEmpty() && !isDeleted) {
+      workspace.skipped.add(Workspace.SKIPPED_EMPTY, place);
       return;
     }
     String sender = sender(message.path("comment").has("user") ? message.path("comment") : message);
-    String key = text(message, "ts");
+    String key = shortKey(text(message, "ts"));
     Set<Flag> flags = EnumSet.noneOf(Flag.class);
     if (isDeleted) {
       flags.add(Flag.DELETED);
@@ -161,14 +258,12 @@ final class SlackReader {
     if (channel.pins.contains(key) || !message.path("pinned_to").isEmpty()) {
       flags.add(Flag.PINNED);
     }
-    List<Reaction> reactions = new ArrayList<>();
-    for (JsonNode reaction : message.path("reactions")) {
-      String emoji = EmojiNames.reaction(Workspace.shortKey(text(reaction, "name")));
-      reaction
-          .path("users")
-          .forEach(user -> reactions.add(new Reaction(emoji, person(text(user)))));
+    if (subtype.equals("thread_broadcast")
+        || subtype.equals("reply_broadcast")
+        || is(message, "reply_broadcast")) {
+      flags.add(Flag.BROADCAST);
     }
-    String root = text(message, "thread_ts");
+    String root = shortKey(text(message, "thread_ts"));
     long edited = TimeUnit.MICROSECONDS.toMillis(micros(text(message, "edited", "ts")));
     workspace.add(
         new Post(
@@ -180,9 +275,23 @@ final class SlackReader {
             root.equals(key) ? "" : root,
             edited,
             flags,
-            reactions,
-            files),
+            reactions(message),
+            hosted),
         place);
+  }
+
+  private List<Reaction> reactions(JsonNode message) throws ImportException {
+    List<Reaction> reactions = new ArrayList<>();
+    for (JsonNode reaction : message.path("reactions")) {
+      String name = shortKey(text(reaction, "name"));
+      for (JsonNode user : reaction.path("users")) {
+        workspace.addReaction(reactions, name, person(text(user)));
+      }
+      workspace.skipped.add(
+          "reactions whose user the export does not name",
+          (long) reaction.path("count").asInt(0) - reaction.path("users").size());
+    }
+    return reactions;
   }
 
   /// Parses seconds with six decimals exactly, which a `double` cannot. Returns 0 if invalid.
@@ -194,16 +303,22 @@ final class SlackReader {
         : 0;
   }
 
-  private String sender(JsonNode message) {
-    String id = text(message, "user");
+  private String sender(JsonNode message) throws ImportException {
+    String id = shortKey(text(message, "user"));
     JsonNode profile = message.path("user_profile");
     Person known = workspace.people.get(id);
-    if (profile.isObject() && !id.isEmpty() && (known == null || known.handle().equals(id))) {
+    boolean isUnexplained =
+        known == null
+            || (known.status() == Status.DISABLED
+                && known.handle().equals(id)
+                && known.name().isEmpty());
+    String handle = first(text(profile, "name"), id);
+    if (profile.isObject() && !id.isEmpty() && isUnexplained) {
       // A person of another workspace, in a shared channel.
-      workspace.people.put(
-          id,
-          new Person(
-              id, first(text(profile, "name"), id), text(profile, "real_name"), true, false));
+      if (known == null || !handle.equals(id) || !text(profile, "real_name").isEmpty()) {
+        workspace.putPerson(
+            id, handle, text(profile, "real_name"), Status.DISABLED, avatar(id, profile));
+      }
     } else if (id.isEmpty() || (known == null && message.has("bot_id"))) {
       return workspace.bot(
           first(
@@ -214,19 +329,21 @@ final class SlackReader {
     return person(id);
   }
 
-  private String person(String id) {
+  private String person(String id) throws ImportException {
     return id.equals("USLACKBOT") ? workspace.bot("slackbot") : workspace.known(id);
   }
 
-  private String content(JsonNode message, String subtype) {
+  private String content(JsonNode message, String subtype, List<JsonNode> files) {
     String text = text(message, "text");
-    if (message.has("file")) {
+    if (subtype.startsWith("file_") && message.path("file").isObject()) {
       // Until 2018 the text only announced the file, with a link to it.
+      int comment = text.indexOf(COMMENT_PREFIX);
       text =
           first(
               text(message, "comment", "comment"),
               subtype.equals("file_comment") ? text : "",
-              text(message, "file", "initial_comment", "comment"));
+              text(message, "file", "initial_comment", "comment"),
+              comment < 0 ? "" : text.substring(comment + COMMENT_PREFIX.length()));
     }
     // `text` repeats rich text, and only summarizes any other block.
     boolean needsBlocks =
@@ -236,69 +353,172 @@ final class SlackReader {
                 .valueStream()
                 .anyMatch(block -> !text(block, "type").equals("rich_text"));
     String body =
-        first(needsBlocks ? withReferences(SlackFormat.blocksOf(message)) : "", markup(text));
+        first(
+            needsBlocks
+                ? withReferences(SlackFormat.blocksOf(withChannelReferences(message, "blocks")))
+                : "",
+            markup(text));
     List<String> parts =
         new ArrayList<>(List.of(subtype.equals("me_message") ? "/me " + body : body));
-    for (JsonNode attachment : message.path("attachments")) {
-      if ((attachment.has("from_url") || attachment.has("original_url"))
-          && !is(attachment, "is_share")
-          && !body.isBlank()) {
-        workspace.omissions.add("link previews");
+    for (JsonNode attachment : withChannelReferences(message, "attachments").path("attachments")) {
+      if (isPreview(attachment) && !body.isBlank()) {
+        workspace.skipped.add("link previews");
       } else {
+        if (attachment instanceof ObjectNode shared && shared.has("channel_id")) {
+          // The footer of a shared message names its channel, which may be private.
+          shared.remove("footer");
+        }
         parts.add(withReferences(SlackFormat.attachmentOf(attachment)));
       }
+    }
+    for (JsonNode file : files) {
+      parts.add(markup(text(file, "initial_comment", "comment")));
+      parts.add(caption(file));
     }
     return Texts.lines(parts.stream());
   }
 
-  private static String withReferences(String text) {
+  private static boolean isPreview(JsonNode attachment) {
+    return (attachment.has("from_url") || attachment.has("original_url"))
+        && !is(attachment, "is_share");
+  }
+
+  /// Replaces the channel mentions in a field by references, since `SlackFormat` would show their
+  /// labels. Returns `message`, which it changes.
+  private static JsonNode withChannelReferences(JsonNode message, String field) {
+    return message.has(field)
+        ? message.asObject().set(field, withChannelReferences(message.get(field)))
+        : message;
+  }
+
+  private static JsonNode withChannelReferences(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      object.properties().forEach(field -> field.setValue(withChannelReferences(field.getValue())));
+    } else if (node instanceof ArrayNode array) {
+      for (int i = 0; i < array.size(); i++) {
+        array.set(i, withChannelReferences(array.get(i)));
+      }
+    } else if (node.isString() && node.asString().contains("<#")) {
+      return StringNode.valueOf(
+          Texts.replace(
+              CHANNEL_MARKUP, node.asString(), found -> channelReference(found.group(1))));
+    }
+    return node;
+  }
+
+  /// The label is not kept: an export without private channels still has their names there.
+  private static String channelReference(String id) {
+    return Texts.reference('#', id, HIDDEN_CHANNEL);
+  }
+
+  /// Converts the ids in the output of `SlackFormat`. A word like `#CHANGELOG` may look like one.
+  private String withReferences(String text) {
     return Texts.withEmoji(
         Texts.replace(
-            BARE_ID, text, id -> Texts.reference(id.group(1).charAt(0), id.group(2), id.group(2))));
+            BARE_ID,
+            text,
+            id ->
+                workspace.channels.containsKey(id.group(2))
+                    ? channelReference(id.group(2))
+                    : Texts.reference(id.group(1).charAt(0), id.group(2), id.group())));
   }
 
   /// Converts markup before it unescapes, so that an escaped `<` stays text.
   private static String markup(String text) {
+    BitSet code = text.indexOf('<') < 0 ? new BitSet() : Texts.codePositions(text);
     String converted =
         Texts.replace(
             MARKUP,
             text,
-            found -> linkOrMention(found.group(1), Objects.toString(found.group(2), "")));
+            found -> {
+              String target = found.group(1);
+              String label = Objects.toString(found.group(2), "");
+              boolean isCode = code.get(found.start());
+              String shown = linkOrMention(target, label, isCode);
+              // A word that follows directly would become a part of the address or name.
+              int next = found.end() < text.length() ? text.codePointAt(found.end()) : ' ';
+              boolean wouldJoin =
+                  Character.isLetterOrDigit(next) && (next <= 'z' || shown.equals(target));
+              return wouldJoin && !isCode ? shown + " " : shown;
+            });
     return Texts.withEmoji(converted)
         .replace("&lt;", "<")
         .replace("&gt;", ">")
         .replace("&amp;", "&");
   }
 
-  private static String linkOrMention(String target, String label) {
+  private static String linkOrMention(String target, String label, boolean isCode) {
     String rest = target.substring(1);
     return switch (target.charAt(0)) {
-      case '@', '#' -> Texts.reference(target.charAt(0), rest, first(label, rest));
+      case '@' -> Texts.reference('@', rest, "@" + first(label, rest));
+      case '#' -> channelReference(rest);
       case '!' ->
           rest.matches("channel|everyone|group")
               ? "@all"
               : rest.equals("here") ? "@here" : first(label, "@" + rest);
-      // Slack links what people type as `example.org`, and keeps that as the label.
-      default ->
-          label.isEmpty()
-                  || label.equals(target)
-                  || label.equals(target.replaceFirst("^(mailto:|tel:|https?://)", ""))
-              ? first(label, target)
-              : label + " (" + target + ")";
+      default -> link(target, label, isCode);
     };
   }
 
-  private List<FileRef> files(JsonNode message) {
-    return (message.has("file")
-            ? Stream.of(message.path("file"))
-            : message.path("files").valueStream())
-        .map(file ->
-            new FileRef(
-                first(text(file, "name"), text(file, "title")),
-                storedFiles.getOrDefault(text(file, "id"), ""),
-                is(file, "is_external")
-                    ? ""
-                    : first(text(file, "url_private_download"), text(file, "url_private"))))
-        .toList();
+  /// Slack links what a user types as `example.org`, even in code, and keeps that as the label. It
+  /// also abbreviates long addresses. Here only a whole address is a link.
+  private static String link(String target, String label, boolean isCode) {
+    String address = SCHEME.matcher(target).replaceFirst("");
+    if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {
+      return isCode || target.startsWith("tel:") ? label : target;
+    }
+    int gap = label.indexOf("[…]");
+    boolean isAbbreviated = gap > 0 && target.startsWith(label.substring(0, gap));
+    return label.isEmpty() || isAbbreviated ? target : label + " (" + target + ")";
+  }
+
+  /// Returns the files of a message, and of the messages that it shares.
+  private List<JsonNode> fileRecords(JsonNode message) {
+    return workspace.limitFiles(
+        Stream.of(
+                Stream.of(message.path("file")),
+                message.path("files").valueStream(),
+                message
+                    .path("attachments")
+                    .valueStream()
+                    .filter(attachment -> is(attachment, "is_share"))
+                    .flatMap(shared -> shared.path("files").valueStream()))
+            .flatMap(files -> files)
+            .filter(JsonNode::isObject)
+            .toList());
+  }
+
+  /// Whether a file is only a link to another service, such as Google Drive.
+  private boolean isExternal(JsonNode file) {
+    return is(file, "is_external")
+        && !externalUrl(file).isEmpty()
+        && !storedFiles.containsKey(text(file, "id"));
+  }
+
+  private static String externalUrl(JsonNode file) {
+    return first(text(file, "external_url"), text(file, "url_private"));
+  }
+
+  /// Returns the link to an external file, or the title that a user gave to a file. Slack derives
+  /// the default title from the file's name.
+  private String caption(JsonNode file) {
+    String title = markup(text(file, "title"));
+    if (isExternal(file)) {
+      return link(externalUrl(file), first(title, text(file, "name")), false);
+    }
+    String name = text(file, "name");
+    return name.isEmpty() || letters(name).startsWith(letters(title)) ? "" : title;
+  }
+
+  private static String letters(String text) {
+    return NOT_ALPHANUMERIC.matcher(Archive.normal(text)).replaceAll("").toLowerCase(Locale.ROOT);
+  }
+
+  private FileRef file(JsonNode file) {
+    return new FileRef(
+        first(text(file, "name"), text(file, "title")),
+        storedFile(text(file, "id")),
+        first(text(file, "url_private_download"), text(file, "url_private")),
+        Math.max(0, file.path("size").asLong(0)));
   }
 }

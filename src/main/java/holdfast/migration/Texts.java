@@ -4,6 +4,7 @@ import holdfast.api.ImportAdmin;
 import holdfast.api.NameSyntax;
 import java.text.BreakIterator;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -34,14 +35,16 @@ final class Texts {
 
   private Texts() {}
 
-  /// Returns a reference to a person (`@`) or channel (`#`). `label` is shown if `key` is unknown.
-  static String reference(char sigil, String key, String label) {
-    return "\u0002" + sigil + key + "\u001f" + label + "\u0003";
+  /// Returns a reference to a person (`@`) or channel (`#`).
+  ///
+  /// @param fallback the whole text to show if the name is unknown, or must not be shown
+  static String reference(char sigil, String key, String fallback) {
+    return "\u0002" + sigil + key + "\u001f" + fallback + "\u0003";
   }
 
   /// Replaces references, and removes what a message must not contain.
   ///
-  /// @param names returns the name for a sigil and a key, without the sigil
+  /// @param names returns the name for a sigil and a key, with the sigil
   static String resolve(String text, BiFunction<Character, String, Optional<String>> names) {
     String resolved =
         text.indexOf('\u0002') < 0
@@ -49,13 +52,19 @@ final class Texts {
             : replace(
                 REFERENCE,
                 text,
-                found -> {
-                  Optional<String> name = names.apply(found.group(1).charAt(0), found.group(2));
-                  return found.group(1)
-                      + name.filter(it -> !it.equalsIgnoreCase(found.group(3)))
-                          .orElse(found.group(3));
-                });
+                found ->
+                    names
+                        .apply(found.group(1).charAt(0), found.group(2))
+                        .filter(name -> !name.equalsIgnoreCase(found.group(3)))
+                        .orElse(found.group(3)));
     return NOT_TEXT.matcher(resolved).replaceAll("");
+  }
+
+  /// Returns the positions of a text's characters that are in code.
+  static BitSet codePositions(String text) {
+    BitSet positions = new BitSet();
+    IN_CODE.matcher(text).results().forEach(code -> positions.set(code.start(), code.end()));
+    return positions;
   }
 
   static String replace(Pattern pattern, String text, Function<MatchResult, String> by) {

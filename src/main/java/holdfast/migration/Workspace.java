@@ -1,5 +1,6 @@
 package holdfast.migration;
 
+import holdfast.api.ImportAdmin;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.Sqlite;
@@ -8,6 +9,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -18,13 +20,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The content of an export, independent of its format. People and channels are in memory. Posts
 /// are sorted in a temporary SQLite file, so their number does not affect the heap.
 final class Workspace implements Closeable {
+  // Kinds of findings that several steps report.
+  static final String SKIPPED_EVENTS = "events, such as joins and changes of a topic";
+  static final String SKIPPED_EMPTY = "messages with nothing in them";
+  static final String SKIPPED_PROFILES =
+      "profiles' e-mail addresses, nicknames, positions, statuses and similar details";
+  static final String SKIPPED_REACTIONS =
+      "reactions with a long custom name, or beyond a message's limit";
+
   private static final int CACHE_KIB = 32 << 10;
   private static final int PAGE_POSTS = 200;
+
+  /// A page of posts ends with the one that exceeds this size.
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
 
   /// How far the clock of the exporting system may be ahead of this machine's.
@@ -36,20 +52,70 @@ final class Workspace implements Closeable {
   /// A group conversation of Mattermost has at most 8 members, with names of 64 characters.
   private static final int MEMBERS_KEY_CHARACTERS_MAX = 1_024;
 
+  /// Names, titles and topics are cut to this length when they are read. The cluster's limits are
+  /// lower.
+  private static final int NAME_CHARACTERS_MAX = 2_048;
+
+  /// The text of one post with its attachments. Converting it makes copies many times its size.
+  private static final int POST_CHARACTERS_MAX = 512 << 10;
+
+  /// Fields of a post that hold other posts, or the content of a file.
+  private static final Set<String> NOT_POST_TEXT =
+      Set.of("replies", "root", "plain_text", "simplified_html", "preview_highlight");
+
+  private static final int POST_FILES_MAX = 1_000;
+
+  // The heap that each of these takes in all steps of an import, besides its texts.
+  private static final int PERSON_BYTES = 2_000;
+  private static final int CHANNEL_BYTES = 2_500;
+  private static final int MEMBER_BYTES = 72;
+  private static final int KEY_BYTES = 120;
+
+  /// How often the plan, the table of names and the requests copy a name.
+  private static final int NAME_COPIES = 8;
+
+  /// Left free on the disk, which servers may share. It is checked whenever an eighth as much has
+  /// been written.
+  private static final long DISK_RESERVE_BYTES = 64L << 20;
+
   /// People by the keys that the export uses. Several keys may lead to one bot.
   final Map<String, Person> people = new LinkedHashMap<>();
 
   final Map<String, Channel> channels = new LinkedHashMap<>();
-  final Omissions omissions = new Omissions();
+  final Findings skipped = new Findings();
+  final Findings changed = new Findings();
 
+  private final HeapBudget budget;
   private final Path file;
   private final Sqlite sorted;
   private final long latestMicros =
       TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() + CLOCK_SKEW_MS_MAX);
   private long postsDigest;
+  private long bytesSinceDiskCheck;
 
   /// @param handle the username in the export
-  record Person(String key, String handle, String name, boolean disabled, boolean isBot) {}
+  /// @param avatar the image, if the export has or links one
+  record Person(String key, String handle, String name, Status status, Optional<FileRef> avatar) {
+    boolean isBot() {
+      return status == Status.BOT;
+    }
+  }
+
+  enum Status {
+    ACTIVE,
+    /// Could read only the channels that it was invited to.
+    GUEST,
+    DISABLED,
+    BOT
+  }
+
+  /// Who could read a channel besides its members.
+  enum Access {
+    EVERYBODY,
+    /// The members of its team, which not everybody could join.
+    TEAM,
+    NOBODY
+  }
 
   /// A channel, or a direct or group conversation. Members, owners and pins are keys.
   static final class Channel {
@@ -63,11 +129,18 @@ final class Workspace implements Closeable {
 
     String title = "";
     String topic = "";
-    boolean isPrivate = true;
+
+    /// Its team in Mattermost, or its workspace in Slack's Enterprise Grid; empty: none.
+    String team = "";
+
+    Access access = Access.NOBODY;
     boolean isArchived;
 
     /// Whether a list of the export names it. If not, those who wrote in it are its members.
     boolean isListed;
+
+    /// Whether its key identifies it in every export of this workspace.
+    boolean hasStableKey;
 
     boolean hasPosts;
 
@@ -79,6 +152,8 @@ final class Workspace implements Closeable {
   enum Flag {
     NOTICE,
     PINNED,
+    /// A reply that was also sent to the channel.
+    BROADCAST,
     DELETED
   }
 
@@ -104,7 +179,8 @@ final class Workspace implements Closeable {
 
   /// @param entry its name in the archive; empty: it is not there
   /// @param url where it can be downloaded; empty: nowhere. May contain a token
-  record FileRef(String name, String entry, String url) {}
+  /// @param statedSize in bytes, according to the export; 0: unknown
+  record FileRef(String name, String entry, String url, long statedSize) {}
 
   /// Takes posts in the order of their times.
   interface PostVisitor {
@@ -112,7 +188,8 @@ final class Workspace implements Closeable {
   }
 
   /// @param file is replaced, and deleted by `close`
-  Workspace(Path file) throws IOException {
+  Workspace(Path file, HeapBudget budget) throws IOException {
+    this.budget = budget;
     this.file = file;
     Files.deleteIfExists(file);
     OwnerOnly.createFile(file);
@@ -123,8 +200,56 @@ final class Workspace implements Closeable {
   }
 
   /// Returns a channel, which is private until a list says otherwise.
-  Channel channel(String key) {
-    return channels.computeIfAbsent(key, Channel::new);
+  Channel channel(String key) throws ImportException {
+    if (!channels.containsKey(key)) {
+      budget.charge("channels", CHANNEL_BYTES + (long) NAME_COPIES * key.length());
+      channels.put(key, new Channel(key));
+    }
+    return channels.get(key);
+  }
+
+  /// Returns a name, title or topic in a length that may be kept in memory, and charges for it.
+  String retain(String text) throws ImportException {
+    String kept = Texts.cut(text, NAME_CHARACTERS_MAX);
+    budget.charge("names", (long) NAME_COPIES * kept.length());
+    return kept;
+  }
+
+  /// Returns an identifier for a reader's own set or map, and charges for the entry.
+  String retainKey(String key) throws ImportException {
+    budget.charge("identifiers", KEY_BYTES, key);
+    return key;
+  }
+
+  /// Adds a member to a channel. One that the export does not explain is kept, since a later post
+  /// may explain it.
+  void addMember(Channel channel, String key, boolean isOwner) throws ImportException {
+    Person person = people.get(key);
+    // Sharing the key with the person halves the size of a membership.
+    String shared = person != null && person.key().equals(key) ? person.key() : key;
+    if (channel.members.add(shared)) {
+      budget.charge(
+          "memberships",
+          MEMBER_BYTES + (person == null || person.isBot() ? KEY_BYTES + 2L * key.length() : 0));
+    }
+    if (isOwner && channel.owners.add(shared)) {
+      budget.charge("memberships", MEMBER_BYTES);
+    }
+  }
+
+  /// Adds or replaces a person.
+  void putPerson(String key, String handle, String name, Status status, Optional<FileRef> avatar)
+      throws ImportException {
+    budget.charge(
+        "users",
+        PERSON_BYTES + (long) NAME_COPIES * key.length(),
+        avatar.map(file -> file.entry() + file.url()).orElse(""));
+    people.put(key, new Person(key, retain(handle), retain(name), status, avatar));
+  }
+
+  /// Makes `key` lead to the bot with this name.
+  void putBot(String key, String name) throws ImportException {
+    people.put(retainKey(key), people.get(bot(name)));
   }
 
   /// Returns an identifier of the export, or a short substitute if it is longer than any real one.
@@ -145,47 +270,103 @@ final class Workspace implements Closeable {
   }
 
   /// Returns the key of the bot with this name.
-  String bot(String name) {
-    String handle = Texts.cut(Archive.first(Texts.slug(name), "bot"), BOT_NAME_CHARACTERS_MAX);
+  String bot(String name) throws ImportException {
+    String slug = Texts.slug(Texts.cut(name, NAME_CHARACTERS_MAX));
+    String handle = Texts.cut(Archive.first(slug, "bot"), BOT_NAME_CHARACTERS_MAX);
     String key = handle + Webhook.SUFFIX;
-    people.putIfAbsent(key, new Person(key, handle, "", false, true));
+    if (!people.containsKey(key)) {
+      putPerson(key, handle, "", Status.BOT, Optional.empty());
+    }
     return key;
   }
 
-  /// Returns `key`. If the export does not explain it, it becomes a disabled account.
-  String known(String key) {
-    people.computeIfAbsent(key, _ -> new Person(key, key, "", true, false));
+  /// Returns the key for an identifier. If the export does not explain it, it becomes a disabled
+  /// account.
+  String known(String id) throws ImportException {
+    String key = shortKey(id);
+    if (!people.containsKey(key)) {
+      putPerson(key, key, "", Status.DISABLED, Optional.empty());
+    }
     return key;
+  }
+
+  /// Returns whether the record of a post is small enough to be converted, and reports it if not.
+  boolean admits(JsonNode post, String place) {
+    boolean fits = Archive.characters(post, NOT_POST_TEXT) <= POST_CHARACTERS_MAX;
+    if (!fits) {
+      skipped.list("messages of more than " + POST_CHARACTERS_MAX + " characters", place);
+    }
+    return fits;
+  }
+
+  /// Adds a reaction to those of a post, unless they are too many.
+  void addReaction(List<Reaction> reactions, String name, String person) {
+    if (reactions.size() < ImportAdmin.REACTIONS_MAX) {
+      reactions.add(new Reaction(EmojiNames.reaction(shortKey(name)), person));
+    } else {
+      skipped.add(SKIPPED_REACTIONS);
+    }
+  }
+
+  /// Returns the records of a post's files, or the first ones if they are too many.
+  List<JsonNode> limitFiles(List<JsonNode> files) {
+    skipped.add(
+        "files beyond " + POST_FILES_MAX + " in one message", files.size() - POST_FILES_MAX);
+    return files.subList(0, Math.min(files.size(), POST_FILES_MAX));
   }
 
   /// Adds a post. Of two with the same key, the one that was edited last is kept.
-  void add(Post post, String place) {
+  void add(Post post, String place) throws IOException {
     postsDigest +=
         hash(post.channel() + " " + post.key() + " " + post.micros() + " " + post.sender());
     if (post.micros() <= 0 || post.micros() > latestMicros) {
-      omissions.add("messages whose time is missing, invalid or in the future", place);
+      skipped.add("messages whose time is missing, invalid or in the future", place);
       return;
     }
     Channel channel = channel(post.channel());
     channel.hasPosts = true;
     if (!channel.isListed) {
-      channel.members.add(post.sender());
+      addMember(channel, post.sender(), false);
     }
-    sorted
-        .query(
-            "INSERT INTO post VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET edited = ?4, json = ?5 WHERE edited < ?4")
-        .set(1, post.channel())
-        .set(2, post.key())
-        .set(3, post.micros())
-        .set(4, post.edited())
-        .set(5, JsonMapper.shared().writeValueAsBytes(post))
-        .update();
+    byte[] json = JsonMapper.shared().writeValueAsBytes(post);
+    checkDisk(json.length);
+    if (store("INSERT OR IGNORE INTO post VALUES (?1, ?2, ?3, ?4, ?5)", post, json) == 0) {
+      skipped.add("further copies of a message (same channel and time)", place);
+      store(
+          "UPDATE post SET edited = ?4, json = ?5 WHERE channel = ?1 AND key = ?2 AND edited < ?4",
+          post,
+          json);
+    }
     if (!post.parent().isEmpty()) {
       sorted
           .query("INSERT OR IGNORE INTO root VALUES (?, ?, 0)")
           .set(1, post.channel())
           .set(2, post.parent())
           .update();
+    }
+  }
+
+  private int store(String sql, Post post, byte[] json) {
+    return sorted
+        .query(sql)
+        .set(1, post.channel())
+        .set(2, post.key())
+        .set(3, post.micros())
+        .set(4, post.edited())
+        .set(5, json)
+        .update();
+  }
+
+  /// Keeps a small zip with a huge content from filling the disk.
+  private void checkDisk(int bytes) throws IOException {
+    bytesSinceDiskCheck += bytes;
+    if (bytesSinceDiskCheck > DISK_RESERVE_BYTES / 8) {
+      bytesSinceDiskCheck = 0;
+      if (Files.getFileStore(file).getUsableSpace() < DISK_RESERVE_BYTES) {
+        throw new ImportException(
+            "the disk of %s is too full to sort the messages: name another directory with --folder",
+            file.getParent());
+      }
     }
   }
 
@@ -205,14 +386,19 @@ final class Workspace implements Closeable {
     record Row(long micros, long rowid, byte[] json) {}
     sorted.run("CREATE INDEX IF NOT EXISTS by_time ON post(micros)");
     sorted.run("UPDATE root SET seq = 0");
-    List<Row> page = List.of(new Row(0, 0, new byte[0]));
+    List<Row> page = new ArrayList<>(List.of(new Row(0, 0, new byte[0])));
     while (!page.isEmpty()) {
-      page =
-          sorted
-              .query(
-                  "SELECT micros, rowid, json FROM post WHERE micros >= ?1 AND (micros > ?1 OR rowid > ?2) ORDER BY micros, rowid LIMIT ?3")
-              .with(page.getLast().micros(), page.getLast().rowid(), PAGE_POSTS)
-              .list(row -> new Row(row.getLong(1), row.getLong(2), row.getBytes(3)));
+      Row last = page.getLast();
+      page.clear();
+      AtomicLong bytes = new AtomicLong();
+      sorted
+          .query(
+              "SELECT micros, rowid, json FROM post WHERE micros >= ?1 AND (micros > ?1 OR rowid > ?2) ORDER BY micros, rowid LIMIT ?3")
+          .with(last.micros(), last.rowid(), PAGE_POSTS)
+          .visit(row -> {
+            page.add(new Row(row.getLong(1), row.getLong(2), row.getBytes(3)));
+            return bytes.addAndGet(page.getLast().json().length) < PAGE_BYTES_MAX;
+          });
       for (Row row : page) {
         visitor.visit(JsonMapper.shared().readValue(row.json(), Post.class));
       }

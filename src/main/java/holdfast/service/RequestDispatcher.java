@@ -2,6 +2,7 @@ package holdfast.service;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.ImportAdmin;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -126,6 +127,9 @@ final class RequestDispatcher implements ChatService {
       gate.refuseWhenStopping();
       if (request instanceof UserAdmin.CreateAccount create) {
         checkNotClusterName(create.username());
+      }
+      if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
+        checkNotClusterName(account.username());
       }
       responder.ok(admin.answer(responder.connection(), request));
     });

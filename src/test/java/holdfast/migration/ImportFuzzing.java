@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 public final class ImportFuzzing {
   private static final int NAME_CHARACTERS_MAX = 128;
 
+  /// The heap that the launcher gives an import.
+  private static final long HEAP_BYTES = 240L << 20;
+
   private interface Reader {
     void read(Archive archive, Workspace workspace) throws IOException;
   }
@@ -48,8 +51,9 @@ public final class ImportFuzzing {
         Files.createDirectories(directory.resolve(name).getParent());
         Files.write(directory.resolve(name), input);
       }
-      try (Archive archive = Archive.open(directory);
-          Workspace workspace = new Workspace(directory.resolve("posts.db"))) {
+      HeapBudget budget = new HeapBudget(HEAP_BYTES);
+      try (Archive archive = Archive.open(directory, budget);
+          Workspace workspace = new Workspace(directory.resolve("posts.db"), budget)) {
         reader.read(archive, workspace);
         convert(workspace);
       }

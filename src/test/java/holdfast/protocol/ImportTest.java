@@ -50,7 +50,7 @@ final class ImportTest {
   @TempDir private Path folder;
 
   /// Runs a command for the cluster in `home`, and returns what it printed.
-  private static String run(int status, Path home, String... arguments) {
+  static String run(int status, Path home, String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--config=" + home.resolve("servers.properties"));
     StringWriter printed = new StringWriter();
@@ -70,6 +70,8 @@ final class ImportTest {
         owner,
         "--folder",
         home.resolve("work").toString(),
+        "--allow-open-registration",
+        "--skip-files",
         "--yes");
   }
 
@@ -156,7 +158,7 @@ final class ImportTest {
         "https://files.slack.com@" + origin(inner).substring("http://".length()) + "/disguised"
       };
       String command =
-          "import %s --owner anna --folder %s --fetch-files"
+          "import %s --owner anna --folder %s --fetch-files --skip-files --allow-open-registration"
               .formatted(exportLinking(links), folder.resolve("work"));
       String printed = run(0, folder, command.split(" ", -1));
       assertEquals(List.of(), requests);
@@ -269,7 +271,15 @@ final class ImportTest {
       for (String field :
           message.has("deleted")
               ? List.of("time", "deleted")
-              : List.of("sender", "time", "text", "edited", "reply_to", "notice", "reactions")) {
+              : List.of(
+                  "sender",
+                  "time",
+                  "text",
+                  "edited",
+                  "reply_to",
+                  "notice",
+                  "reactions",
+                  "broadcast")) {
         if (message.has(field)) {
           assertEquals(message.path(field), found.path(field), found::toString);
         }
@@ -313,6 +323,8 @@ final class ImportTest {
                     INPUTS.resolve("bad/" + input).toString(),
                     "--owner=ruta",
                     "--yes",
+                    "--allow-open-registration",
+                    "--allow-duplicates",
                     "--folder=" + folder.resolve(input));
             assertTrue(Pattern.compile(row).matcher(printed).find(), printed);
           });
@@ -353,6 +365,7 @@ final class ImportTest {
     try (OperatorClient client = new OperatorClient(servers.config(), _ -> {});
         Importer importer = new Importer(export, folder.resolve("work"), new Cluster(client))) {
       importer.read();
+      importer.compare();
       importer.plan("user0");
       AtomicLong sent = new AtomicLong();
       assertThrows(
@@ -370,7 +383,7 @@ final class ImportTest {
   @Test
   void anInterruptedImportContinuesAndLeavesOtherPromisesIntact() throws Exception {
     Path export = folder.resolve("generated.jsonl");
-    GeneratedExport.write(export, 1_500, 4);
+    GeneratedExport.write(export, 1_000, 4);
     AtomicLong aheadMs = new AtomicLong();
     try (TestServers servers =
         TestServers.startWithClocks(
@@ -384,6 +397,8 @@ final class ImportTest {
         importing(4, folder, INPUTS.resolve("slack.zip"), "ruta");
         run(0, folder, "import", "--abandon");
         client.error("NO_SUCH_ROOM", "JOIN_ROOM", "{'room':'#room-1'}");
+        // A newer export follows, which takes over the accounts.
+        GeneratedExport.write(export, 1_500, 4);
       }
       importPartly(servers, export);
       servers.endAll();
@@ -403,6 +418,7 @@ final class ImportTest {
               .matcher(importing(0, folder, export, "user0"))
               .find());
       claim(servers, "user1").close();
+      assertFalse(run(0, folder, "user", "list").contains("user1-2"));
       run(0, folder, "check");
     }
   }

@@ -203,7 +203,8 @@ public class CommandCodecTest {
             Optional.of(new Digest(7, -8))),
         new Command.CreateAccount(TIME, BY_OPERATOR, "bob", "$argon2id$"),
         new Command.GiveRoom(TIME, BY_OPERATOR, LARGE_ID, 9),
-        new Command.ImportAccount(TIME, BY_OPERATOR, 1, 2, "bob", "Bob", "bob", true, false),
+        new Command.ImportAccount(
+            TIME, BY_OPERATOR, 1, 2, "bob", "Bob", "bob", true, false, Optional.empty()),
         new Command.ImportRoom(TIME, BY_OPERATOR, 1, 2, "#r", "soon", true, RoomOptions.DEFAULT),
         new Command.ImportDirect(TIME, BY_OPERATOR, 1, 2, ConversationId.direct(3, 4)),
         new Command.ImportMessage(

@@ -53,6 +53,9 @@ final class ImportRequests {
   private static final int PAGE_ITEMS = 500;
   private static final int PAGE_MESSAGES = 2_000;
 
+  /// Imports that a status lists, which keeps it within a frame.
+  private static final int SOURCES_MAX = 2_000;
+
   /// Request ids are never used twice, so there is no content to compare.
   private static final Digest NO_PAYLOAD = new Digest(0, 0);
 
@@ -98,13 +101,23 @@ final class ImportRequests {
   private OkPayload status(ImportAdmin.ImportStatus request)
       throws RequestRefused, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    List<OkPayload.ImportItem> items =
-        reads.imports(rows ->
-            rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
-                .map(item -> describe(rows, item))
-                .toList());
-    return new OkPayload.ImportItems(
-        items, items.size() == PAGE_ITEMS, files.bytesBelowLimit(), files.bytesOnDisk());
+    long fileBytes = files.bytesBelowLimit();
+    long diskBytes = files.bytesOnDisk();
+    // `ClusterViews` may be a tick behind the operator's last change, so all is read from the rows.
+    return reads.imports(rows -> {
+      List<OkPayload.ImportItem> items =
+          rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
+              .map(item -> describe(rows, item))
+              .toList();
+      return new OkPayload.ImportItems(
+          items,
+          items.size() == PAGE_ITEMS,
+          fileBytes,
+          diskBytes,
+          request.after() == 0 ? Optional.of(rows.sources(SOURCES_MAX)) : Optional.empty(),
+          Optional.of(rows.registration().text()),
+          rows.commandVersion() >= Command.VERSION_1_2);
+    });
   }
 
   private static OkPayload.ImportItem describe(ImportReads rows, ImportItem item) {
@@ -183,7 +196,8 @@ final class ImportRequests {
             .map(file ->
                 new ClientRequest.SentFile(
                     file.content().id(), file.name(), Optional.empty(), 0, 0))
-            .toList());
+            .toList(),
+        message.broadcast());
   }
 
   // ---- writes
@@ -206,7 +220,8 @@ final class ImportRequests {
         request.name(),
         NameSyntax.sought(request.name()),
         request.disabled(),
-        request.existing());
+        request.existing(),
+        request.face());
   }
 
   private Command.Write command(ImportAdmin.ImportRoom request) {
@@ -285,7 +300,7 @@ final class ImportRequests {
             .toList(),
         message.files().isEmpty() ? List.of() : files.attach(sender, message.files()),
         isMigrated ? message.time() : 0,
-        false);
+        message.broadcast());
   }
 
   private List<Command.Write> commands(ImportAdmin.ImportMembers request)

@@ -65,6 +65,22 @@ public final class BackupContent implements AutoCloseable {
         .orElse("");
   }
 
+  /// The avatar, a JPEG in base64; empty if there is none.
+  public String avatar(long account) {
+    return main.query("SELECT face FROM profile WHERE account = ?")
+        .with(account)
+        .first(row -> row.getString(1))
+        .orElse("");
+  }
+
+  /// Whether a message names an account that does not exist, as it may in a salvaged database.
+  public boolean lacksAccounts() {
+    return main.number(
+            "WITH known AS (SELECT id FROM account) SELECT EXISTS (SELECT 1 FROM message"
+                + " WHERE sender NOT IN known OR (low > 0 AND (low NOT IN known OR high NOT IN known)))")
+        > 0;
+  }
+
   /// The open rooms, by name.
   public List<Room> rooms() {
     return main.query(

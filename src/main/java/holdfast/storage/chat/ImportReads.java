@@ -4,6 +4,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.Registration;
 import holdfast.chat.model.Room;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
@@ -40,6 +41,26 @@ public final class ImportReads {
   /// See `ImportRows.page`.
   public List<ImportItem> page(long source, long after, int limit) {
     return items.page(source, after, limit);
+  }
+
+  /// Who may sign up.
+  public Registration registration() {
+    return Registration.ofPreference(
+        main.query("SELECT value FROM preference WHERE account = 0 AND name = ?")
+            .set(1, Registration.PREFERENCE)
+            .first(row -> row.getString(1)));
+  }
+
+  /// The version up to which commands may be logged.
+  public long commandVersion() {
+    return main.number("SELECT command_version FROM state");
+  }
+
+  /// Returns the sources that have items, ascending.
+  public List<Long> sources(int limit) {
+    return main.query("SELECT DISTINCT source FROM import_item ORDER BY source LIMIT ?")
+        .with(limit)
+        .list(row -> row.getLong(1));
   }
 
   /// Returns the conversation that an item has become.
