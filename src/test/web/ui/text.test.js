@@ -114,6 +114,8 @@ test('one line shows the words without the signs', () => {
 test('only a name that the server has notified is drawn as a mention', () => {
   assert.deepEqual(links('@Ben, @eve and @al_ `@ben`', { notifies: ['ben', 'al_'] }), ['#/@ben', '#/@al_']);
   assert.equal(drawn(formatted('@channel!', 'cat')), '@channel!');
+  assert.deepEqual(links('@Ben, @eve and @all', { mentions: ['ben', 'all'] }), ['#/@ben']);
+  assert.equal(drawn(formatted('@all', 'cat', { mentions: ['all'] })), '<span class="mention me">@all</span>');
   assert.equal(drawn(formatted('@channel!', 'cat', { notifiesAll: true })), '<span class="mention me">@channel</span>!');
 });
 

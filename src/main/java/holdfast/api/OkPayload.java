@@ -458,7 +458,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean all,
       Optional<Long> root,
       @JsonInclude(NON_EMPTY) List<String> notifies,
-      Optional<ThreadInfo> thread) {
+      Optional<ThreadInfo> thread,
+      @JsonInclude(NON_EMPTY) List<String> mentions) {
     /// The text of a deleted message is written as `null`.
     @JsonGetter("text")
     @JsonInclude(ALWAYS)
@@ -495,7 +496,8 @@ public sealed interface OkPayload {
           false,
           Optional.empty(),
           List.of(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
 
     /// A message as it was sent.

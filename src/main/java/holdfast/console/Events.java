@@ -138,7 +138,8 @@ final class Events implements ChatClient.Listener {
             event.all(),
             event.root(),
             event.notifies(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     boolean sentHere = event.requestId().filter(chat.client::isOwn).isPresent();
     synchronized (chat) {
       Conversation in = chat.conversation(name);
@@ -208,7 +209,8 @@ final class Events implements ChatClient.Listener {
         message.all(),
         message.root(),
         message.notifies(),
-        message.thread());
+        message.thread(),
+        message.mentions());
   }
 
   private static void onChange(

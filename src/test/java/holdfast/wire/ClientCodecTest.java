@@ -81,7 +81,8 @@ class ClientCodecTest {
           false,
           none(0),
           List.of(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
 
   private static final OkPayload.HistoryMessage DELETED =
       new OkPayload.HistoryMessage(
@@ -378,7 +379,8 @@ class ClientCodecTest {
             true,
             none(0),
             List.of(),
-            Optional.of(new OkPayload.ThreadInfo(1, List.of("anna"), 4)));
+            Optional.of(new OkPayload.ThreadInfo(1, List.of("anna"), 4)),
+            List.of());
     OkPayload.HistoryMessage reply =
         new OkPayload.HistoryMessage(
             4,
@@ -397,7 +399,8 @@ class ClientCodecTest {
             false,
             Optional.of(3L),
             List.of("bob"),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     return Stream.of(
         new OkPayload.Replies(Optional.of(root), List.of(reply), false, true),
         new OkPayload.Mentions(
@@ -459,7 +462,8 @@ class ClientCodecTest {
                     false,
                     none(0),
                     List.of(),
-                    Optional.empty())),
+                    Optional.empty(),
+                    List.of())),
             false));
   }
 

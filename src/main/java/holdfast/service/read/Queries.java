@@ -9,6 +9,7 @@ import holdfast.api.RoomRoles;
 import holdfast.api.SearchToken;
 import holdfast.api.service.RequestRefused;
 import holdfast.chat.ChatEvent;
+import holdfast.chat.Mentions;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
@@ -414,7 +415,17 @@ public final class Queries {
             .thread()
             .map(thread ->
                 new OkPayload.ThreadInfo(
-                    thread.replies(), accountNames(thread.repliers()), thread.lastSeq())));
+                    thread.replies(), accountNames(thread.repliers()), thread.lastSeq())),
+        message.isImported() ? mentions(message.text()) : List.of());
+  }
+
+  /// Returns the names that an imported text mentions. They notified nobody, so none are stored.
+  private List<String> mentions(String text) {
+    return Mentions.mayBeIn(text)
+        ? Mentions.namesInProse(text).stream()
+            .filter(name -> NameSyntax.mentionsAll(name) || nameCache.accountId(name).isPresent())
+            .toList()
+        : List.of();
   }
 
   private List<String> accountNames(List<Long> accounts) {

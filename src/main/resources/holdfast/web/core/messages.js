@@ -29,6 +29,8 @@ export function fromServer(message) {
     /** @type {string[]} */
     notifies: message.notifies ?? [],
     notifiesAll: message.all === true,
+    /** @type {string[]} Of an imported message: names that are drawn as mentions, although they notified nobody. */
+    mentions: message.mentions ?? [],
     reactions: message.reactions ?? {},
     /** @type {FileInfo[]} */
     files: message.files ?? [],
@@ -54,6 +56,7 @@ export function fromOutbox(record, me) {
     thread: null,
     notifies: [],
     notifiesAll: false,
+    mentions: [],
     reactions: {},
     files: record.payload.files ?? [],
     senderDeleted: false,

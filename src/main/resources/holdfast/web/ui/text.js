@@ -102,13 +102,14 @@ function trimmed(word) {
 
 const ALL = /^@(all|here|channel|everyone)$/i; // Everybody in the room.
 
-/** Draws a name as a mention only if the message has notified it. `bare` is the word without final punctuation. */
+/** Draws a name as a mention only if the server lists it for the message. `bare` is the word without final punctuation. */
 const mentionsOf =
-  ({ notifies = [], notifiesAll = false }, me) =>
+  ({ notifies = [], notifiesAll = false, mentions = [] }, me) =>
   (word, bare) => {
-    const shown = [word, bare].find(each => notifies.includes(each.slice(1).toLowerCase()));
+    const nameIn = names => [word, bare].find(each => names.includes(each.slice(1).toLowerCase()));
+    const shown = nameIn(notifies) ?? (ALL.test(bare) ? null : nameIn(mentions));
     if (!shown)
-      return notifiesAll && ALL.test(bare)
+      return ALL.test(bare) && (notifiesAll || nameIn(mentions))
         ? [html`<span class="mention me">${bare}</span>`, word.slice(bare.length)]
         : word;
     const name = shown.toLowerCase();
@@ -201,7 +202,7 @@ const withBlocks = inline => text =>
   canParse(text) ? split(text, BLOCKS, ([lines]) => blocks(parse(lines), inline), inline) : inline(text);
 
 /**
- * Returns a message's text as elements. `notified` has the message's `notifies` and `notifiesAll`.
+ * Returns a message's text as elements. `notified` has the message's `notifies`, `notifiesAll` and `mentions`.
  *
  * @param {(room: string) => string | null} [labelOf] how a room is shown; null if it is not known
  */
