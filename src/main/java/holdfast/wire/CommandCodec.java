@@ -163,7 +163,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     int depth = parser.streamReadContext().getNestingDepth() - 1;
     try {
       if (versionAt(line, start) <= VERSION) {
-        return Optional.of(command(typeAt(line, start), parser));
+        return Optional.of(Json.read(parser, _ -> command(typeAt(line, start), parser)));
       }
     } catch (StreamReadException | StreamConstraintsException malformedFrame) {
       throw malformedFrame;
@@ -198,7 +198,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     Class<? extends Command> type = TYPES.get(name);
     if (type == null) {
       throw new FrameException(
-          ErrorCode.UNKNOWN_TYPE, "its type is unknown in command version " + VERSION);
+          ErrorCode.UNKNOWN_TYPE, "its type is missing, or unknown in command version " + VERSION);
     }
     if (type == Command.Found.class) {
       FoundFields found = Json.bind(FoundFields.class, parser);

@@ -18,11 +18,13 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
 import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.InjectableValues;
 import tools.jackson.databind.MapperFeature;
@@ -211,6 +213,14 @@ public final class Json {
       throw FrameException.badRequest(mismatch(e, parser).getMessage());
     } catch (ValueInstantiationException e) {
       throw FrameException.badRequest(rejection(e));
+    } catch (InputCoercionException e) {
+      throw FrameException.badRequest(JsonValues.mustBe("within its range", parser).getMessage());
+    } catch (DatabindException e) {
+      // Lists of strings wrap the exceptions of their items.
+      if (e.getCause() instanceof InvalidRequestException invalid) {
+        throw FrameException.badRequest(invalid.getMessage());
+      }
+      throw e;
     }
   }
 
@@ -240,10 +250,6 @@ public final class Json {
     String kind;
     if (e instanceof InvalidNullException) {
       kind = "a value other than null";
-    } else if (type == String.class) {
-      kind = "a string";
-    } else if (type == boolean.class || type == Boolean.class) {
-      kind = "true or false";
     } else if (type.isEnum()) {
       kind = "a name that this version knows";
     } else {

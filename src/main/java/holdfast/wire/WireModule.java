@@ -47,6 +47,9 @@ final class WireModule extends SimpleModule {
     super("holdfast");
     setDeserializerModifier(new AbsentFields());
 
+    addDeserializer(String.class, new StringReader());
+    addDeserializer(boolean.class, new Reader<>(JsonValues::bool));
+    addDeserializer(Boolean.class, new Reader<>(JsonValues::bool));
     addDeserializer(long.class, new Count<>(Long.MAX_VALUE, value -> value));
     addDeserializer(Long.class, new Count<>(Long.MAX_VALUE, value -> value));
     addDeserializer(int.class, new Count<>(Integer.MAX_VALUE, value -> (int) value));
@@ -103,7 +106,7 @@ final class WireModule extends SimpleModule {
     }
   }
 
-  private static final class Reader<T> extends ValueDeserializer<T> {
+  private static class Reader<T> extends ValueDeserializer<T> {
     private final Function<JsonParser, T> read;
 
     Reader(Function<JsonParser, T> read) {
@@ -120,6 +123,18 @@ final class WireModule extends SimpleModule {
     public ValueDeserializer<T> unwrappingDeserializer(
         DeserializationContext context, NameTransformer names) {
       return new Reader<>(read);
+    }
+  }
+
+  /// Replaces Jackson's own, which accepts `[["a"]]` as a list of strings even without coercion.
+  private static final class StringReader extends Reader<String> {
+    StringReader() {
+      super(JsonValues::string);
+    }
+
+    @Override
+    public String getEmptyValue(DeserializationContext context) {
+      return "";
     }
   }
 

@@ -14,11 +14,16 @@ import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Which error a bad line gets, with which `id`, and what it names.
 class BadRequestsTest {
@@ -464,6 +469,7 @@ class BadRequestsTest {
         "LOGIN         | token        | {'token':[]}",
         "PROFILES      | usernames    | {'usernames':[null]}",
         "PROFILES      | usernames    | {'usernames':[true]}",
+        "PROFILES      | usernames    | {'usernames':[['bob']]}",
         "PROFILES      | usernames    | {'usernames':' '}",
         "PROFILES      | usernames    | {'usernames':{}}",
         "IMPORT_MESSAGES| messages    | {'item':1,'messages':['x']}",
@@ -489,6 +495,39 @@ class BadRequestsTest {
     assertEquals(Optional.of("5"), e.id());
     assertEquals(Optional.of(type), e.type());
     assertTrue(e.getMessage().contains("`" + field + "`"), e.getMessage());
+  }
+
+  /// No value is coerced: in every field of every request, a value of another JSON type is an
+  /// error.
+  @Test
+  void aValueOfAnotherTypeIsRejectedInEveryField() {
+    for (byte[] line : SampleLines.all()) {
+      JsonNode frame = JsonMapper.shared().readTree(line);
+      assertOtherTypesAreRejected(frame, frame.path("payload"));
+    }
+  }
+
+  private static void assertOtherTypesAreRejected(JsonNode frame, JsonNode parent) {
+    if (parent instanceof ObjectNode object) {
+      for (String name : List.copyOf(object.propertyNames())) {
+        assertOtherTypesAreRejected(frame, object.get(name), value -> object.set(name, value));
+      }
+    } else if (parent instanceof ArrayNode array && !array.isEmpty()) {
+      assertOtherTypesAreRejected(frame, array.get(0), value -> array.set(0, value));
+    }
+  }
+
+  private static void assertOtherTypesAreRejected(
+      JsonNode frame, JsonNode valid, Consumer<JsonNode> replace) {
+    ArrayNode others = (ArrayNode) JsonMapper.shared().readTree("[1, true, \"\", \"1\", [], {}]");
+    for (JsonNode other : others.add(others.arrayNode().add(valid))) {
+      if (other.getNodeType() != valid.getNodeType()) {
+        replace.accept(other);
+        assertEquals(ErrorCode.BAD_REQUEST, failure(frame.toString()).code(), frame::toString);
+      }
+    }
+    replace.accept(valid);
+    assertOtherTypesAreRejected(frame, valid);
   }
 
   @Test

@@ -277,6 +277,7 @@ public class PeerCodecTest {
         "{'v':9,'type':'NOOP'}",
         "{'v':1,'type':'TELEPORT','to':[{'index':9}]}",
         "{'v':1,'time':5,'type':'SEEN'}",
+        "{'v':1,'time':5,'type':'SET_ROLE','role':2147483648}",
         "{'v':1,'time':5,'type':'SEEN','accounts':[[{'index':9}]],'term':9}",
         "{'v':1,'time':5,'type':'SEND','files':[{'content':{'id':{}}}],'term':9}",
         "{'v':1,'time':5,'type':'PURGE','room':0,'messages':[1]}",
