@@ -3,11 +3,13 @@
 import { html, render } from '/lib/preact.js';
 import { deviceStorage } from '../core/storage.js';
 import { applyTheme } from '../ui/theme.js';
+import { checkVersionSoon, UpdateOffer } from '../ui/update.js';
 import { emptyModel, record } from './model.js';
 import { pollServers } from './poll.js';
 import { ClusterView } from './view.js';
 
 const DRAW_MS = 250;
+const VERSION_CHECK_MS = 30_000;
 
 const model = emptyModel();
 
@@ -25,12 +27,13 @@ function poll() {
 function draw() {
   const now = Date.now();
   record(model, now);
-  render(html`<${ClusterView} model=${model} now=${now} />`, document.getElementById('app'));
+  render(html`<${UpdateOffer} /><${ClusterView} model=${model} now=${now} />`, document.getElementById('app'));
 }
 
 pageLoader.start(() => {
   poll();
   applyTheme();
   setInterval(draw, DRAW_MS);
+  setInterval(checkVersionSoon, VERSION_CHECK_MS);
   draw();
 });

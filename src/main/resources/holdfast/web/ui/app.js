@@ -8,6 +8,15 @@ import { Chat } from './deferred.js';
 import { Layers, toast } from './layers.js';
 import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
+import { checkVersionSoon, UpdateOffer } from './update.js';
+
+// A rolling upgrade ends every connection at least once.
+let known = client.state.connection;
+client.subscribe(() => {
+  const { connection } = client.state;
+  if (known.server && connection.since !== known.since) checkVersionSoon();
+  known = connection;
+});
 
 export function App() {
   const phase = useChat(state => state.phase);
@@ -22,6 +31,7 @@ export function App() {
   }, [notice]);
   const isClaim = address.page === 'claim';
   return html`
+    ${phase === 'signedOut' && html`<${UpdateOffer} />`}
     ${phase === 'signedOut' && isClaim && html`<${Claim} key=${address.secret} name=${address.username} secret=${address.secret} />`}
     ${phase === 'signedOut' && !isClaim && html`<${SignIn} key=${address.code} invitation=${address.code} address=${address} />`}
     ${phase === 'signedIn' && html`<${Chat} key=${me} address=${address} />`}

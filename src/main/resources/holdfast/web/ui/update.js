@@ -2,8 +2,6 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { watchVersion } from '../core/updates.js';
-import { client } from './client.js';
-import { IconButton } from './parts.js';
 
 const [, OWN_VERSION] = /\/assets\/([^/]+)\//.exec(import.meta.url);
 
@@ -17,7 +15,8 @@ function setOffered(value) {
   render(value);
 }
 
-const checkSoon = watchVersion(window, OWN_VERSION, async version => {
+/** Checks again shortly: a server may have restarted. */
+export const checkVersionSoon = watchVersion(window, OWN_VERSION, async version => {
   if (seen.has(version)) return;
   seen.add(version);
   setOffered(true);
@@ -26,14 +25,7 @@ const checkSoon = watchVersion(window, OWN_VERSION, async version => {
   registration?.update().catch(() => {});
 });
 
-// A rolling upgrade ends every connection at least once.
-let known = client.state.connection;
-client.subscribe(() => {
-  const { connection } = client.state;
-  if (known.server && connection.since !== known.since) checkSoon();
-  known = connection;
-});
-document.addEventListener('visibilitychange', () => document.visibilityState === 'visible' && checkSoon());
+document.addEventListener('visibilitychange', () => document.visibilityState === 'visible' && checkVersionSoon());
 
 export function UpdateOffer() {
   const [isShown, setShown] = useState(false);
@@ -43,9 +35,9 @@ export function UpdateOffer() {
   }, []);
   if (!isShown) return null;
   return html`
-    <aside class="announcement update" aria-label="Update">
+    <aside class="update" aria-label="Update">
       <p role="status">New version available</p>
       <button type="button" class="link-button" onClick=${() => location.reload()}>Reload</button>
-      <${IconButton} icon="close" label="Dismiss" size=${16} onClick=${() => setOffered(false)} />
+      <button type="button" class="link-button" onClick=${() => setOffered(false)}>Later</button>
     </aside>`;
 }
