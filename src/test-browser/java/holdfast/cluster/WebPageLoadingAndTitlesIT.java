@@ -41,7 +41,8 @@ final class WebPageLoadingAndTitlesIT {
         Browsers browsers = Browsers.start();
         RecordingProxy proxy = new RecordingProxy()) {
       proxy.forwardTo(WebPageIT.address(servers, 1));
-      ChatPage bob = lostRequestsAreRetried(browsers.visitor(), proxy.address());
+      theFirstScreenSurvivesLostFiles(browsers.visitor(), proxy.address());
+      ChatPage bob = laterModulesAreRetried(browsers.visitor(), proxy.address());
       aFileThatNeverArrivesIsReported(browsers.visitor(), proxy.address());
       ChatPage alice = eachFileIsDownloadedOnce(browsers, proxy);
       titlesNeverCollide(alice, bob);
@@ -61,18 +62,27 @@ final class WebPageLoadingAndTitlesIT {
     }
   }
 
-  /// Loses a module of the first screen, a style, a dependency of the chat, and a view.
-  private static ChatPage lostRequestsAreRetried(BrowserContext visitor, String address) {
-    for (String file : List.of("core/timers.js", "chat.css", "ui/composer.js")) {
+  private static void theFirstScreenSurvivesLostFiles(BrowserContext visitor, String address) {
+    openLosingOnce(visitor, address, "core/timers.js", "chat.css").textbox("Password").waitFor();
+    visitor.close();
+  }
+
+  private static ChatPage openLosingOnce(BrowserContext visitor, String address, String... files) {
+    for (String file : files) {
       visitor.route("**/" + file, Route::abort, new BrowserContext.RouteOptions().setTimes(1));
     }
-    visitor.route("**/ui/settings.js", Route::abort);
     Page page = visitor.newPage();
     page.navigate(address, new Page.NavigateOptions().setWaitUntil(WaitUntilState.COMMIT));
-    ChatPage bob = new ChatPage(page);
+    return new ChatPage(page);
+  }
+
+  /// Loses a dependency of the chat, which needs a reload, and a view, which needs a new URL.
+  private static ChatPage laterModulesAreRetried(BrowserContext visitor, String address) {
+    visitor.route("**/ui/settings.js", Route::abort);
+    ChatPage bob = openLosingOnce(visitor, address, "ui/composer.js");
     bob.createAccount("bob");
     bob.button("Settings of bob").click();
-    page.getByLabel("On this device").waitFor();
+    bob.page().getByLabel("On this device").waitFor();
     bob.button("Close").click();
     return bob;
   }
