@@ -115,6 +115,7 @@ final class Client {
   private final World world;
   private final int number;
   private final RandomGenerator random;
+  private final AdminWorkload admin;
   private final List<Server> untried = new ArrayList<>();
   private final List<InFlight> inFlight = new ArrayList<>();
   private Optional<Connection> connection = Optional.empty();
@@ -132,6 +133,7 @@ final class Client {
     this.world = world;
     this.number = number;
     this.random = random;
+    this.admin = new AdminWorkload(number, world.directory(), random);
   }
 
   void start() {
@@ -345,6 +347,14 @@ final class Client {
   }
 
   private Request somethingToSay(long self) {
+    if (made % 3 == 2 && hasVersion(Command.VERSION_1_1)) {
+      AdminWorkload.Draft draft = admin.next(self, hasVersion(Command.VERSION_1_2));
+      return request(
+          draft.account(),
+          draft.username(),
+          draft.name(),
+          key -> time -> draft.command().apply(time, key));
+    }
     Optional<Long> room = world.directory().anyRoom(random);
     Optional<Directory.Known> message = world.directory().anyMessage(random);
     int choice = random.nextInt(23);
@@ -470,7 +480,7 @@ final class Client {
   private Request send(long self, ConversationId conversation, Optional<Long> replyTo) {
     String text = "said " + number + "-" + (made + 1);
     Optional<Audience> audience =
-        hasVersion2() && conversation.isRoom() && made % 2 == 0
+        hasVersion(Command.VERSION_1_1) && conversation.isRoom() && made % 2 == 0
             ? Optional.of(new Audience(world.directory().accounts(), made % 8 == 0))
             : Optional.empty();
     return request(
@@ -486,7 +496,7 @@ final class Client {
   private Request mark(long self, Directory.Known message) {
     ConversationId in = message.conversation();
     long id = message.id();
-    return switch (hasVersion2() ? made % 3 : 0) {
+    return switch (hasVersion(Command.VERSION_1_1) ? random.nextInt(3) : 0) {
       case 1 ->
           request(self, "seen", key -> time -> new Command.MarkSeen(time, key, in, List.of(id)));
       case 2 ->
@@ -495,10 +505,10 @@ final class Client {
     };
   }
 
-  /// Whether its server's log allows the commands of release 1.1.
-  private boolean hasVersion2() {
+  /// Whether its server's log allows the commands of `version`.
+  private boolean hasVersion(int version) {
     return connection
-        .filter(over -> over.process.disk().chat().commandVersion() >= Command.VERSION_1_1)
+        .filter(over -> over.process.disk().chat().commandVersion() >= version)
         .isPresent();
   }
 
@@ -532,7 +542,7 @@ final class Client {
             world.directory().addAccount(id);
           }
           case Command.CreateRoom _ -> world.directory().addRoom(id);
-          default -> {}
+          case Command.Write other -> admin.onDone(other, id);
         }
       }
       case Outcome.Sent(long id, ConversationId conversation, _, _) ->

@@ -10,6 +10,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.snapshot.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
+import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
@@ -17,12 +18,16 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -214,9 +219,25 @@ final class FileDisk extends Disk {
     return store.chat();
   }
 
+  /// All replicated rows with the names of their columns, but for the state, which is written at a
+  /// commit.
   @Override
   List<Object> contents() {
-    return List.of(HexFormat.of().formatHex(store.runningDigest()));
+    List<Object> contents = new ArrayList<>();
+    for (String table : SnapshotTables.ALL) {
+      if (!table.equals("state")) {
+        contents.add(store.main.query("SELECT * FROM " + table).list(FileDisk::valuesOf));
+      }
+    }
+    return contents;
+  }
+
+  private static Map<String, String> valuesOf(ResultSet row) throws SQLException {
+    Map<String, String> values = new HashMap<>();
+    for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+      values.put(row.getMetaData().getColumnName(i), row.getString(i));
+    }
+    return values;
   }
 
   @Override

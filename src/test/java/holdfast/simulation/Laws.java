@@ -40,6 +40,9 @@ abstract class Laws {
   /// What others' clocks showed may arrive late.
   private static final long BEHIND_MS_MAX = 5_000;
 
+  /// Stands for an entry that has migrated the schema of a running cluster.
+  static final String MIGRATION = "migration";
+
   protected static final CommandCodec CODEC = new CommandCodec();
 
   /// What a process was like when it was last looked at.
@@ -59,6 +62,10 @@ abstract class Laws {
   /// The first cluster that a server was in: there is never a second one that a client can reach.
   private Optional<String> cluster = Optional.empty();
 
+  /// The names of the writes that have taken effect, and `MIGRATION`.
+  private final Set<String> effective = new HashSet<>();
+
+  private int commandVersion;
   private long acknowledged;
   private long readsDone;
   private long installs;
@@ -76,6 +83,11 @@ abstract class Laws {
   /// How many writes clients were told are done.
   final long acknowledged() {
     return acknowledged;
+  }
+
+  /// The kinds of commands that have taken effect.
+  final Set<String> effective() {
+    return Set.copyOf(effective);
   }
 
   /// How many linearizable reads were served.
@@ -369,7 +381,18 @@ abstract class Laws {
     if (!isFirst(process, entry, applied)) {
       return;
     }
+    if (told.command() instanceof Command.Found found) {
+      commandVersion = found.commandVersion();
+    }
+    if (told.command() instanceof Command.Members members
+        && members.commandVersion() > commandVersion) {
+      commandVersion = members.commandVersion();
+      effective.add(MIGRATION);
+    }
     if (told.command() instanceof Command.Write write) {
+      if (!(applied.outcome() instanceof Outcome.Refused)) {
+        effective.add(write.getClass().getSimpleName());
+      }
       Request request = requests.get(write.request().requestId());
       Violation.unless(
           !givenUp.contains(request.name()),

@@ -73,10 +73,10 @@ record Plan(
     return settings.survivorTicks() > 0;
   }
 
-  /// Whether all servers begin with the older version, until they are restarted. Takes no chance,
-  /// so that it leaves all else as it was.
+  /// Whether all servers begin with the older version, until they are restarted. Always on files,
+  /// where the upgrade migrates a real database. Draws no random number.
   boolean upgrades() {
-    return readPercent % 4 == 0;
+    return files || readPercent % 4 == 0;
   }
 
   /// Whether the servers are in different places, behind narrow lines. Not with many writes at

@@ -5,6 +5,7 @@ import holdfast.replication.log.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -48,6 +49,7 @@ final class Simulation {
   /// @param events things that happened
   /// @param foundings timelines that a server founded
   /// @param rescued writes of timelines that were left
+  /// @param effective see `Laws.effective`
   record Report(
       int servers,
       long events,
@@ -59,7 +61,8 @@ final class Simulation {
       long disksLost,
       long foundings,
       long rescued,
-      long virtualUs) {}
+      long virtualUs,
+      Set<String> effective) {}
 
   /// What happens to the quiet cluster.
   private enum Epilogue {
@@ -166,7 +169,8 @@ final class Simulation {
         world.laws().disksLost(),
         0,
         0,
-        world.agenda().now());
+        world.agenda().now(),
+        world.laws().effective());
   }
 
   private void phase(String name) {

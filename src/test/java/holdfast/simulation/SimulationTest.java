@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Cases;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -22,6 +26,25 @@ final class SimulationTest {
   private static final int SEEDS = Cases.of(300);
   private static final int MORE_SEEDS = Cases.of(3_000);
   private static final int FRESH_SEEDS = 300;
+
+  private static final Set<String> MUST_TAKE_EFFECT =
+      Set.of(
+          Laws.MIGRATION,
+          "SetAdministrator",
+          "CreateAccount",
+          "ResetPassword",
+          "DisableAccount",
+          "GiveRoom",
+          "SetInviteCode",
+          "SetRegistration",
+          "SsoRegister",
+          "SsoLink",
+          "ImportAccount",
+          "ImportRoom",
+          "ImportDirect",
+          "ImportMessage",
+          "ImportMember",
+          "EndImport");
 
   @Test
   void noSeedBreaksAPromise() {
@@ -42,19 +65,27 @@ final class SimulationTest {
 
   private static void assertPromisesHold(long from, long count) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
-    long installs =
-        LongStream.range(from, from + count).parallel().map(seed -> installs(seed, failures)).sum();
+    List<Simulation.Report> reports =
+        LongStream.range(from, from + count)
+            .parallel()
+            .mapToObj(seed -> run(seed, failures))
+            .flatMap(Optional::stream)
+            .toList();
     assertEquals("", String.join("\n", failures));
     // What is never met is not tested.
+    long installs = reports.stream().mapToLong(Simulation.Report::installs).sum();
     assertTrue(installs > count / 3, installs + " snapshots were installed");
+    Set<String> unmet = new TreeSet<>(MUST_TAKE_EFFECT);
+    reports.forEach(report -> unmet.removeAll(report.effective()));
+    assertEquals(Set.of(), unmet, "commands that never took effect");
   }
 
-  private static long installs(long seed, Queue<String> failures) {
+  private static Optional<Simulation.Report> run(long seed, Queue<String> failures) {
     try {
-      return Simulation.run(seed, new Trace(false)).installs();
+      return Optional.of(Simulation.run(seed, new Trace(false)));
     } catch (RuntimeException e) {
       failures.add(SimulationRunner.failure(seed, e));
-      return 0;
+      return Optional.empty();
     }
   }
 

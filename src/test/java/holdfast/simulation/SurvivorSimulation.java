@@ -101,7 +101,8 @@ final class SurvivorSimulation {
         0,
         laws.foundings(),
         laws.rescued(),
-        world.agenda().now());
+        world.agenda().now(),
+        laws.effective());
   }
 
   private void phase(String name) {

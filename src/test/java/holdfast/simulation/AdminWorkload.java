@@ -1,0 +1,202 @@
+package holdfast.simulation;
+
+import holdfast.chat.Command;
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.Identity;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Registration;
+import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.RoomOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+
+/// One client's commands of administrators, imports and single sign-on. These are the commands
+/// whose rules or rows depend on the command version. None keeps a new client from signing up.
+final class AdminWorkload {
+  private static final long SOURCE = 1;
+  private static final long ORIGINAL_TIME = 1_500_000_000_000L;
+
+  /// So few that clients compete for them.
+  private static final int IDENTITIES = 3;
+
+  /// A write that lacks only its time and its request key.
+  ///
+  /// @param account who acts; 0: an operator
+  /// @param name begins the request id
+  record Draft(
+      long account,
+      Optional<String> username,
+      String name,
+      BiFunction<Long, RequestKey, Command.Write> command) {
+    Draft(long account, String name, BiFunction<Long, RequestKey, Command.Write> command) {
+      this(account, Optional.empty(), name, command);
+    }
+  }
+
+  private final int client;
+  private final Directory directory;
+  private final RandomGenerator random;
+  private int drafts;
+  private boolean isAppointed;
+
+  /// The conversation that is being imported, its item, and the seq of its last message.
+  private Optional<ConversationId> importing = Optional.empty();
+
+  private long item;
+  private long seq;
+
+  AdminWorkload(int client, Directory directory, RandomGenerator random) {
+    this.client = client;
+    this.directory = directory;
+    this.random = random;
+  }
+
+  /// @param isMigrated whether the client's server has applied the migration to schema version 3
+  Draft next(long self, boolean isMigrated) {
+    drafts++;
+    long other = directory.anyAccount(random).orElse(self);
+    return switch (random.nextInt(6)) {
+      case 0 -> singleSignOn(self);
+      case 1, 2 -> administer(self, other);
+      default ->
+          importing
+              .map(conversation -> continueImport(self, other, conversation, isMigrated))
+              .orElseGet(() -> beginImport(self, other));
+    };
+  }
+
+  /// Learns the ids of what a command has created.
+  void onDone(Command.Write command, long id) {
+    switch (command) {
+      case Command.ImportRoom room -> {
+        directory.addRoom(id);
+        onLocked(room.item(), ConversationId.room(id));
+      }
+      case Command.ImportDirect direct -> onLocked(direct.item(), direct.conversation());
+      case Command.ImportAccount _, Command.CreateAccount _, Command.SsoRegister _ ->
+          directory.addAccount(id);
+      default -> {}
+    }
+  }
+
+  private void onLocked(long lockedItem, ConversationId conversation) {
+    if (importing.isEmpty()) {
+      importing = Optional.of(conversation);
+      item = lockedItem;
+      seq = 0;
+    }
+  }
+
+  private String newName() {
+    return "n" + client + "-" + drafts;
+  }
+
+  private Draft singleSignOn(long self) {
+    Identity identity = new Identity("https://id", "s" + random.nextInt(IDENTITIES));
+    if (random.nextInt(4) == 0) {
+      Digest verified = new Account(self, "", "hash", 0, 0, 0).passwordDigest();
+      return new Draft(
+          self, "link", (time, key) -> new Command.SsoLink(time, key, identity, verified));
+    }
+    return new Draft(
+        0,
+        Optional.of(newName()),
+        "sso",
+        (time, key) -> new Command.SsoRegister(time, key, identity, "", ""));
+  }
+
+  private Draft administer(long self, long other) {
+    if (!isAppointed || random.nextInt(8) == 0) {
+      boolean remove = isAppointed;
+      isAppointed = !remove;
+      return new Draft(
+          0, "appoint", (time, key) -> new Command.SetAdministrator(time, key, self, remove));
+    }
+    long actor = random.nextInt(4) == 0 ? 0 : self;
+    long room = directory.anyRoom(random).orElse(self);
+    String name = newName();
+    Digest code = new Digest(client, drafts);
+    boolean flag = random.nextBoolean();
+    Registration registration = flag ? Registration.OPEN : Registration.GUESTS;
+    int kind = random.nextInt(7);
+    return new Draft(
+        actor,
+        "administer",
+        (time, key) ->
+            switch (kind) {
+              case 0 -> new Command.CreateAccount(time, key, name, "once");
+              case 1 -> new Command.ResetPassword(time, key, other, "once");
+              case 2 -> new Command.DisableAccount(time, key, other, flag);
+              case 3 -> new Command.GiveRoom(time, key, room, other);
+              case 4 -> new Command.SetInviteCode(time, key, code, flag ? room : 0, 1, 1);
+              case 5 -> new Command.SetRegistration(time, key, registration);
+              default -> new Command.RemoveFiles(time, key, List.of("f"));
+            });
+  }
+
+  private Draft beginImport(long self, long other) {
+    long next = (long) client << Integer.SIZE | drafts;
+    String name = newName();
+    ConversationId direct = ConversationId.direct(self, other);
+    int kind = random.nextInt(6);
+    return new Draft(
+        0,
+        "begin-import",
+        (time, key) ->
+            switch (kind) {
+              case 0 ->
+                  new Command.ImportAccount(
+                      time, key, SOURCE, next, name, "", "", false, false, Optional.empty());
+              case 1 -> new Command.IssueClaim(time, key, other, Account.claimHash(name));
+              case 2 -> new Command.ImportDirect(time, key, SOURCE, next, direct);
+              default ->
+                  new Command.ImportRoom(
+                      time, key, SOURCE, next, "#" + name, "", false, RoomOptions.DEFAULT);
+            });
+  }
+
+  private Draft continueImport(
+      long self, long other, ConversationId conversation, boolean isMigrated) {
+    int kind = random.nextInt(6);
+    if (kind == 0) {
+      long ended = item;
+      boolean abandon = random.nextBoolean();
+      importing = Optional.empty();
+      return new Draft(
+          0,
+          "end-import",
+          (time, key) -> new Command.EndImport(time, key, ended, List.of(1L), abandon));
+    }
+    if (kind == 1) {
+      long member = conversation.isRoom() ? other : self;
+      return new Draft(
+          0,
+          "member",
+          (time, key) -> new Command.ImportMember(time, key, conversation, member, false));
+    }
+    long next = ++seq;
+    Optional<Long> replyTo = Optional.of(next - 1).filter(parent -> parent > 0 && kind == 2);
+    return new Draft(
+        self,
+        isMigrated ? Message.importedRequestId("m") : Message.importedRequestId(ORIGINAL_TIME, "m"),
+        (time, key) ->
+            new Command.ImportMessage(
+                time,
+                key,
+                conversation,
+                next,
+                "old " + next,
+                replyTo,
+                0,
+                false,
+                false,
+                List.of(),
+                List.of(),
+                isMigrated ? ORIGINAL_TIME : 0,
+                isMigrated && replyTo.isPresent()));
+  }
+}
