@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Replaces three servers of an older version by this one, server by server and under load, then takes one back:
+# Replaces three servers of an older version by this one, server by server and under load, and takes one back.
+# Then migrates the schema with a member down, a snapshot in progress, and kill -9:
 #   test-scripts/upgrade.sh               the older version is the last release, which is built first
 #   test-scripts/upgrade.sh COMMIT        the older version is built from COMMIT
 #   test-scripts/upgrade.sh --jar FILE    the older version is built already

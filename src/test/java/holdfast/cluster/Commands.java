@@ -7,6 +7,7 @@ import holdfast.util.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +19,12 @@ public final class Commands {
   record Said(int status, String text) {}
 
   static ProcessBuilder start(ServerProcesses servers, String... arguments) throws IOException {
-    List<String> command = TestJvm.command();
+    return start(TestJvm.JAR, servers, arguments);
+  }
+
+  private static ProcessBuilder start(Path jar, ServerProcesses servers, String... arguments)
+      throws IOException {
+    List<String> command = TestJvm.commandOf(jar);
     command.addAll(List.of(arguments));
     command.addAll(List.of("--config", servers.file(1).toString()));
     ProcessBuilder builder = new ProcessBuilder(command);
@@ -31,7 +37,11 @@ public final class Commands {
 
   static Said run(ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
-    Process process = Processes.start(start(servers, arguments));
+    return run(start(servers, arguments));
+  }
+
+  private static Said run(ProcessBuilder command) throws IOException, InterruptedException {
+    Process process = Processes.start(command);
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(ServerProcesses.PATIENCE_SECONDS, TimeUnit.SECONDS), text);
     return new Said(process.exitValue(), text);
@@ -40,7 +50,13 @@ public final class Commands {
   /// Runs a command that must succeed, and returns its output.
   public static String ok(ServerProcesses servers, String... arguments)
       throws IOException, InterruptedException {
-    Said said = run(servers, arguments);
+    return okWith(TestJvm.JAR, servers, arguments);
+  }
+
+  /// As `ok`, with a jar that may be of another version.
+  public static String okWith(Path jar, ServerProcesses servers, String... arguments)
+      throws IOException, InterruptedException {
+    Said said = run(start(jar, servers, arguments));
     assertEquals(0, said.status(), String.join(" ", arguments) + "\n" + said.text());
     return said.text();
   }

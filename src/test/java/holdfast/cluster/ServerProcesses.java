@@ -172,7 +172,7 @@ public final class ServerProcesses implements AutoCloseable {
     return folder.resolve("servers-" + number + ".properties");
   }
 
-  Path folder() {
+  public Path folder() {
     return folder;
   }
 

@@ -33,9 +33,9 @@ import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
 
 /// A strict OpenID provider that also issues the invalid tokens which a real one never would.
-final class FakeProvider implements AutoCloseable {
-  static final String CLIENT = "chat";
-  static final String SECRET = "a-client-secret-of-32-characters";
+public final class FakeProvider implements AutoCloseable {
+  public static final String CLIENT = "chat";
+  public static final String SECRET = "a-client-secret-of-32-characters";
 
   enum Signature {
     VALID,
@@ -65,7 +65,7 @@ final class FakeProvider implements AutoCloseable {
   private final Map<String, Grant> byBearer = new ConcurrentHashMap<>();
   private volatile PublicJsonWebKey key;
 
-  FakeProvider(InstantSource clock) throws IOException, JoseException {
+  public FakeProvider(InstantSource clock) throws IOException, JoseException {
     this.clock = clock;
     rotateKey();
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -74,7 +74,7 @@ final class FakeProvider implements AutoCloseable {
     server.start();
   }
 
-  String issuer() {
+  public String issuer() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
@@ -82,6 +82,11 @@ final class FakeProvider implements AutoCloseable {
     PublicJsonWebKey next = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     next.setKeyId(UUID.randomUUID().toString());
     key = next;
+  }
+
+  /// Signs a user in with a valid token, and returns the code.
+  public String authorize(String url, Map<String, Object> claims) throws JoseException {
+    return authorize(url, claims, Map.of(), Signature.VALID);
   }
 
   /// Signs a person in at an authorization URL, and returns the code.

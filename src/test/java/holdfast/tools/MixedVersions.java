@@ -104,8 +104,7 @@ final class MixedVersions {
     return servers.isAlive(number) && !isRejected(number);
   }
 
-  /// Without a new schema the older version opens the data, but gets no link to an upgraded
-  /// cluster.
+  /// Without a migration the older version opens the data, but gets no link to an upgraded cluster.
   private boolean isRejected(int number) throws IOException {
     return servers.logText(number).contains("server " + number + " runs an older version of");
   }

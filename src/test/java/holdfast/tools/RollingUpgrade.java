@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /// Replaces an older version by the present one, server by server, under load. Then takes one
-/// server back. Argument: the older version's jar; exit status 1 if a check fails.
+/// server back, and runs `SchemaMigration`. Argument: the older version's jar; exit status 1 if a
+/// check fails.
 public final class RollingUpgrade {
   private static final String ROOM = "#ledger";
   private static final int SERVERS = 3;
@@ -52,6 +53,7 @@ public final class RollingUpgrade {
     try {
       run(oldJar, false);
       run(oldJar, true);
+      SchemaMigration.run(oldJar);
     } catch (AssertionError | IllegalStateException e) {
       System.out.println("FAILED: " + e);
       e.printStackTrace(System.out);
