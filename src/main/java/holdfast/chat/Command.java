@@ -631,10 +631,15 @@ public sealed interface Command {
   /// The format of clients' writes in the log. The store keeps commands without knowing it, so the
   /// server passes this in.
   interface WriteCodec {
-    /// Decodes `command` if it is a client's write; empty for any other command.
+    /// Decodes a command of the log.
     ///
     /// @throws IllegalStateException if this version cannot read it
-    Optional<Command.Write> writeOf(byte[] command);
+    Command parse(byte[] command);
+
+    /// As `parse`, if `command` is a client's write; empty for any other command.
+    default Optional<Command.Write> writeOf(byte[] command) {
+      return parse(command) instanceof Write write ? Optional.of(write) : Optional.empty();
+    }
 
     /// Encodes `write` as the log has it.
     byte[] commandOf(Command.Write write);

@@ -277,9 +277,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   @Override
-  public Optional<Command.Write> writeOf(byte[] command) {
+  public Command parse(byte[] command) {
     try {
-      return decode(command) instanceof Command.Write write ? Optional.of(write) : Optional.empty();
+      return decode(command);
     } catch (UnreadableCommandException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }

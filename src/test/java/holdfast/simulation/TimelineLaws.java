@@ -3,6 +3,7 @@ package holdfast.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.chat.ChatMachine.ApplyResult;
+import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
@@ -372,9 +373,11 @@ final class TimelineLaws extends Laws {
     Map<String, Integer> effects = effectsOf(first.disk());
     for (String name : writes.keySet()) {
       // The client knows of a refusal, so the write is not rescued.
+      // On files, a move also applies what no server had applied, and finds a room's name taken.
       boolean refused =
           outcomes.containsKey(name)
-              && outcomes.get(name).stream().allMatch(Outcome.Refused.class::isInstance);
+              ? outcomes.get(name).stream().allMatch(Outcome.Refused.class::isInstance)
+              : world.plan().files() && request(name).at().apply(0) instanceof Command.CreateRoom;
       int times = effects.getOrDefault(name, 0);
       Violation.unless(
           times == 1 || (times == 0 && (refused || unreplayable.contains(name) || isCut(name))),

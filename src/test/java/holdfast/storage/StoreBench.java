@@ -42,8 +42,8 @@ public final class StoreBench implements AutoCloseable {
   public static final WriteCodec WRITES =
       new WriteCodec() {
         @Override
-        public Optional<Command.Write> writeOf(byte[] command) {
-          return Optional.empty();
+        public Command parse(byte[] command) {
+          return new Command.Noop();
         }
 
         @Override

@@ -23,7 +23,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -93,14 +92,21 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     return file.orElseThrow();
   }
 
-  /// Adds writes after those that wait, in one transaction, and returns their number. Writes that
-  /// were submitted to the timeline that is left wait again.
+  /// Receives the writes of a lost timeline, in log order.
+  interface Sink {
+    /// Adds a write.
+    ///
+    /// @param unreplayable the reason to list the write instead of submitting it
+    void add(long oldId, byte[] command, Optional<String> unreplayable);
+  }
+
+  /// Adds writes after those that wait, in one transaction, and returns how many of them wait.
+  /// Writes that were submitted to the timeline that is left wait again.
   ///
   /// @param move names this call, so that it has no effect when a start repeats it after a crash
   /// @param since see `RescuedCommand.since`
-  /// @param source passes on the id and the command of each write
-  static long add(
-      DataDirectory data, long move, long since, Consumer<BiConsumer<Long, byte[]>> source)
+  /// @param source passes on the writes
+  static long add(DataDirectory data, long move, long since, Consumer<Sink> source)
       throws IOException, StoreException {
     try (Sqlite rows = open(data)) {
       long before =
@@ -116,11 +122,13 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
           rows.run("UPDATE rescued SET done = 0 WHERE done = " + SETTLED);
           // Those rescued earlier may have less in common with this timeline than with the last.
           rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
-          source.accept((oldId, command) ->
-              insert.with(++position[0], oldId, before + 1, since).set(5, command).update());
+          source.accept((oldId, command, unreplayable) -> {
+            insert.with(++position[0], oldId, before + 1, since).set(5, command).update();
+            unreplayable.ifPresent(reason -> giveUp(rows, position[0], reason));
+          });
         }
       });
-      return position[0] - before;
+      return rows.number("SELECT count(*) FROM rescued WHERE done = 0 AND position > " + before);
     }
   }
 
@@ -211,31 +219,30 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
 
   @Override
   public void settled(long position) {
-    finish(position, SETTLED);
+    finish(rows(), position, SETTLED);
     waiting--;
   }
 
   @Override
   public void unreplayable(long position, String reason) {
-    rows()
-        .inTransaction(() -> {
-          finish(position, GIVEN_UP);
-          rows()
-              .query(
-                  "INSERT INTO unreplayable(position, old_id, command, reason)"
-                      + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?")
-              .set(1, reason)
-              .set(2, position)
-              .update();
-        });
+    rows().inTransaction(() -> giveUp(rows(), position, reason));
     waiting--;
     unreplayableCount++;
   }
 
-  private void finish(long position, int how) {
+  private static void giveUp(Sqlite rows, long position, String reason) {
+    finish(rows, position, GIVEN_UP);
+    rows.query(
+            "INSERT INTO unreplayable(position, old_id, command, reason)"
+                + " SELECT position, old_id, command, ? FROM rescued WHERE position = ?")
+        .set(1, reason)
+        .set(2, position)
+        .update();
+  }
+
+  private static void finish(Sqlite rows, long position, int how) {
     Check.that(
-        rows()
-                .query("UPDATE rescued SET done = ? WHERE position = ? AND done = 0")
+        rows.query("UPDATE rescued SET done = ? WHERE position = ? AND done = 0")
                 .with(how, position)
                 .update()
             == 1,

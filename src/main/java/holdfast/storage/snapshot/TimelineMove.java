@@ -21,11 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,14 +31,18 @@ import org.slf4j.LoggerFactory;
 /// 7): clients' writes after the last common log entry, in log order.
 ///
 /// Writes that were refused in the old timeline are not kept: the clients know that, and nothing
-/// depends on them. Of writes that the log no longer has, only the messages are added; the old
-/// database, which has the rest, is kept beside the new one.
+/// depends on them. Writes whose outcome is unknown (`LostOutcomes`) are only listed for the
+/// operator. Of writes that the log no longer has, only the messages are added; the old database,
+/// which has the rest, is kept beside the new one.
 final class TimelineMove {
   private static final Logger log = LoggerFactory.getLogger(TimelineMove.class);
   private static final int CACHE_KIB = 8 * 1024;
 
   /// The log is read in steps of this size.
   private static final int STEP_BYTES = 1 << 20;
+
+  private static final String OUTCOME_UNKNOWN =
+      "its server has lost its database, so it is unknown whether the write was acknowledged or rejected";
 
   private final Sqlite old;
   private final LogFiles entries;
@@ -81,9 +83,7 @@ final class TimelineMove {
   }
 
   /// Imported messages that the log no longer has are left to a repetition of the import.
-  ///
-  /// @param into takes the id and the command of each write
-  private void rescueAfter(LogPosition common, BiConsumer<Long, byte[]> into) {
+  private void rescueAfter(LogPosition common, SqliteRescuedWrites.Sink into) {
     LogPosition start = entries.start();
     old.prepare(
             """
@@ -94,15 +94,21 @@ final class TimelineMove {
                 .formatted(ImportRows.NOT_IMPORTED))
         .with(idOf(common), idOf(start))
         .visit(row -> {
-          into.accept(row.getLong(1), writes.commandOf(sendOf(row)));
+          into.add(row.getLong(1), writes.commandOf(sendOf(row)), Optional.empty());
           return true;
         });
-    Set<Digest> refused = refusedAfter(common);
     long index = Math.max(common.index(), start.index());
+    if (index == entries.last().index()) {
+      return;
+    }
+    LostOutcomes outcomes = LostOutcomes.after(idOf(common), old.file(), entries, writes);
     while (index < entries.last().index()) {
       for (LogEntry entry : entries.read(index + 1, Integer.MAX_VALUE, STEP_BYTES)) {
-        if (isWanted(entry, refused)) {
-          into.accept(idOf(entry.position()), entry.command());
+        if (isWanted(entry, outcomes.refused())) {
+          into.add(
+              idOf(entry.position()),
+              entry.command(),
+              Optional.of(OUTCOME_UNKNOWN).filter(_ -> entry.index() > outcomes.knownIndex()));
         }
         index = entry.index();
       }
@@ -172,13 +178,5 @@ final class TimelineMove {
 
   private static long idOf(LogPosition position) {
     return position.index() == 0 ? 0 : EntryId.of(position.term(), position.index());
-  }
-
-  /// The keys of requests that were refused in the old timeline, including their repeats.
-  private Set<Digest> refusedAfter(LogPosition shared) {
-    return new HashSet<>(
-        old.prepare("SELECT key_high, key_low FROM request WHERE id > ? AND code <> ''")
-            .with(idOf(shared))
-            .list(row -> new Digest(row.getLong(1), row.getLong(2))));
   }
 }

@@ -2,6 +2,7 @@ package holdfast.storage.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,7 @@ import holdfast.storage.SnapshotCourier;
 import holdfast.storage.StoreBench;
 import holdfast.storage.TimelineServer;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Cases;
@@ -165,6 +167,60 @@ final class TimelineMoveTest {
       loser.moveTo(winner);
       assertEquals(List.of("mine"), texts(loser.waiting()));
     }
+  }
+
+  /// Refusals are answered before their transaction is committed.
+  @Test
+  void refusalsThatACrashTookFromTheDatabaseAreNotKept() throws Exception {
+    try (TimelineServer winner = server("winner");
+        TimelineServer loser = server("loser")) {
+      found(winner, loser);
+      loser.append(TERM, TimelineServer.register("alice", "again"), note("mine"));
+      winner.write(FIRST, ALONE);
+      loser.moveTo(winner);
+      assertEquals(1, loser.store.rescue().waiting());
+      assertEquals(List.of("mine"), texts(loser.waiting()));
+    }
+  }
+
+  @Test
+  void aServerWithoutADatabaseFindsTheRefusalsInItsLog() throws Exception {
+    try (TimelineServer winner = server("winner");
+        TimelineServer loser = server("loser")) {
+      found(winner, loser);
+      Command migration = new Command.Members(1, false, Command.VERSION_1_2);
+      loser.write(TERM, migration, TimelineServer.register("alice", "again"), note("mine"));
+      loseDatabase(loser);
+      winner.write(FIRST, ALONE);
+      loser.moveTo(winner);
+      assertEquals(1, loser.store.rescue().waiting());
+      assertEquals(List.of("mine"), texts(loser.waiting()));
+      assertEquals(0, loser.store.rescue().unreplayableCount());
+    }
+  }
+
+  @Test
+  void writesWhoseOutcomesCannotBeDeterminedAreListedAndNotSubmitted() throws Exception {
+    try (TimelineServer winner = server("winner");
+        TimelineServer loser = server("loser")) {
+      found(winner, loser);
+      loser.compact(2);
+      List<Command> mine = List.of(TimelineServer.register("alice", "again"), note("mine"));
+      mine.forEach(command -> loser.write(TERM, command));
+      loseDatabase(loser);
+      assertFalse(loser.store.hasState());
+      winner.write(FIRST, ALONE);
+      loser.moveTo(winner);
+      assertEquals(0, loser.store.rescue().waiting());
+      assertEquals(
+          mine, loser.store.rescue().unreplayable(0, 10).stream().map(w -> w.command()).toList());
+    }
+  }
+
+  private static void loseDatabase(TimelineServer server) throws Exception {
+    server.close();
+    DataDirectory.delete(server.directory.resolve(DataDirectory.MAIN));
+    server.reopen();
   }
 
   @Test

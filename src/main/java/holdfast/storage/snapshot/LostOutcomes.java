@@ -1,0 +1,82 @@
+package holdfast.storage.snapshot;
+
+import holdfast.chat.ChatMachine;
+import holdfast.chat.Command.WriteCodec;
+import holdfast.chat.model.ChatLimits;
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.EntryId;
+import holdfast.replication.log.LogEntry;
+import holdfast.storage.chat.AppliedState;
+import holdfast.storage.chat.SqliteChatState;
+import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.file.Path;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The outcomes of the writes in a lost timeline.
+///
+/// A client may have been told an outcome that the database lacks: it is older than the log after a
+/// crash, and empty after its loss. So the rest of the log is applied to it, in a transaction that
+/// is rolled back. That is impossible if the log no longer reaches back to the database.
+///
+/// @param knownIndex the outcomes of the entries up to this index are known
+/// @param refused the keys of the requests that were refused
+record LostOutcomes(long knownIndex, Set<Digest> refused) {
+  private static final Logger log = LoggerFactory.getLogger(LostOutcomes.class);
+  private static final int CACHE_KIB = 8 * 1024;
+
+  /// See `ConversationIndex.open`.
+  private static final int INDEX_WEIGHT_MAX = 65_536;
+
+  /// The log is read in steps of this size.
+  private static final int STEP_BYTES = 1 << 20;
+
+  /// Determines the outcomes of the commands after `commonId`. Changes no replicated row.
+  static LostOutcomes after(long commonId, Path database, LogFiles entries, WriteCodec writes) {
+    try (Sqlite main = Sqlite.open(database, CACHE_KIB)) {
+      long applied = SnapshotState.of(main).position().index();
+      if (applied >= entries.start().index() && applied < entries.last().index()) {
+        try {
+          replay(main, entries, writes);
+          return new LostOutcomes(entries.last().index(), refusedAfter(commonId, main));
+        } catch (DiskFullException e) {
+          throw e;
+        } catch (RuntimeException e) {
+          // A corrupt database can break any invariant. The snapshot must still replace it.
+          log.warn("cannot apply the rest of the log to {}", database, e);
+        } finally {
+          main.rollBack();
+        }
+      }
+      return new LostOutcomes(applied, refusedAfter(commonId, main));
+    }
+  }
+
+  /// Applies the entries that the database lacks, and leaves the transaction open.
+  private static void replay(Sqlite main, LogFiles entries, WriteCodec writes) {
+    ConversationIndex index = ConversationIndex.open(main, INDEX_WEIGHT_MAX);
+    AppliedState state = new AppliedState(main);
+    ChatMachine machine =
+        new ChatMachine(new SqliteChatState(main, state, index), ChatLimits.defaults());
+    main.begin();
+    long applied = state.appliedIndex();
+    while (applied < entries.last().index()) {
+      for (LogEntry entry : entries.read(applied + 1, Integer.MAX_VALUE, STEP_BYTES)) {
+        var _ =
+            machine.apply(EntryId.of(entry.term(), entry.index()), writes.parse(entry.command()));
+        applied = entry.index();
+      }
+    }
+  }
+
+  private static Set<Digest> refusedAfter(long id, Sqlite main) {
+    return Set.copyOf(
+        main.query("SELECT key_high, key_low FROM request WHERE id > ? AND code <> ''")
+            .with(id)
+            .list(row -> new Digest(row.getLong(1), row.getLong(2))));
+  }
+}
