@@ -257,7 +257,7 @@ final class RoomRules {
   }
 
   /// Removes a member that leaves. If it was the last owner, another member becomes owner; if it
-  /// was the last member, the room is closed, unless it is archived.
+  /// was the last member, the room is closed, unless it is archived or being imported.
   private void removeLeaver(ChatChange change, RoomMember leaver, String detail) {
     long room = leaver.room();
     long account = leaver.account();
@@ -265,9 +265,17 @@ final class RoomRules {
     removeMember(leaver);
     changed(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
-    if (state.memberCount(room) == 0 && !state.roomOptions(room).isArchived()) {
+    if (state.memberCount(room) == 0
+        && !state.roomOptions(room).isArchived()
+        && !awaitsMembers(room)) {
       close(change, room, account);
     }
+  }
+
+  /// Whether an import may still add members. Release 1.1 closes such a room, too.
+  private boolean awaitsMembers(long room) {
+    return state.commandVersion() >= Command.VERSION_1_2
+        && state.lockedConversations().contains(ConversationId.room(room));
   }
 
   private void removeMember(RoomMember member) {

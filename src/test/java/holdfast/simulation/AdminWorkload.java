@@ -171,7 +171,8 @@ final class AdminWorkload {
           "end-import",
           (time, key) -> new Command.EndImport(time, key, ended, List.of(1L), abandon));
     }
-    if (kind == 1) {
+    // Before version 3 a room may close during its import, which `MemoryChatState` rejects.
+    if (kind == 1 && (isMigrated || !conversation.isRoom())) {
       long member = conversation.isRoom() ? other : self;
       return new Draft(
           0,
