@@ -11,6 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.command.HoldfastCommand;
 import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.SqliteStore;
+import holdfast.storage.StoreSettings;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -213,6 +219,38 @@ final class LastBackupTest {
       JsonNode mentions = alice.ok("MENTIONS", "{}", LINEARIZABLE);
       assertEquals(List.of("thanks", "lunch, @alice?"), texts(mentions.path("messages")));
       assertEquals(1, mentions.path("unread").asInt(), "a mention of 1.0.0 has no mark");
+      awaitMigrated();
+    }
+  }
+
+  /// The directory was written by 1.1.0. It has a single sign-on account, and imported messages.
+  @Test
+  void aDataDirectoryOfVersion110OpensAndIsMigratedAfterARestore() throws Exception {
+    unpack("/holdfast/storage/data-1.1.0.zip");
+    Path old = folder.resolve("data-1.1.0");
+    CommandCodec codec = new CommandCodec();
+    try (SqliteStore store = SqliteStore.open(old, StoreSettings.defaults(), codec, codec)) {
+      assertEquals(2, Schema.versionOf(store.main));
+      assertTrue(store.reads().accountNamed("anna").orElseThrow().isSso());
+    }
+    try (TestServers servers = restore(old.resolve(DataDirectory.MAIN), 1);
+        RawClient alice = login(servers, 1, "alice")) {
+      awaitMigrated();
+      alice.ok("JOIN_ROOM", "{'room':'#first'}");
+      assertEquals(1_500_000_000_001L, history(alice, "#first").path(0).path("time").asLong());
+      assertEquals(1, number("SELECT count(*) FROM account WHERE identity GLOB '* id-anna'"));
+    }
+  }
+
+  private void awaitMigrated() {
+    await().until(() -> number("PRAGMA user_version") == Schema.MAIN.version());
+  }
+
+  /// Queries the database of the first restored server.
+  private long number(String sql) {
+    Path file = folder.resolve("new/data/server-1").resolve(DataDirectory.MAIN);
+    try (Sqlite database = Sqlite.openToRead(file, 64)) {
+      return database.number(sql);
     }
   }
 
