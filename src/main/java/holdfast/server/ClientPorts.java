@@ -123,9 +123,8 @@ final class ClientPorts implements AutoCloseable {
 
   /// The encryption of the web port; empty if this server has no certificates.
   Optional<HttpServer.Tls> browserTls() {
-    return tls.map(port ->
-        new HttpServer.Tls(
-            certificates.orElseThrow()::browserEngine, port.slots(), port::allowsPlain));
+    return tls.map(
+        port -> new HttpServer.Tls(certificates.orElseThrow()::browserEngine, port::allowsPlain));
   }
 
   /// Whether browsers get the cluster's own certificate, because there is no public one.

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class WebPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebPort.class);
 
-  /// Time for a request's head to arrive, and for a response to leave.
+  /// Time without input or output after which an HTTP connection is closed.
   private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
 
   /// Jetty starts at the first connection, or after this time: not while the first election needs

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A server with the JVM flags of the launcher, and processes that attack it.
 @Tag("slow")
@@ -51,6 +51,24 @@ final class FloodIT {
         Integer.toString(kind.isForWeb() ? server.webPort() : server.clientPort()));
   }
 
+  /// Connects to the port that is flooded.
+  ///
+  /// @param from the client's address at the web port, where the flood comes from 127.0.0.1
+  private RawClient connect(Flood.Kind kind, String from) throws IOException {
+    return kind.isForWeb()
+        ? RawClient.connectByWebFrom(from, "http://127.0.0.1:" + server.webPort())
+        : server.connect();
+  }
+
+  private static void createWebhooks(RawClient owner) throws IOException {
+    owner.ok("CREATE_ROOM", "{'room':'#ci'}");
+    for (String secret : Flood.WEBHOOKS) {
+      owner.ok(
+          "CREATE_WEBHOOK",
+          "{'room':'#ci','secret':'%s','name':'ci%s'}".formatted(secret, secret.charAt(0)));
+    }
+  }
+
   static List<Flood.Kind> kinds() {
     return Cases.sample(List.of(Flood.Kind.values()));
   }
@@ -59,10 +77,13 @@ final class FloodIT {
   @MethodSource("kinds")
   void aFloodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
     server = new LaunchedServer(folder);
-    assumeTrue(kind != Flood.Kind.HANDSHAKES || server.encrypts(), "no TLS here");
-    try (RawClient ann = server.connect()) {
+    assumeTrue(!kind.needsTls() || server.encrypts(), "no TLS here");
+    try (RawClient ann = connect(kind, "127.0.0.1")) {
       ann.ok("REGISTER", Flood.ACCOUNT);
       ann.ok("LOGIN", Flood.ACCOUNT);
+      if (kind == Flood.Kind.TRAILERS) {
+        createWebhooks(ann);
+      }
       for (int i = 0; i < (kind == Flood.Kind.PAGES ? LONG_MESSAGES : 0); i++) {
         ann.ok("SEND", "{'to':'@ann','text':'%s'}".formatted("😀".repeat(8_000)));
       }
@@ -85,7 +106,7 @@ final class FloodIT {
       ServerProcesses.await(
           "a newcomer gets in",
           () -> {
-            try (RawClient newcomer = server.connect()) {
+            try (RawClient newcomer = connect(kind, "127.0.0.2")) {
               newcomer.ok("LOGIN", Flood.ACCOUNT);
               return true;
             } catch (AssertionError e) {
@@ -97,9 +118,10 @@ final class FloodIT {
   }
 
   @Tag("nightly")
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Timeout(value = 11, unit = TimeUnit.MINUTES)
-  void tenThousandPeopleBehindOneRouterSignInAtOnce() throws Exception {
+  void tenThousandPeopleBehindOneRouterSignInAtOnce(boolean isForWeb) throws Exception {
     // What the launcher gives the only server of a machine with 4 GiB.
     server = new LaunchedServer(folder, "-Xmx2g");
     assumeTrue(server.encrypts(), "no TLS here");
@@ -112,10 +134,11 @@ final class FloodIT {
         server.java(
             List.of("-Xmx3g"),
             Crowd.class.getName(),
-            server.host(),
-            Integer.toString(server.clientPort()),
+            isForWeb ? "127.0.0.1" : server.host(),
+            Integer.toString(isForWeb ? server.webPort() : server.clientPort()),
             token,
-            Integer.toString(PEOPLE));
+            Integer.toString(PEOPLE),
+            Boolean.toString(isForWeb));
     assertTrue(crowd.waitFor(10, TimeUnit.MINUTES), "not all are in");
     assertEquals(0, crowd.exitValue());
     assertTrue(server.isAlive());

@@ -77,6 +77,17 @@ public final class RawClient implements AutoCloseable {
     if (receiveBuffer > 0) {
       socket.setReceiveBufferSize(receiveBuffer);
     }
+    return connectByWeb(socket, web);
+  }
+
+  /// Connects to the WebSocket of a server from another address of this machine, such as 127.0.0.2.
+  public static RawClient connectByWebFrom(String address, String web) throws IOException {
+    Socket socket = new Socket();
+    socket.bind(new InetSocketAddress(address, 0));
+    return connectByWeb(socket, web);
+  }
+
+  private static RawClient connectByWeb(Socket socket, String web) throws IOException {
     URI address = URI.create(web);
     socket.connect(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()), PATIENCE_MS);

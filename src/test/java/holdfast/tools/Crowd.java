@@ -2,11 +2,13 @@ package holdfast.tools;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedReader;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,7 +22,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /// People behind one router who all sign in at the same moment, over TLS, as a process of its own.
-/// Ends with status 0 once all are signed in at the same time.
+/// They use the client port, or WebSockets. Ends with status 0 once all are signed in at the same
+/// time.
 public final class Crowd {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -28,28 +31,31 @@ public final class Crowd {
   private final SSLContext tls = SSLContext.getInstance("TLSv1.3");
   private final byte[] login;
   private final int people;
+  private final boolean isForWeb;
   private final AtomicInteger signedIn = new AtomicInteger();
   private final AtomicInteger attempts = new AtomicInteger();
   private final CountDownLatch allSignedIn = new CountDownLatch(1);
 
-  private Crowd(InetSocketAddress server, String token, int people)
+  private Crowd(InetSocketAddress server, String token, int people, boolean isForWeb)
       throws GeneralSecurityException {
     tls.init(null, new TrustManager[] {new AnyCertificate()}, null);
     this.server = server;
     this.people = people;
+    this.isForWeb = isForWeb;
     login =
         "{\"type\":\"LOGIN\",\"id\":1,\"payload\":{\"token\":\"%s\"}}\n"
             .formatted(token)
             .getBytes(UTF_8);
   }
 
-  /// Arguments: host, port, token, number of people.
+  /// Arguments: host, port, token, number of people, whether it is the web port.
   public static void main(String[] args) throws InterruptedException, GeneralSecurityException {
     Crowd crowd =
         new Crowd(
             new InetSocketAddress(args[0], Integer.parseInt(args[1])),
             args[2],
-            Integer.parseInt(args[3]));
+            Integer.parseInt(args[3]),
+            Boolean.parseBoolean(args[4]));
     for (int i = 0; i < crowd.people; i++) {
       Thread.ofVirtual().start(crowd::comeAndStay);
     }
@@ -68,32 +74,55 @@ public final class Crowd {
         SSLSocket secured =
             (SSLSocket) tls.getSocketFactory().createSocket(socket, name, server.getPort(), true);
         SSLParameters parameters = secured.getSSLParameters();
-        parameters.setApplicationProtocols(new String[] {"holdfast"});
+        parameters.setApplicationProtocols(new String[] {isForWeb ? "http/1.1" : "holdfast"});
         secured.setSSLParameters(parameters);
+        InputStream in = new BufferedInputStream(secured.getInputStream(), 512);
+        if (isForWeb) {
+          secured.getOutputStream().write(Flood.upgrade(server.getPort()));
+          readUntil(in, "\r\n\r\n");
+          secured.getOutputStream().write(textFrameHeader(login.length));
+        }
         secured.getOutputStream().write(login);
         socket.setSoTimeout(0);
-        stay(new BufferedReader(new InputStreamReader(secured.getInputStream(), UTF_8), 512));
+        stay(in);
       } catch (IOException e) {
         // The server has closed it: once more.
       }
     }
   }
 
-  private void stay(BufferedReader in) throws IOException {
-    String reply = in.readLine();
-    while (reply != null && !reply.contains("\"id\":1")) {
-      reply = in.readLine();
+  /// Begins a WebSocket text frame that is masked with zeros.
+  private static byte[] textFrameHeader(int length) {
+    return ByteBuffer.allocate(8)
+        .put((byte) 0x81)
+        .put((byte) 0xfe)
+        .putShort((short) length)
+        .array();
+  }
+
+  /// Reads up to the end of `text`, and returns all that was read.
+  private static String readUntil(InputStream in, String text) throws IOException {
+    StringBuilder read = new StringBuilder();
+    while (read.indexOf(text, read.length() - text.length()) < 0) {
+      int next = in.read();
+      if (next < 0) {
+        throw new EOFException();
+      }
+      read.append((char) next);
     }
-    if (reply == null || !reply.contains("\"OK\"")) {
+    return read.toString();
+  }
+
+  private void stay(InputStream in) throws IOException {
+    String reply = readUntil(in, "\"id\":1") + readUntil(in, "}");
+    if (!reply.contains("\"OK\"")) {
       return;
     }
     if (signedIn.incrementAndGet() == people) {
       allSignedIn.countDown();
     }
     try {
-      while (reply != null) {
-        reply = in.readLine();
-      }
+      Flood.discard(in);
     } finally {
       signedIn.decrementAndGet();
     }
@@ -101,7 +130,7 @@ public final class Crowd {
 
   /// Verifies nothing. This process computes for thousands of machines, and the server cuts a
   /// handshake whose other side is slow.
-  private static final class AnyCertificate extends X509ExtendedTrustManager {
+  static final class AnyCertificate extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {}
 

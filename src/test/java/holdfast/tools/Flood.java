@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,12 +22,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 
-/// Somebody who attacks a server, as a process of its own, until it is killed; except for `PAGES`,
-/// without an account. Connections that the server closes are opened again.
+/// Somebody who attacks a server, as a process of its own, until it is killed; except for `PAGES`
+/// and `TRAILERS`, without an account. Connections that the server closes are opened again.
 public final class Flood {
   /// The account with which floods sign in. The caller registers it.
   public static final String ACCOUNT = "{'username':'ann','password':'12345678'}";
+
+  /// The secrets of the webhooks to which floods post. The caller creates them.
+  public static final List<String> WEBHOOKS =
+      IntStream.range(0, 10).mapToObj(i -> Integer.toString(i).repeat(40)).toList();
 
   /// What is sent.
   public enum Kind {
@@ -54,12 +65,26 @@ public final class Flood {
     /// HTTP requests whose answers are not read.
     FILES(1_000),
     /// WebSocket messages that never end.
-    FRAGMENTS(1_000);
+    FRAGMENTS(1_000),
+    /// Heads of thousands of short headers that never end.
+    SHORT_HEADERS(2_200),
+    /// Posts to webhooks with thousands of short trailers that never end.
+    TRAILERS(900),
+    /// TLS handshakes at the web port that stop after the first message.
+    WEB_HANDSHAKES(4_000),
+    /// HTTP/2 streams with large heads, whose responses are not read.
+    STREAMS(100),
+    /// HTTP/2 window updates without a pause.
+    WINDOW_UPDATES(20);
 
     private final int connections;
 
     Kind(int connections) {
       this.connections = connections;
+    }
+
+    public boolean needsTls() {
+      return this == HANDSHAKES || compareTo(WEB_HANDSHAKES) >= 0;
     }
 
     public boolean isForWeb() {
@@ -75,21 +100,28 @@ public final class Flood {
   private static final int HEAD_BYTES = 16_000;
   private static final int HEADERS = 100;
   private static final int FRAGMENT_BYTES = 1_000;
+  private static final String SHORT_FIELDS = "a:b\r\n".repeat(3_100);
+  private static final int STREAMS_EACH = 120;
+  private static final int STREAM_HEADERS = 450;
   private static final AtomicLong NUMBER = new AtomicLong();
 
   private final Kind kind;
   private final InetSocketAddress server;
   private final CountDownLatch connected;
-  private final byte[] hello = clientHello();
+  private final SSLContext tls = SSLContext.getInstance("TLSv1.3");
+  private final byte[] hello;
 
-  private Flood(Kind kind, InetSocketAddress server) {
+  private Flood(Kind kind, InetSocketAddress server) throws GeneralSecurityException, IOException {
+    tls.init(null, new TrustManager[] {new Crowd.AnyCertificate()}, null);
+    hello = clientHello();
     this.kind = kind;
     this.server = server;
     connected = new CountDownLatch(kind.connections);
   }
 
   /// Arguments: kind, host, port.
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args)
+      throws GeneralSecurityException, IOException, InterruptedException {
     Kind kind = Kind.valueOf(args[0].toUpperCase(Locale.ROOT));
     Flood flood = new Flood(kind, new InetSocketAddress(args[1], Integer.parseInt(args[2])));
     for (int i = 0; i < kind.connections; i++) {
@@ -127,7 +159,7 @@ public final class Flood {
           out.write(send);
         }
       }
-      case HANDSHAKES -> {
+      case HANDSHAKES, WEB_HANDSHAKES -> {
         out.write(hello);
         awaitEnd(socket);
       }
@@ -164,7 +196,53 @@ public final class Flood {
       case FILES ->
           repeat(out, "GET /index.html HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
       case FRAGMENTS -> sendFragments(out);
+      case SHORT_HEADERS -> sendAndWait(socket, "GET / HTTP/1.1\r\n" + SHORT_FIELDS);
+      case TRAILERS -> sendTrailers(socket);
+      case STREAMS -> openStreams(beginHttp2(socket));
+      case WINDOW_UPDATES ->
+          repeat(
+              beginHttp2(socket).getOutputStream(),
+              hex("000004 08 00 00000000 00000001".repeat(1_000)));
     }
+  }
+
+  private static void sendAndWait(Socket socket, String text) throws IOException {
+    socket.getOutputStream().write(text.getBytes(UTF_8));
+    awaitEnd(socket);
+  }
+
+  private static void sendTrailers(Socket socket) throws IOException {
+    String secret = WEBHOOKS.get((int) (NUMBER.incrementAndGet() % WEBHOOKS.size()));
+    String head = "POST /hooks/" + secret + " HTTP/1.1\r\nHost: 127.0.0.1\r\n";
+    sendAndWait(socket, head + "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n" + SHORT_FIELDS);
+  }
+
+  /// Opens HTTP/2 with a window of 0 for response bodies.
+  private Socket beginHttp2(Socket socket) throws IOException {
+    SSLSocket secured =
+        (SSLSocket) tls.getSocketFactory().createSocket(socket, "flood", server.getPort(), true);
+    SSLParameters parameters = secured.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {"h2"});
+    secured.setSSLParameters(parameters);
+    secured.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
+    secured.getOutputStream().write(hex("000006 04 00 00000000 0004 00000000"));
+    return secured;
+  }
+
+  private static void openStreams(Socket socket) throws IOException {
+    // GET https://a/, and many times the header `a: b`.
+    byte[] head = hex("82 87 84 010161" + "00 0161 0162".repeat(STREAM_HEADERS));
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    for (int i = 0; i < STREAMS_EACH; i++) {
+      frames.write(hex("%06x 01 05 %08x".formatted(head.length, 2 * i + 1)));
+      frames.write(head);
+    }
+    frames.writeTo(socket.getOutputStream());
+    awaitEnd(socket);
+  }
+
+  private static byte[] hex(String digits) {
+    return HexFormat.of().parseHex(digits.replace(" ", ""));
   }
 
   private static void repeat(OutputStream out, byte[] bytes) throws IOException {
@@ -224,7 +302,7 @@ public final class Flood {
     }
   }
 
-  private static byte[] upgrade(int port) {
+  static byte[] upgrade(int port) {
     return """
     GET /ws HTTP/1.1
     Host: 127.0.0.1
@@ -241,8 +319,12 @@ public final class Flood {
   }
 
   private static void awaitEnd(Socket socket) throws IOException {
+    discard(socket.getInputStream());
+  }
+
+  static void discard(InputStream in) throws IOException {
     byte[] buffer = new byte[1_024];
-    while (socket.getInputStream().read(buffer) >= 0) {
+    while (in.read(buffer) >= 0) {
       // What the server says does not matter.
     }
   }
@@ -256,19 +338,11 @@ public final class Flood {
         .formatted(token);
   }
 
-  private static byte[] clientHello() {
-    try {
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(null, null, null);
-      SSLEngine engine = context.createSSLEngine();
-      engine.setUseClientMode(true);
-      ByteBuffer target = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-      engine.wrap(ByteBuffer.allocate(0), target);
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      bytes.write(target.array(), 0, target.position());
-      return bytes.toByteArray();
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("no TLS", e);
-    }
+  private byte[] clientHello() throws IOException {
+    SSLEngine engine = tls.createSSLEngine();
+    engine.setUseClientMode(true);
+    ByteBuffer target = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), target);
+    return Arrays.copyOf(target.array(), target.position());
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpURI;
@@ -23,7 +23,6 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.Scheduler;
 import org.eclipse.jetty.websocket.core.FrameHandler;
 import org.eclipse.jetty.websocket.core.server.Handshaker;
 
@@ -31,9 +30,6 @@ import org.eclipse.jetty.websocket.core.server.Handshaker;
 /// `upgrade`, none of which blocks, or streams a body with `write` and `end`. If the handler fails,
 /// or does not begin its response in time, the exchange sends an error response itself.
 public final class Exchange {
-  /// The memory of an open request beyond its head: Jetty's objects and a virtual thread.
-  private static final int REQUEST_BYTES = 4 << 10;
-
   private static final String TEXT = "text/plain; charset=utf-8";
 
   private static final Handshaker HANDSHAKER = Handshaker.newInstance();
@@ -46,8 +42,6 @@ public final class Exchange {
   private final boolean isHttp2;
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean hasFailed;
-
-  private final Scheduler.Task timeout;
 
   // Guarded by `this`.
   private Sender sender = Sender.NONE;
@@ -82,26 +76,17 @@ public final class Exchange {
     this.response = response;
     this.callback = callback;
     transport = request.getConnectionMetaData().getConnection().getEndPoint();
-    connection =
-        (ClientEndPoint) (transport instanceof EndPoint.Wrapper tls ? tls.unwrap() : transport);
+    connection = ClientEndPoint.of(request.getConnectionMetaData().getConnection());
     isHttp2 = connection.isHttp2();
-    connection.beginRequest(
-        REQUEST_BYTES, request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING));
-    request.addFailureListener(_ -> hasFailed = true);
+    connection.beginRequest();
     putSecurityHeaders();
-    // The timer waits for this lock, so it sees the exchange fully constructed.
-    synchronized (this) {
-      timeout = connection.connector().getScheduler().schedule(this::onTimeout, timeMax());
-    }
+    request.addFailureListener(_ -> hasFailed = true);
+    request.addIdleTimeoutListener(_ -> onIdleTimeout());
   }
 
   private void putSecurityHeaders() {
     response.getHeaders().put("X-Content-Type-Options", "nosniff");
     response.getHeaders().put("Referrer-Policy", "no-referrer");
-  }
-
-  private Duration timeMax() {
-    return connection.connector().settings().idleMax();
   }
 
   // ---- the request
@@ -170,45 +155,76 @@ public final class Exchange {
   /// @throws BodyException if it is too long, too slow, malformed or cut off
   public byte[] readBody(int bytesMax, Duration timeMax)
       throws BodyException, InterruptedException {
-    long deadline = System.nanoTime() + timeMax.toNanos();
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    BodyReader reader = new BodyReader(bytesMax);
     try {
-      boolean isLast = false;
-      while (!isLast) {
-        Content.Chunk chunk = awaitChunk(deadline, timeMax);
-        byte[] bytes = BufferUtil.toArray(chunk.getByteBuffer());
-        isLast = chunk.isLast();
-        chunk.release();
-        checkLength((long) body.size() + bytes.length, bytesMax);
-        body.writeBytes(bytes);
-        // The stream doubles its capacity.
-        connection.memory().add(2L * bytes.length);
-      }
-      return body.toByteArray();
+      request.demand(reader);
+      return reader.result.get(timeMax.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new BodyException(
+          408, "the body did not arrive within %d s".formatted(timeMax.toSeconds()));
+    } catch (ExecutionException e) {
+      throw (BodyException) e.getCause();
     } finally {
-      connection.memory().add(-2L * body.size());
+      reader.close();
     }
   }
 
-  private Content.Chunk awaitChunk(long deadlineNanos, Duration timeMax)
-      throws BodyException, InterruptedException {
-    Content.Chunk chunk = request.read();
-    while (chunk == null) {
-      // The read may have left a part of a trailer in the parser.
-      connection.countMemory();
-      Semaphore arrived = new Semaphore(0);
-      request.demand(arrived::release);
-      long nanos = deadlineNanos - System.nanoTime();
-      if (nanos <= 0 || !arrived.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
-        throw new BodyException(
-            408, "the body did not arrive within %d s".formatted(timeMax.toSeconds()));
+  /// Collects a body in the connection's turns, so that no virtual thread decrypts or parses it.
+  private final class BodyReader implements Runnable {
+    private final int bytesMax;
+    private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+
+    /// Guarded by `this`.
+    private ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    BodyReader(int bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+
+    @Override
+    public void run() {
+      if (readAvailable()) {
+        request.demand(this);
       }
-      chunk = request.read();
     }
-    if (Content.Chunk.isFailure(chunk)) {
-      throw new BodyException(400, "the body is malformed or incomplete");
+
+    /// Returns true if more of the body is to come.
+    private synchronized boolean readAvailable() {
+      while (!result.isDone()) {
+        Content.Chunk chunk = request.read();
+        if (chunk == null) {
+          return true;
+        }
+        try {
+          append(chunk);
+        } catch (BodyException e) {
+          result.completeExceptionally(e);
+        } finally {
+          chunk.release();
+        }
+      }
+      return false;
     }
-    return chunk;
+
+    private void append(Content.Chunk chunk) throws BodyException {
+      if (Content.Chunk.isFailure(chunk)) {
+        throw new BodyException(400, "the body is malformed or incomplete");
+      }
+      byte[] bytes = BufferUtil.toArray(chunk.getByteBuffer());
+      checkLength((long) body.size() + bytes.length, bytesMax);
+      body.writeBytes(bytes);
+      // The stream doubles its capacity.
+      connection.memory().add(2L * bytes.length);
+      if (chunk.isLast()) {
+        result.complete(body.toByteArray());
+      }
+    }
+
+    synchronized void close() {
+      result.cancel(false);
+      connection.memory().add(-2L * body.size());
+      body = new ByteArrayOutputStream(0);
+    }
   }
 
   /// Whether the client no longer waits for the response. Does not block. Jetty does not read an
@@ -219,7 +235,7 @@ public final class Exchange {
       return true;
     }
     try {
-      connection.beginTurn();
+      connection.allowRead();
       return !isHttp2 && transport.fill(BufferUtil.allocate(1)) < 0;
     } catch (IOException e) {
       return true;
@@ -296,8 +312,8 @@ public final class Exchange {
       throw new IOException("the request has timed out");
     }
     try {
-      send(false, part, limit).get();
-    } catch (ExecutionException e) {
+      send(false, part).get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
       throw new IOException("the receiver is gone, or reads nothing", e);
     }
   }
@@ -322,15 +338,13 @@ public final class Exchange {
   /// complete the stream, and the second completion discards the connection's next request.
   private void sendLast(ByteBuffer bytes) {
     CompletableFuture<Void> _ =
-        send(true, bytes, timeMax())
-            .whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
+        send(true, bytes).whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
   }
 
-  private CompletableFuture<Void> send(boolean isLast, ByteBuffer bytes, Duration limit) {
+  private CompletableFuture<Void> send(boolean isLast, ByteBuffer bytes) {
     Callback.Completable sent = new Callback.Completable();
     response.write(isLast, bytes, sent);
-    connection.countMemory();
-    return sent.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+    return sent;
   }
 
   /// Turns the connection into a WebSocket without extensions. The caller has checked the headers.
@@ -357,16 +371,13 @@ public final class Exchange {
           }
         };
     boolean isUpgraded =
-        JettyConnector.createFor(
-            connection,
-            () ->
-                HANDSHAKER.upgradeRequest(
-                    (_, _, _) -> handler,
-                    reduced,
-                    response,
-                    Callback.from(() -> finish(Optional.empty()), this::fail),
-                    connection.connector().webSockets(),
-                    session -> session.setIdleTimeout(Duration.ZERO)));
+        HANDSHAKER.upgradeRequest(
+            (_, _, _) -> handler,
+            reduced,
+            response,
+            Callback.from(() -> finish(Optional.empty()), this::fail),
+            connection.jetty().webSockets(),
+            session -> session.setIdleTimeout(Duration.ZERO));
     if (!isUpgraded) {
       sendError(400, "this is not a valid WebSocket handshake");
     }
@@ -391,10 +402,13 @@ public final class Exchange {
     }
   }
 
-  private void onTimeout() {
+  /// Responds for a handler that has not begun to. Returns false, so that Jetty leaves the request
+  /// to this exchange.
+  private boolean onIdleTimeout() {
     if (claimForExchange()) {
       sendError(503, "timed out; try again, or use another server");
     }
+    return false;
   }
 
   /// Returns false if a response has begun.
@@ -426,8 +440,7 @@ public final class Exchange {
       }
       isEnded = true;
     }
-    timeout.cancel();
-    connection.endRequest(REQUEST_BYTES);
+    connection.endRequest();
     ended.countDown();
     if (failure.isEmpty()) {
       callback.succeeded();

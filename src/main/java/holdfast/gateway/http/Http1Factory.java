@@ -1,6 +1,8 @@
 package holdfast.gateway.http;
 
+import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
@@ -8,9 +10,10 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
-/// Creates HTTP/1 connections that discard trailers (RFC 9112, section 7.1.2). Jetty would keep
-/// them, at 25 times their size on the wire, and has no setting to prevent that. A burst on many
-/// connections then fills the heap before the budget can evict any.
+/// Creates HTTP/1 connections that limit the number of headers while they arrive, and discard
+/// trailers (RFC 9112, section 7.1.2). Jetty limits only their bytes, and keeps short fields at 25
+/// times their size: 400 KB per connection. It has no setting or listener for this, so this class
+/// is the only one that uses an internal package. `FloodIT` fails without it.
 final class Http1Factory extends HttpConnectionFactory {
   Http1Factory(HttpConfiguration configuration) {
     super(configuration);
@@ -23,6 +26,23 @@ final class Http1Factory extends HttpConnectionFactory {
           @Override
           protected RequestHandler newRequestHandler() {
             return new RequestHandler() {
+              private int headers;
+
+              @Override
+              public void parsedHeader(HttpField field) {
+                if (++headers > RequestChecks.HEADERS_MAX) {
+                  throw new HttpException.RuntimeException(
+                      HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431);
+                }
+                super.parsedHeader(field);
+              }
+
+              @Override
+              public boolean headerComplete() {
+                headers = 0;
+                return super.headerComplete();
+              }
+
               @Override
               public void parsedTrailer(HttpField field) {}
             };

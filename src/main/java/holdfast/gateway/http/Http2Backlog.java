@@ -1,7 +1,10 @@
 package holdfast.gateway.http;
 
+import holdfast.api.service.ClientChannel;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.http2.HTTP2Session;
@@ -10,58 +13,92 @@ import org.eclipse.jetty.http2.frames.DataFrame;
 import org.eclipse.jetty.http2.frames.Frame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
 
-/// Estimates the memory of the streams and frames that Jetty keeps for one HTTP/2 connection. Jetty
-/// goes on reading while the client takes no output, and a frame of ten bytes becomes several
-/// objects. Thread-safe.
+/// Charges an HTTP/2 connection for each frame that it receives, until the frame is answered or its
+/// stream has ended. No fixed charge per connection would do: Jetty goes on reading while the
+/// client takes no output, and queues frames without a limit. The charges are generous upper
+/// bounds. Thread-safe.
 final class Http2Backlog implements HTTP2Session.FrameListener {
-  /// The memory of a queued frame without its payload, and of a stream without its head.
-  static final int FRAME_BYTES = 192;
+  /// The charge for a control frame or a header field.
+  static final int ITEM_BYTES = 256;
 
-  static final int STREAM_BYTES = 3 << 10;
+  /// The charge for a stream without its head.
+  static final int STREAM_BYTES = 8 << 10;
+
+  /// A URI is kept in several forms.
+  private static final int URI_COPIES = 4;
 
   /// Stands for the connection in `bytesByStream`, as it does in the protocol.
   private static final int NO_STREAM = 0;
 
   private final Session session;
+  private final ClientChannel.Memory memory;
 
-  /// Memory by stream id. A stream keeps its head and its unread DATA frames. Other frames wait for
-  /// the write in progress, and so does a stream that was reset. Guarded by `this`.
+  // Guarded by `this`.
+
+  /// Charges by stream id. Control frames wait for the write in progress, and so does a stream that
+  /// was reset.
   private final Map<Integer, Long> bytesByStream = new HashMap<>();
 
-  Http2Backlog(Session session) {
+  private boolean isClosed;
+
+  Http2Backlog(Session session, ClientChannel.Memory memory) {
     this.session = session;
+    this.memory = memory;
   }
 
   @Override
   public synchronized void onIncomingFrame(Session from, Frame frame) {
     switch (frame) {
       case HeadersFrame head -> add(head.getStreamId(), STREAM_BYTES + bytesOf(head.getMetaData()));
-      case DataFrame data -> add(data.getStreamId(), FRAME_BYTES);
-      default -> add(NO_STREAM, FRAME_BYTES);
+      // However short it is, an unread frame keeps the buffer in which it arrived.
+      case DataFrame data -> add(data.getStreamId(), JettyServer.INPUT_BUFFER_BYTES);
+      default -> add(NO_STREAM, ITEM_BYTES);
     }
   }
 
-  private void add(int stream, long bytes) {
-    bytesByStream.merge(stream, bytes, Long::sum);
-  }
-
   private static long bytesOf(MetaData head) {
-    long bytes =
-        head instanceof MetaData.Request request ? request.getHttpURI().asString().length() : 0;
+    long bytes = 0;
+    if (head instanceof MetaData.Request request) {
+      bytes += (long) URI_COPIES * request.getHttpURI().asString().length();
+      bytes += request.getMethod().length();
+    }
     for (HttpField header : head) {
-      bytes += header.getName().length() + String.valueOf(header.getValue()).length();
-      bytes += ClientEndPoint.HEAD_BYTES_PER_LINE;
+      bytes += ITEM_BYTES + header.getName().length() + String.valueOf(header.getValue()).length();
     }
     return bytes;
   }
 
-  /// Forgets what Jetty has freed, and returns the memory of the rest.
-  ///
-  /// @param isWriting whether a write waits for the client
-  synchronized long settle(boolean isWriting) {
-    if (!isWriting) {
-      bytesByStream.keySet().removeIf(stream -> session.getStream(stream) == null);
+  private void add(int stream, long bytes) {
+    if (!isClosed) {
+      bytesByStream.merge(stream, bytes, Long::sum);
+      memory.add(bytes);
     }
-    return bytesByStream.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  @Override
+  public void onOutgoingFrame(Session to, Frame frame) {
+    releaseFinished();
+  }
+
+  /// Releases the charges for control frames and ended streams. Call it only if no earlier write
+  /// waits for the client.
+  synchronized void releaseFinished() {
+    release(stream -> session.getStream(stream) == null);
+  }
+
+  /// Releases all charges.
+  synchronized void close() {
+    isClosed = true;
+    release(_ -> true);
+  }
+
+  private void release(IntPredicate isFinished) {
+    long bytes = 0;
+    for (int stream : List.copyOf(bytesByStream.keySet())) {
+      if (isFinished.test(stream)) {
+        bytes += bytesByStream.remove(stream);
+      }
+    }
+    memory.add(-bytes);
   }
 }

@@ -4,7 +4,6 @@ import holdfast.transport.Listener;
 import holdfast.transport.ServerSockets;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
-import holdfast.transport.tls.HandshakeSlots;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.net.Socket;
@@ -26,7 +25,7 @@ public final class HttpServer implements AutoCloseable {
   private final Handler handler;
 
   // Written under this object's lock.
-  private volatile Optional<JettyConnector> jetty = Optional.empty();
+  private volatile Optional<JettyServer> jetty = Optional.empty();
   private volatile Optional<String> startFailure = Optional.empty();
   private boolean isClosed;
 
@@ -52,8 +51,7 @@ public final class HttpServer implements AutoCloseable {
   /// @param name the prefix of its threads' names
   /// @param onRejected records a connection beyond the limit, and returns the reason to give it
   /// @param connectionBytesMin the least that a connection counts in the budget
-  /// @param idleMax the time for a request's head to arrive, for its response to begin, and for the
-  ///   response to leave
+  /// @param idleMax the time without input or output after which a connection or a request ends
   /// @param tls empty: connections are not encrypted
   public record Settings(
       String name,
@@ -69,8 +67,7 @@ public final class HttpServer implements AutoCloseable {
   ///
   /// @param engines creates the server's side of a connection, with the current certificates
   /// @param mayBePlain whether a client may do without encryption
-  public record Tls(
-      Supplier<SSLEngine> engines, HandshakeSlots slots, Predicate<Socket> mayBePlain) {}
+  public record Tls(Supplier<SSLEngine> engines, Predicate<Socket> mayBePlain) {}
 
   public HttpServer(Settings settings, Handler handler) {
     this.settings = settings;
@@ -90,11 +87,11 @@ public final class HttpServer implements AutoCloseable {
 
   private void serve(Socket socket) {
     try {
-      Optional<JettyConnector> connector = started();
+      Optional<JettyServer> running = started();
       Optional<ConnectionLimit.Ticket> ticket =
-          connector.flatMap(_ -> settings.limit().admit(Origin.of(socket)));
+          running.flatMap(_ -> settings.limit().admit(Origin.of(socket)));
       if (ticket.isPresent()) {
-        connector.orElseThrow().serve(socket.getChannel(), ticket.get());
+        running.orElseThrow().serve(socket.getChannel(), ticket.get());
         return;
       }
     } catch (IOException e) {
@@ -113,10 +110,10 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /// Returns the running Jetty, or empty after `close`.
-  private synchronized Optional<JettyConnector> started() throws IOException {
+  private synchronized Optional<JettyServer> started() throws IOException {
     if (jetty.isEmpty() && !isClosed) {
       try {
-        jetty = Optional.of(JettyConnector.started(settings, handler));
+        jetty = Optional.of(JettyServer.start(settings, handler));
         startFailure = Optional.empty();
       } catch (IOException e) {
         startFailure = Optional.of(e.getMessage());
@@ -129,7 +126,7 @@ public final class HttpServer implements AutoCloseable {
   /// Returns why this server cannot serve connections, if it cannot. Never blocks.
   public Optional<String> failure() {
     return jetty
-        .filter(JettyConnector::hasSelectorFailed)
+        .filter(JettyServer::hasSelectorFailed)
         .map(_ -> "Jetty's selector has failed")
         .or(() -> startFailure);
   }
@@ -138,7 +135,7 @@ public final class HttpServer implements AutoCloseable {
   /// ports first.
   public synchronized void recover() throws IOException {
     if (failure().isPresent()) {
-      jetty.ifPresent(JettyConnector::stopServer);
+      jetty.ifPresent(JettyServer::stop);
       jetty = Optional.empty();
       started();
     }
@@ -148,7 +145,7 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    jetty.ifPresent(JettyConnector::stopServer);
+    jetty.ifPresent(JettyServer::stop);
     jetty = Optional.empty();
   }
 }

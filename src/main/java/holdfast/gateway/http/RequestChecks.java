@@ -15,7 +15,11 @@ import org.slf4j.LoggerFactory;
 final class RequestChecks extends Handler.Abstract.NonBlocking {
   private static final Logger log = LoggerFactory.getLogger(RequestChecks.class);
 
-  private static final int HEADERS_MAX = 100;
+  static final int HEADERS_MAX = 100;
+
+  private static final String HEAD_LIMITS =
+      "the head of a request may have at most %d bytes and %d headers"
+          .formatted(JettyServer.HEAD_BYTES_MAX, HEADERS_MAX);
 
   /// A path that a redirect may repeat. Proxies accept only short response heads.
   private static final Pattern REDIRECTED_PATH = Pattern.compile("/[!-~]{0,511}+");
@@ -31,7 +35,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
     Exchange exchange = new Exchange(request, response, callback);
-    exchange.connection().connector().handlers().execute(() -> run(exchange));
+    exchange.connection().jetty().handlers().execute(() -> run(exchange));
     return true;
   }
 
@@ -55,7 +59,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     if (connection.rejection().isPresent()) {
       exchange.with("Retry-After", "1").refuse(503, connection.rejection().get());
     } else if (exchange.headerCount() > HEADERS_MAX) {
-      exchange.refuse(431, "a request may have at most %d headers".formatted(HEADERS_MAX));
+      exchange.refuse(431, HEAD_LIMITS);
     } else if (!host.isEmpty() && HostCheck.name(host).isEmpty()) {
       exchange.refuse(400, "the header Host is not a host name or an IP address");
     } else if (connection.lacksEncryption()) {
@@ -84,9 +88,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
     String sentence =
         switch (status) {
           case 400 -> "this is not a valid HTTP request";
-          case 414, 431 ->
-              "the head of a request may have at most %d bytes"
-                  .formatted(JettyConnector.HEAD_BYTES_MAX);
+          case 414, 431 -> HEAD_LIMITS;
           default -> HttpStatus.getMessage(status);
         };
     new Exchange(request, response, callback).refuse(status, sentence);

@@ -1,4 +1,4 @@
 /// Jetty, embedded for the web port and the metrics port. Jetty speaks HTTP/1.1, HTTP/2, WebSocket
-/// and TLS; this package adds what all client ports share: the limits on connections, memory and
-/// handshakes, and plain text beside TLS. Start with [HttpServer]. Handlers see an [Exchange].
+/// and TLS; this package adds the limits on connections and memory that all client ports share, and
+/// fairness between addresses. Start with [HttpServer]. Handlers see an [Exchange].
 package holdfast.gateway.http;

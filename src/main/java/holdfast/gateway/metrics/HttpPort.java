@@ -22,9 +22,9 @@ public final class HttpPort implements AutoCloseable {
   static final int CONNECTIONS_MAX = 64;
 
   /// What each connection counts in the budget.
-  private static final int CONNECTION_BYTES = 32 << 10;
+  private static final int CONNECTION_BYTES = 64 << 10;
 
-  /// Time for a request to arrive, and for its response to leave.
+  /// Time without input or output after which a connection is closed.
   private static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
   private final String host;

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.BufferUtil;
@@ -59,6 +60,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private final Duration idleMax;
   private final FrameWriter writer;
   private volatile Duration silenceMax;
+  private volatile Optional<Thread> pacedThread = Optional.empty();
 
   // Set once, by `onOpen`.
   private volatile CoreSession socket;
@@ -165,13 +167,14 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  /// Lets other connections run after a turn of frames. Jetty's few threads for strangers limit
-  /// those who have not signed in.
+  /// Lets other connections run after some frames. Closing the socket ends the wait.
   private void pace(int bytes, long workNanos) {
-    if (memory().isTrusted()) {
-      pace.onWork(workNanos);
-      pace.onLine(bytes, true);
+    pace.onWork(workNanos);
+    pacedThread = Optional.of(Thread.currentThread());
+    if (connection.isOpen()) {
+      pace.onLine(bytes, memory().isTrusted());
     }
+    pacedThread = Optional.empty();
   }
 
   private void handle(byte opcode, boolean isFinal, byte[] payload)
@@ -302,7 +305,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private void writeFrame(Frame frame, boolean hasMore) throws IOException {
     try (Blocker.Callback sent = Blocker.callback()) {
       socket.sendFrame(frame, sent, hasMore);
-      connection.countMemory();
       sent.block();
     }
   }
@@ -369,6 +371,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   private void onSocketClosed() {
     writer.close();
+    pacedThread.ifPresent(LockSupport::unpark);
     reading.lock();
     try {
       dropMessage();

@@ -7,6 +7,7 @@
 /// |---|---|---|
 /// | connections and their memory | `ConnectionBudget` | unauthenticated clients, slow readers, the largest user |
 /// | TLS handshakes | `HandshakeSlots` | addresses take turns |
+/// | reads at the web port | `ReadScheduler` | addresses take turns |
 /// | password hashing | `HashingThread` | addresses take turns; the one with most is refused |
 /// | reads | `ReadHandler.Turns` | accounts take turns; the one with most is refused |
 /// | file I/O, webhook bodies | `WorkerPool` | owners take turns; the largest is rejected |

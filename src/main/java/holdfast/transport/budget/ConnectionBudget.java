@@ -299,6 +299,18 @@ public final class ConnectionBudget {
       }
     }
 
+    /// Counts the connection as unauthenticated again.
+    public void distrust() {
+      synchronized (this) {
+        if (!isTrusted) {
+          return;
+        }
+        isTrusted = false;
+        usedByStrangers.addAndGet(counted);
+      }
+      evictIfFull();
+    }
+
     @Override
     public boolean isTrusted() {
       return isTrusted;

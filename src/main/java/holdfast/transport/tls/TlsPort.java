@@ -55,11 +55,6 @@ public final class TlsPort {
         && (ServerTrust.isHere(remote) || remote.equals(socket.getLocalAddress()));
   }
 
-  /// The limit on handshakes, which the web port shares.
-  public HandshakeSlots slots() {
-    return slots;
-  }
-
   /// Whether this connection may do without TLS.
   public boolean allowsPlain(Socket socket) {
     return allowsPlain.test(socket);

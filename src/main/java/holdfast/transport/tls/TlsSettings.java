@@ -59,6 +59,11 @@ public final class TlsSettings {
     return tls;
   }
 
+  /// Returns a context without keys or trusted authorities, which is cheap to create.
+  public static SSLContext emptyContext() {
+    return context(new KeyManager[0]);
+  }
+
   static SSLContext context(KeyManager[] keys, TrustManager... trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");

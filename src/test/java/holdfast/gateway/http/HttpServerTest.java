@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -31,8 +32,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.io.ManagedSelector;
-import org.eclipse.jetty.io.SelectorManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,8 +94,7 @@ final class HttpServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anUnfinishedTrailerCountsInTheBudgetAndIsIgnoredOnceItEnds(boolean isEncrypted)
-      throws Exception {
+  void trailersAreIgnored(boolean isEncrypted) throws Exception {
     start(Limits.AMPLE);
     Socket socket = connect(isEncrypted);
     OutputStream out = socket.getOutputStream();
@@ -104,10 +102,7 @@ final class HttpServerTest {
     out.write(head.replace("\n", "\r\n").getBytes(ISO_8859_1));
     // The interim response shows that the handler reads the body.
     assertEquals('H', socket.getInputStream().read());
-    int bytes = 15_000;
-    out.write(("2\r\nhi\r\n0\r\na:" + "b".repeat(bytes)).getBytes(ISO_8859_1));
-    await().until(() -> server.budget().used() > 3L * bytes);
-    out.write("\r\n\r\n".getBytes(ISO_8859_1));
+    send(socket, "2\nhi\n0\n" + "a:b\n".repeat(3_000) + "\n");
     String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
     assertTrue(response.contains("HTTP/1.1 200 ") && response.endsWith("\r\n\r\nhi"), response);
   }
@@ -148,20 +143,44 @@ final class HttpServerTest {
     assertStatus(200, ask(first, ""));
   }
 
-  /// Each short line becomes three objects.
+  /// Each short line would become several objects.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anUnfinishedHeadCountsAsWhatItBecomes(boolean isEncrypted) throws Exception {
+  void tooManyHeadersAreRejectedBeforeTheHeadEnds(boolean isEncrypted) throws Exception {
     start(Limits.AMPLE);
-    send(connect(isEncrypted), "GET / HTTP/1.1\n" + "a:b\n".repeat(3_000));
-    await().until(() -> server.budget().used() > 3_000 * 100);
+    assertStatus(431, ask(connect(isEncrypted), POST + "a:b\n".repeat(101)));
   }
 
   @Test
-  void theBufferOfAnUnfinishedTlsRecordIsCounted() throws Exception {
+  void theLimitOnHeadersAppliesToEachRequest() throws Exception {
+    server = new TestHttpServer(exchange -> exchange.respondText(200, "ok"), Limits.AMPLE, true);
+    String full = "GET / HTTP/1.1\nHost: localhost\n" + "a:b\n".repeat(99) + "\n";
+    String responses = ask(connect(false), full + full + GET);
+    assertEquals(3, responses.lines().filter("ok"::equals).count(), responses);
+  }
+
+  @Test
+  void aConnectionIsChargedInFullFromItsFirstBytes() throws Exception {
     start(Limits.AMPLE);
-    connect(false).getOutputStream().write(new byte[] {0x16, 3, 3, 0x30, 0, 1});
-    await().until(() -> server.budget().used() > 32 << 10);
+    Socket socket = connect(false);
+    await().until(() -> server.budget().used() >= ClientEndPoint.SILENT_BYTES);
+    assertTrue(server.budget().used() < ClientEndPoint.ACTIVE_BYTES);
+    socket.getOutputStream().write(new byte[] {0x16, 3, 3, 0x30, 0, 1});
+    await().until(() -> server.budget().used() >= 2 * ClientEndPoint.ACTIVE_BYTES);
+  }
+
+  /// Otherwise the idle connections of a room that views an image could evict its WebSockets.
+  @Test
+  void aConnectionIsTrustedOnlyUntilItsRequestEnds() throws Exception {
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
+    send(connect(false), "GET / HTTP/1.1\nHost: localhost\n\n");
+    ClientEndPoint connection = waiting.get().connection();
+    connection.memory().trust(1);
+    connection.sweep(System.nanoTime());
+    assertTrue(connection.memory().isTrusted());
+    waiting.get().respondText(200, "ok");
+    await().until(() -> !connection.memory().isTrusted());
   }
 
   @Test
@@ -174,21 +193,18 @@ final class HttpServerTest {
     await().ignoreExceptions().until(() -> ask(connect(false), GET).startsWith("HTTP/1.1 200 "));
   }
 
-  @Test
-  void aHeadThatTricklesInIsCutOff() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "G", "GET / HTTP/1.1\nX: ", "\u0016\u0003"})
+  void anIdleConnectionIsClosed(String sent) throws Exception {
     start(new Limits(1_000, Limits.AMPLE.bytes(), Duration.ofMillis(200)));
-    Socket slow = connect(false);
-    send(slow, "GET / HTTP/1.1\nX: ");
-    await().until(() -> !isWritable(slow));
-  }
-
-  private static boolean isWritable(Socket socket) {
+    Socket idle = connect(false);
+    send(idle, sent);
     try {
-      send(socket, "x");
-      return true;
-    } catch (IOException e) {
-      return false;
+      idle.getInputStream().readAllBytes();
+    } catch (SocketException e) {
+      // The server has closed before the bytes arrived.
     }
+    await().until(() -> server.openConnections() == 0);
   }
 
   @Test
@@ -262,10 +278,11 @@ final class HttpServerTest {
   void unreadHttp2DataCountsByItsFramesUntilItsStreamEnds() throws Exception {
     CompletableFuture<Exchange> waiting = new CompletableFuture<>();
     server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
-    sendHex(beginHttp2Request(), "000001 00 00 00000001 78".repeat(FRAMES));
-    await().until(() -> server.budget().used() > FRAMES * Http2Backlog.FRAME_BYTES);
+    int frames = 1_000;
+    sendHex(beginHttp2Request(), "000001 00 00 00000001 78".repeat(frames));
+    await().until(() -> server.budget().used() > (long) frames * JettyServer.INPUT_BUFFER_BYTES);
     waiting.get().respondText(200, "not read");
-    await().until(() -> server.budget().used() < FRAMES * 10);
+    await().until(() -> server.budget().used() < 3 * ClientEndPoint.ACTIVE_BYTES);
   }
 
   @Tag("slow")
@@ -276,7 +293,7 @@ final class HttpServerTest {
     await()
         .until(() -> {
           sendHex(socket, "000004 08 00 00000000 00000001".repeat(FRAMES));
-          return server.budget().used() > FRAMES * Http2Backlog.FRAME_BYTES;
+          return server.budget().used() > FRAMES * Http2Backlog.ITEM_BYTES;
         });
     socket.getInputStream().skipNBytes(LARGE_BYTES);
     await().until(() -> server.budget().used() < FRAMES * 10);
@@ -308,10 +325,10 @@ final class HttpServerTest {
     start(Limits.AMPLE);
     Socket socket = connect(false);
     send(socket, POST + "Content-Length: " + BODY_BYTES_MAX + "\n\nx");
-    await().until(() -> server.budget().used() > 8_000);
-    assertTrue(server.budget().used() < 50_000);
+    await().until(() -> server.budget().used() > ClientEndPoint.ACTIVE_BYTES);
+    assertTrue(server.budget().used() < 100_000);
     socket.getOutputStream().write("x".repeat(100_000).getBytes(ISO_8859_1));
-    await().until(() -> server.budget().used() > 100_000);
+    await().until(() -> server.budget().used() > 200_000);
   }
 
   @ParameterizedTest
@@ -432,16 +449,29 @@ final class HttpServerTest {
   }
 
   @Test
+  void anHttp2HandlerThatDoesNotRespondInTimeCausesStatus503() throws Exception {
+    Limits brief = new Limits(10, Limits.AMPLE.bytes(), Duration.ofMillis(500));
+    server = new TestHttpServer(_ -> {}, brief, true);
+    try (HttpClient client = server.client()) {
+      HttpRequest get = server.request("/").build();
+      await()
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(
+              () -> client.send(get, HttpResponse.BodyHandlers.discarding()).statusCode() == 503);
+    }
+  }
+
+  @Test
   void aFailedSelectorIsReportedAndReplaced() throws Exception {
-    CompletableFuture<JettyConnector> first = new CompletableFuture<>();
+    CompletableFuture<JettyServer> first = new CompletableFuture<>();
     HttpServer.Handler handler =
         exchange -> {
-          first.complete(exchange.connection().connector());
+          first.complete(exchange.connection().jetty());
           exchange.respondText(200, "ok");
         };
     server = new TestHttpServer(handler, Limits.AMPLE, true);
     assertStatus(200, ask(connect(false), GET));
-    first.get().getBean(SelectorManager.class).getBean(ManagedSelector.class).getSelector().close();
+    first.get().selectors().getFirst().getSelector().close();
     await().until(() -> server.failure().isPresent());
     // More than Jetty is handed at a time.
     for (int i = 0; i < 66; i++) {

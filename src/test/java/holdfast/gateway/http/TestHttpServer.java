@@ -7,7 +7,6 @@ import holdfast.transport.Listener;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.tls.ClusterAuthority;
-import holdfast.transport.tls.HandshakeSlots;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.ServerCertificates;
 import java.io.ByteArrayInputStream;
@@ -73,9 +72,7 @@ public final class TestHttpServer implements AutoCloseable {
                 () -> "too many",
                 0,
                 limits.idle(),
-                Optional.of(
-                    new HttpServer.Tls(
-                        certificates::browserEngine, new HandshakeSlots(), _ -> isFromHere)),
+                Optional.of(new HttpServer.Tls(certificates::browserEngine, _ -> isFromHere)),
                 new HostCheck(Stream::of)),
             handler);
     port = server.listen(HOST, 0, false);

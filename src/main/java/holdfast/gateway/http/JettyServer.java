@@ -1,0 +1,313 @@
+package holdfast.gateway.http;
+
+import holdfast.transport.budget.ConnectionLimit;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.http2.HTTP2Connection;
+import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
+import org.eclipse.jetty.io.ArrayByteBufferPool;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.IO;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.eclipse.jetty.websocket.core.WebSocketComponents;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A running Jetty with one `ServerConnector`, which serves the sockets that [HttpServer] accepts.
+/// Thread-safe.
+final class JettyServer {
+  /// Bytes of a request's head. Other programs on the same host may have set large cookies.
+  static final int HEAD_BYTES_MAX = 16 << 10;
+
+  /// Bytes that HTTP reads at a time.
+  static final int INPUT_BUFFER_BYTES = 8 << 10;
+
+  /// Bytes of request bodies that an HTTP/2 client may send ahead: the protocol's default.
+  private static final int RECEIVE_WINDOW_BYTES = 65_535;
+
+  /// The threads of each `ReadScheduler`. A flood leaves at least half of the processors free.
+  private static final int READ_THREADS =
+      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+
+  /// Jetty's own pool: the acceptor, the selector, and workers for short tasks.
+  private static final int POOL_THREADS = 3 + READ_THREADS;
+
+  /// Free buffers that are kept for reuse: the steps between their sizes, the largest, and in all.
+  private static final int BUFFER_STEP_BYTES = 1 << 10;
+
+  private static final int BUFFER_BYTES_MAX = 32 << 10;
+  private static final int POOLED_BYTES_MAX = 1 << 20;
+
+  /// Accepted sockets that are not in the budget yet. Further ones wait in the kernel.
+  private static final int HAND_OVERS_MAX = 64;
+
+  /// Interval between two checks of the connections' deadlines and charges.
+  private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
+
+  /// Interval at which a waiting hand-over checks whether the selector has failed.
+  private static final Duration SELECTOR_CHECK_INTERVAL = Duration.ofMillis(100);
+
+  /// Reading continues after this time, even if other threads are still behind.
+  private static final Duration BACK_PRESSURE_MAX = Duration.ofSeconds(1);
+
+  private static final Logger log = LoggerFactory.getLogger(JettyServer.class);
+
+  private final HttpServer.Settings settings;
+  private final Server server;
+  private final ServerConnector connector;
+  private final Executor handlers;
+  private final WebSocketComponents webSockets;
+  private final ReadScheduler otherReads;
+  private final ReadScheduler signedInReads;
+  private final Semaphore handOvers = new Semaphore(HAND_OVERS_MAX);
+  private final Set<ClientEndPoint> connections = ConcurrentHashMap.newKeySet();
+
+  /// The sockets that hold a permit of `handOvers`.
+  private final Map<SocketChannel, ConnectionLimit.Ticket> handedOver = new ConcurrentHashMap<>();
+
+  private JettyServer(HttpServer.Settings settings, HttpServer.Handler handler) {
+    this.settings = settings;
+    QueuedThreadPool pool = new QueuedThreadPool(POOL_THREADS, POOL_THREADS);
+    pool.setName(settings.name() + "-jetty");
+    pool.setDaemon(true);
+    pool.setReservedThreads(0);
+    server = newServer(pool, settings.name());
+    ThreadFactory virtual = Thread.ofVirtual().name(settings.name()).factory();
+    handlers =
+        switch (settings.threads()) {
+          case VIRTUAL -> task -> virtual.newThread(task).start();
+          case DEDICATED -> pool;
+        };
+    // Jetty would otherwise start a platform thread for each malformed request and failed stream.
+    pool.setVirtualThreadsExecutor(handlers);
+    webSockets =
+        new WebSocketComponents(null, null, server.getByteBufferPool(), null, null, handlers);
+    otherReads = new ReadScheduler(settings.name() + "-io", READ_THREADS, this::awaitQueuedWork);
+    signedInReads = new ReadScheduler(settings.name() + "-user-io", READ_THREADS, () -> {});
+    connector = new Connector();
+    connector.setIdleTimeout(settings.idleMax().toMillis());
+    connector.setAccepting(false);
+    server.addConnector(connector);
+    server.setHandler(new RequestChecks(settings.hosts(), handler));
+    server.setErrorHandler(RequestChecks::onError);
+  }
+
+  /// Creates and starts a server.
+  static JettyServer start(HttpServer.Settings settings, HttpServer.Handler handler)
+      throws IOException {
+    JettyServer jetty = new JettyServer(settings, handler);
+    try {
+      jetty.server.start();
+    } catch (Exception e) {
+      jetty.stop();
+      throw new IOException("cannot start Jetty: " + e.getMessage(), e);
+    }
+    jetty.sweep();
+    return jetty;
+  }
+
+  private static Server newServer(QueuedThreadPool pool, String name) {
+    return new Server(
+        pool,
+        new ScheduledExecutorScheduler(name + "-timer", true),
+        new ArrayByteBufferPool(
+            BUFFER_STEP_BYTES,
+            BUFFER_STEP_BYTES,
+            BUFFER_BYTES_MAX,
+            -1,
+            POOLED_BYTES_MAX,
+            POOLED_BYTES_MAX));
+  }
+
+  /// Returns the protocols. A connection begins with the first, and plain text uses the second.
+  private static List<ConnectionFactory> protocols(HttpServer.Settings settings) {
+    ConnectionFactory http1 = new Http1Factory(configuration());
+    return settings
+        .tls()
+        .map(tls ->
+            List.of(
+                TlsFactories.detector(tls.engines()), http1, TlsFactories.negotiator(), http2()))
+        .orElse(List.of(http1));
+  }
+
+  private static HttpConfiguration configuration() {
+    HttpConfiguration configuration = new HttpConfiguration();
+    configuration.setSendServerVersion(false);
+    configuration.setRequestHeaderSize(HEAD_BYTES_MAX);
+    configuration.setInputBufferSize(INPUT_BUFFER_BYTES);
+    // The cache would take tens of kilobytes per connection.
+    configuration.setHeaderCacheSize(0);
+    configuration.setUseInputDirectByteBuffers(false);
+    configuration.setUseOutputDirectByteBuffers(false);
+    // Paths are compared as they came, never decoded or looked up on a disk. The link to a file
+    // ends with its name, which may contain anything.
+    configuration.setUriCompliance(UriCompliance.UNSAFE);
+    return configuration;
+  }
+
+  private static ConnectionFactory http2() {
+    HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(configuration());
+    factory.setInputBufferSize(INPUT_BUFFER_BYTES);
+    factory.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
+    factory.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
+    // A WebSocket has a connection of its own, by which its memory and its user are counted.
+    factory.setConnectProtocolEnabled(false);
+    factory.addEventListener(
+        new Connection.Listener() {
+          @Override
+          public void onOpened(Connection connection) {
+            ClientEndPoint.of(connection).beginHttp2(((HTTP2Connection) connection).getSession());
+          }
+        });
+    return factory;
+  }
+
+  /// Has no port of its own. The ports are open before Jetty is loaded, and are closed and reopened
+  /// while their connections continue.
+  private final class Connector extends ServerConnector {
+    Connector() {
+      super(server, 1, 1, protocols(settings).toArray(ConnectionFactory[]::new));
+    }
+
+    @Override
+    public void open() {}
+
+    @Override
+    protected SocketChannelEndPoint newEndPoint(
+        SocketChannel channel, ManagedSelector selector, SelectionKey key) {
+      ConnectionLimit.Ticket ticket = handedOver.remove(channel);
+      handOvers.release();
+      ClientEndPoint connection =
+          new ClientEndPoint(JettyServer.this, ticket, channel, selector, key, getScheduler());
+      connection.setIdleTimeout(getIdleTimeout());
+      connections.add(connection);
+      connection.whenClosed(() -> connections.remove(connection));
+      return connection;
+    }
+  }
+
+  /// Hands a new socket to Jetty. Blocks while Jetty is behind with earlier ones.
+  void serve(SocketChannel socket, ConnectionLimit.Ticket ticket) {
+    try {
+      socket.configureBlocking(false);
+      socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+    } catch (IOException e) {
+      log.debug("a client disconnected at once: {}", e.getMessage());
+      discard(socket, ticket);
+      return;
+    }
+    if (awaitHandOver()) {
+      handedOver.put(socket, ticket);
+      connector.getSelectorManager().accept(socket);
+    } else {
+      discard(socket, ticket);
+    }
+  }
+
+  /// Takes a permit of `handOvers`. Returns false if none may ever become free.
+  private boolean awaitHandOver() {
+    try {
+      while (!handOvers.tryAcquire(SELECTOR_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (hasSelectorFailed()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static void discard(SocketChannel socket, ConnectionLimit.Ticket ticket) {
+    IO.close(socket);
+    ticket.release();
+  }
+
+  /// Whether the selector has ended unasked. Jetty only logs that.
+  boolean hasSelectorFailed() {
+    return selectors().stream().anyMatch(selector -> selector.getSelector() == null)
+        && connector.isRunning();
+  }
+
+  List<ManagedSelector> selectors() {
+    return List.copyOf(connector.getSelectorManager().getBeans(ManagedSelector.class));
+  }
+
+  /// Waits until Jetty's pool, and then the handlers, have begun all tasks that are queued now.
+  /// These tasks free the memory of closed connections, which the budget no longer counts, and
+  /// signed-in users wait in the same queues.
+  private void awaitQueuedWork() {
+    CountDownLatch begun = new CountDownLatch(1);
+    try {
+      server.getThreadPool().execute(() -> handlers.execute(begun::countDown));
+      boolean _ = begun.await(BACK_PRESSURE_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      log.debug("Jetty has stopped");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void sweep() {
+    if (server.isRunning()) {
+      server.getScheduler().schedule(this::sweep, SWEEP_INTERVAL);
+      long now = System.nanoTime();
+      connections.forEach(connection -> connection.sweep(now));
+    }
+  }
+
+  /// Closes all connections and ends the threads.
+  void stop() {
+    connections.forEach(ClientEndPoint::close);
+    try {
+      server.stop();
+    } catch (Exception e) {
+      log.debug("Jetty did not stop cleanly", e);
+    }
+    handedOver.forEach(JettyServer::discard);
+    otherReads.close();
+    signedInReads.close();
+  }
+
+  // ---- for connections
+
+  HttpServer.Settings settings() {
+    return settings;
+  }
+
+  Executor handlers() {
+    return handlers;
+  }
+
+  /// Returns the scheduler for signed-in WebSockets, or the one for all other connections.
+  ReadScheduler reads(boolean isSignedIn) {
+    return isSignedIn ? signedInReads : otherReads;
+  }
+
+  WebSocketComponents webSockets() {
+    return webSockets;
+  }
+}

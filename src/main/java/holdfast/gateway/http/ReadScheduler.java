@@ -1,0 +1,98 @@
+package holdfast.gateway.http;
+
+import holdfast.transport.budget.FairQueue;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Runs the turns of connections on a few platform threads, round-robin by address. A turn decrypts
+/// and parses one read. In Jetty's own queue, each step of a request would wait behind all
+/// connections of a flood. Thread-safe.
+final class ReadScheduler implements AutoCloseable {
+  /// While started connections wait, one in this many turns goes to a new one. A crowd is then
+  /// served in sequence, and most of it waits without memory for TLS and HTTP.
+  private static final int TURNS_PER_NEW_CONNECTION = 8;
+
+  /// Tasks between two calls of `backPressure`.
+  private static final int TASKS_PER_BATCH = 16;
+
+  private final int threadsMax;
+  private final Runnable backPressure;
+  private final ExecutorService threads;
+  private final AtomicLong tasks = new AtomicLong();
+
+  // Guarded by `this`. A connection has at most one entry for its turn, and one for its eviction.
+  private final Queue<Runnable> evictions = new ArrayDeque<>();
+  private final FairQueue<Runnable> firstTurns = new FairQueue<>(Integer.MAX_VALUE);
+  private final FairQueue<Runnable> laterTurns = new FairQueue<>(Integer.MAX_VALUE);
+  private long turns;
+  private int busyThreads;
+
+  /// @param backPressure waits for the work that turns have left to other threads
+  ReadScheduler(String threadName, int threadsMax, Runnable backPressure) {
+    this.backPressure = backPressure;
+    this.threadsMax = threadsMax;
+    threads =
+        Executors.newCachedThreadPool(Thread.ofPlatform().name(threadName).daemon().factory());
+  }
+
+  /// Queues a connection's turn, which must not block or throw.
+  ///
+  /// @param origin see `Origin`
+  synchronized void submit(String origin, Runnable turn, boolean isFirst) {
+    (isFirst ? firstTurns : laterTurns).add(origin, turn);
+    startThread();
+  }
+
+  /// Removes the turn of a closed connection, so that its memory is freed.
+  synchronized void cancel(String origin, Runnable turn) {
+    firstTurns.remove(origin, turn);
+    laterTurns.remove(origin, turn);
+  }
+
+  /// Closes an evicted connection ahead of all turns: the budget has already given its memory to
+  /// others. `close` must not block or throw.
+  synchronized void evict(Runnable close) {
+    evictions.add(close);
+    startThread();
+  }
+
+  private void startThread() {
+    if (busyThreads < threadsMax && !threads.isShutdown()) {
+      busyThreads++;
+      threads.execute(this::runAll);
+    }
+  }
+
+  private void runAll() {
+    for (Optional<Runnable> task = next(); task.isPresent(); task = next()) {
+      task.get().run();
+      if (tasks.incrementAndGet() % TASKS_PER_BATCH == 0) {
+        backPressure.run();
+      }
+    }
+  }
+
+  /// Takes the next task. If there is none, the calling thread no longer counts as busy.
+  private synchronized Optional<Runnable> next() {
+    if (!evictions.isEmpty()) {
+      return Optional.of(evictions.remove());
+    }
+    Optional<Runnable> turn =
+        ++turns % TURNS_PER_NEW_CONNECTION == 0
+            ? firstTurns.poll().or(laterTurns::poll)
+            : laterTurns.poll().or(firstTurns::poll);
+    if (turn.isEmpty()) {
+      busyThreads--;
+    }
+    return turn;
+  }
+
+  @Override
+  public synchronized void close() {
+    threads.shutdown();
+  }
+}

@@ -1,0 +1,92 @@
+package holdfast.gateway.http;
+
+import holdfast.transport.tls.TlsSettings;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.io.ssl.SslHandshakeListener;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
+import org.eclipse.jetty.server.NegotiatingServerConnection;
+import org.eclipse.jetty.server.NegotiatingServerConnectionFactory;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+
+/// Jetty's connection factories for TLS beside plain text. The engines come from
+/// `ServerCertificates`, which renews certificates and chooses the application protocol (ALPN) for
+/// all ports.
+final class TlsFactories {
+  private static final String ALPN = "alpn";
+
+  /// The detector's buffer, which every silent connection holds. It is too small for a handshake,
+  /// which Jetty would otherwise compute outside the connection's turn.
+  private static final int DETECTOR_BYTES = 8;
+
+  private TlsFactories() {}
+
+  /// Creates the factory that starts TLS if a client does, and else the connector's next protocol.
+  static ConnectionFactory detector(Supplier<SSLEngine> engines) {
+    SslContextFactory.Server contexts =
+        new SslContextFactory.Server() {
+          @Override
+          public SSLEngine newSSLEngine() {
+            return engines.get();
+          }
+
+          @Override
+          public SSLEngine newSSLEngine(InetSocketAddress client) {
+            return engines.get();
+          }
+        };
+    contexts.setSslContext(TlsSettings.emptyContext());
+    SslConnectionFactory tls = new SslConnectionFactory(contexts, ALPN);
+    // It would reject a request whose host is not in the certificate.
+    tls.setEnsureSecureRequestCustomizer(false);
+    DetectorConnectionFactory detector = new DetectorConnectionFactory(tls);
+    detector.setInputBufferSize(DETECTOR_BYTES);
+    return detector;
+  }
+
+  /// Creates the factory that continues with HTTP/2 or HTTP/1 after the handshake.
+  static ConnectionFactory negotiator() {
+    return new NegotiatingServerConnectionFactory(
+        ALPN, TlsSettings.HTTP_2, HttpVersion.HTTP_1_1.asString()) {
+      @Override
+      protected AbstractConnection newServerConnection(
+          Connector connector,
+          EndPoint endPoint,
+          SSLEngine engine,
+          List<String> protocols,
+          String defaultProtocol) {
+        Negotiation negotiation =
+            new Negotiation(connector, endPoint, engine, protocols, defaultProtocol);
+        ((SslConnection.SslEndPoint) endPoint).getSslConnection().addHandshakeListener(negotiation);
+        return negotiation;
+      }
+    };
+  }
+
+  private static final class Negotiation extends NegotiatingServerConnection
+      implements SslHandshakeListener {
+    Negotiation(
+        Connector connector,
+        EndPoint endPoint,
+        SSLEngine engine,
+        List<String> protocols,
+        String defaultProtocol) {
+      super(connector, endPoint, engine, protocols, defaultProtocol);
+    }
+
+    @Override
+    public void handshakeSucceeded(Event event) {
+      String chosen = getSSLEngine().getApplicationProtocol();
+      setProtocol(getProtocols().contains(chosen) ? chosen : getDefaultProtocol());
+    }
+  }
+}
