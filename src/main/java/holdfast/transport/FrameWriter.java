@@ -90,17 +90,17 @@ public final class FrameWriter implements AutoCloseable {
     this.memory = memory;
   }
 
-  /// Creates a writer for a client, whose queue counts in `account`.
+  /// Creates a writer for a client, whose queue counts in `reservation`.
   ///
   /// @param unreadBytesMax bytes that may wait because the client reads too slowly; at least the
   ///   largest frame
   /// @param executor runs the writing task
   public static FrameWriter forClient(
-      Sink sink, long unreadBytesMax, Executor executor, ConnectionBudget.Account account) {
+      Sink sink, long unreadBytesMax, Executor executor, ConnectionBudget.Reservation reservation) {
     FrameWriter writer =
         new FrameWriter(
-            sink, unreadBytesMax, BURST_FACTOR * unreadBytesMax, executor, account::add);
-    account.watchWrites(writer::writeNanos);
+            sink, unreadBytesMax, BURST_FACTOR * unreadBytesMax, executor, reservation::add);
+    reservation.watchWrites(writer::writeNanos);
     return writer;
   }
 

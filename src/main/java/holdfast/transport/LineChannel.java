@@ -34,7 +34,7 @@ final class LineChannel implements ClientChannel {
   private static final Logger log = LoggerFactory.getLogger(LineChannel.class);
 
   private final SecuredSocket socket;
-  private final ConnectionBudget.Account account;
+  private final ConnectionBudget.Reservation reservation;
   private final MeteredInput input;
   private final FrameWriter writer;
   private final LinePacer.Pace pace;
@@ -53,19 +53,19 @@ final class LineChannel implements ClientChannel {
 
   LineChannel(
       SecuredSocket socket,
-      ConnectionBudget.Account account,
+      ConnectionBudget.Reservation reservation,
       LineServer.Settings settings,
       int lineBytesMax,
       LinePacer pacer) {
     this.socket = socket;
-    this.account = account;
-    this.input = new MeteredInput(socket, account, lineBytesMax, settings.idleMax());
+    this.reservation = reservation;
+    this.input = new MeteredInput(socket, reservation, lineBytesMax, settings.idleMax());
     this.writer =
         FrameWriter.forClient(
             FrameWriter.Sink.of(socket),
             settings.queueBytesMax(),
             task -> WRITERS.newThread(task).start(),
-            account);
+            reservation);
     this.pace = pacer.newPace();
     this.remote = Origin.address(socket.socket());
     this.origin = Origin.of(socket.socket());
@@ -78,8 +78,8 @@ final class LineChannel implements ClientChannel {
   /// @param isRefused the client does not encrypt, and must
   void serve(LineHandler handler, boolean isRefused) {
     try {
-      account.onEvict(() -> Thread.startVirtualThread(() -> evict(handler)));
-      account.hold(handler.ownBytes());
+      reservation.onEvict(() -> Thread.startVirtualThread(() -> evict(handler)));
+      reservation.addOverhead(handler.ownBytes());
       if (isRefused) {
         handler.onPlainRefused();
       } else {
@@ -103,7 +103,7 @@ final class LineChannel implements ClientChannel {
       long begunNanos = System.nanoTime();
       handler.onLine(line);
       pace.onWork(System.nanoTime() - begunNanos);
-      pace.onLine(line.length, account.isTrusted());
+      pace.onLine(line.length, reservation.isTrusted());
       if (isClosed()) {
         return;
       }
@@ -157,7 +157,7 @@ final class LineChannel implements ClientChannel {
 
   @Override
   public boolean offer(byte[] frame) {
-    return account.allows(writer.queuedBytes() + frame.length) && writer.offer(frame);
+    return reservation.allows(writer.queuedBytes() + frame.length) && writer.offer(frame);
   }
 
   @Override
@@ -210,7 +210,7 @@ final class LineChannel implements ClientChannel {
 
   private void evict(LineHandler handler) {
     closeInsteadOfFlush(handler.onEvicted(), EVICTED_DRAIN);
-    if (!account.isTrusted()) {
+    if (!reservation.isTrusted()) {
       try {
         writer.awaitBelow(0, EVICTED_STRANGER_DRAIN);
       } catch (InterruptedException e) {
@@ -227,7 +227,7 @@ final class LineChannel implements ClientChannel {
       close();
     }
     input.overdue(nowNanos).ifPresent(this::close);
-    account.settle();
+    reservation.releaseUnused();
   }
 
   @Override
@@ -238,7 +238,7 @@ final class LineChannel implements ClientChannel {
   private void close(String why) {
     closeReason.updateAndGet(first -> first.or(() -> Optional.of(why)));
     writer.close();
-    account.close();
+    reservation.close();
     closed.countDown();
   }
 
@@ -261,6 +261,6 @@ final class LineChannel implements ClientChannel {
 
   @Override
   public Memory memory() {
-    return account;
+    return reservation;
   }
 }

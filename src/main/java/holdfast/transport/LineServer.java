@@ -70,13 +70,14 @@ public final class LineServer implements AutoCloseable {
   public void serve(Socket socket, int lineBytesMax, Function<ClientChannel, LineHandler> open) {
     run(
         socket,
-        account -> {
+        reservation -> {
           Duration first =
               settings.idleMax().compareTo(MeteredInput.LINE_MAX) < 0
                   ? settings.idleMax()
                   : MeteredInput.LINE_MAX;
-          SecuredSocket secured = secure(socket, account, first);
-          LineChannel channel = new LineChannel(secured, account, settings, lineBytesMax, pacer);
+          SecuredSocket secured = secure(socket, reservation, first);
+          LineChannel channel =
+              new LineChannel(secured, reservation, settings, lineBytesMax, pacer);
           boolean isRefused =
               secured.tls().isEmpty()
                   && settings.tls().filter(tls -> !tls.allowsPlain(socket)).isPresent();
@@ -88,34 +89,34 @@ public final class LineServer implements AutoCloseable {
   public void reject(Socket socket, byte[] frame) {
     run(
         socket,
-        account -> {
+        reservation -> {
           SecuredSocket secured;
           try {
-            secured = secure(socket, account, FIRST_BYTE_MAX);
+            secured = secure(socket, reservation, FIRST_BYTE_MAX);
           } catch (SocketTimeoutException e) {
             secured = SecuredSocket.plain(socket);
           }
-          LineChannel channel = new LineChannel(secured, account, settings, 0, pacer);
+          LineChannel channel = new LineChannel(secured, reservation, settings, 0, pacer);
           channel.closeAfterFlush(frame, REJECTION_MAX);
           run(channel, channel::drain);
         });
   }
 
-  /// The work on a connection that has its account.
+  /// The work on a connection that has its reservation.
   private interface Work {
-    void run(ConnectionBudget.Account account) throws IOException;
+    void run(ConnectionBudget.Reservation reservation) throws IOException;
   }
 
   private void run(Socket socket, Work work) {
     threads.put(socket, Thread.currentThread());
     try (socket;
-        ConnectionBudget.Account account = settings.budget().open(Origin.of(socket))) {
-      account.onEvict(() -> SecuredSocket.close(socket));
-      account.hold(THREAD_BYTES);
+        ConnectionBudget.Reservation reservation = settings.budget().open(Origin.of(socket))) {
+      reservation.onEvict(() -> SecuredSocket.close(socket));
+      reservation.addOverhead(THREAD_BYTES);
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
       if (closed.getCount() > 0) {
-        work.run(account);
+        work.run(reservation);
       }
     } catch (IOException e) {
       log.debug(
@@ -136,9 +137,10 @@ public final class LineServer implements AutoCloseable {
   }
 
   private SecuredSocket secure(
-      Socket socket, ConnectionBudget.Account account, Duration firstByteMax) throws IOException {
+      Socket socket, ConnectionBudget.Reservation reservation, Duration firstByteMax)
+      throws IOException {
     return settings.tls().isPresent()
-        ? settings.tls().get().accept(socket, account, firstByteMax)
+        ? settings.tls().get().accept(socket, reservation, firstByteMax)
         : SecuredSocket.plain(socket);
   }
 

@@ -8,9 +8,9 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The lines of one client. Counts their buffer in the connection's account, stops reading while
-/// memory is short, and knows when the client is overdue. Owned by the connection's thread, except
-/// for `overdue` and `setSilenceMax`.
+/// The lines of one client. Counts their buffer in the connection's reservation, stops reading
+/// while memory is short, and knows when the client is overdue. Owned by the connection's thread,
+/// except for `overdue` and `setSilenceMax`.
 final class MeteredInput {
   /// Time for the first line, and for every line before a login.
   static final Duration LINE_MAX = Duration.ofSeconds(60);
@@ -19,11 +19,11 @@ final class MeteredInput {
   private static final Duration MEMORY_PAUSE = Duration.ofMillis(200);
 
   private final SecuredSocket socket;
-  private final ConnectionBudget.Account account;
+  private final ConnectionBudget.Reservation reservation;
   private final LineReader lines;
   private final long idleMaxNanos;
 
-  /// The part of the reader's buffer that the account holds.
+  /// The part of the reader's buffer that the reservation holds.
   private int countedBytes;
 
   private boolean hasLine;
@@ -43,9 +43,12 @@ final class MeteredInput {
   private volatile long silenceMaxNanos = Long.MAX_VALUE;
 
   MeteredInput(
-      SecuredSocket socket, ConnectionBudget.Account account, int lineBytesMax, Duration idleMax) {
+      SecuredSocket socket,
+      ConnectionBudget.Reservation reservation,
+      int lineBytesMax,
+      Duration idleMax) {
     this.socket = socket;
-    this.account = account;
+    this.reservation = reservation;
     this.idleMaxNanos = idleMax.toNanos();
     this.lines =
         new LineReader(
@@ -92,7 +95,7 @@ final class MeteredInput {
   }
 
   private int readMetered(byte[] bytes, int offset, int length) throws IOException {
-    if (!owesLine && (!hasLine || (lines.restBytes() > 0 && !account.isTrusted()))) {
+    if (!owesLine && (!hasLine || (lines.restBytes() > 0 && !reservation.isTrusted()))) {
       owesSinceNanos = System.nanoTime();
       owesLine = true;
     }
@@ -109,14 +112,14 @@ final class MeteredInput {
 
   private void count(int bufferBytes) {
     if (bufferBytes != countedBytes) {
-      account.add(bufferBytes - countedBytes);
+      reservation.add(bufferBytes - countedBytes);
       countedBytes = bufferBytes;
     }
   }
 
   private void awaitMemory() throws InterruptedIOException {
     try {
-      while (!account.allowsInput(lines.bufferBytes()) && !socket.isClosed()) {
+      while (!reservation.allowsInput(lines.bufferBytes()) && !socket.isClosed()) {
         Thread.sleep(MEMORY_PAUSE);
       }
     } catch (InterruptedException e) {

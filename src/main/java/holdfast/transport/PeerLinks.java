@@ -357,17 +357,17 @@ public final class PeerLinks implements AutoCloseable {
     return new ConnectionBudget(bytesMax, bytesMax);
   }
 
-  // The account is closed before its block ends: a server that has proved the secret is no
+  // The reservation is closed before its block ends: a server that has proved the secret is no
   // stranger.
   @SuppressWarnings("try")
   private void serve(Socket socket) {
     String remote = Origin.address(socket);
     String host = socket.getInetAddress().getHostAddress();
     try (socket;
-        ConnectionBudget.Account account = strangers.open(Origin.of(socket))) {
+        ConnectionBudget.Reservation reservation = strangers.open(Origin.of(socket))) {
       sockets.add(socket);
-      account.onEvict(() -> SecuredSocket.close(socket));
-      account.hold(PROVING_BYTES);
+      reservation.onEvict(() -> SecuredSocket.close(socket));
+      reservation.addOverhead(PROVING_BYTES);
       if (closed) {
         return;
       }
@@ -380,7 +380,7 @@ public final class PeerLinks implements AutoCloseable {
       Handshake.Arrived arrived =
           handshake.accept(
               (peer, other) -> copyRefusal(peer, other).or(() -> handler.admit(peer, other)));
-      account.close();
+      reservation.close();
       proving.deadline().cancel();
       if (arrived.join().isPresent()) {
         handshake.answer(join(arrived.peer(), arrived.join().get()));

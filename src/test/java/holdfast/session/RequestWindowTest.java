@@ -14,9 +14,9 @@ final class RequestWindowTest {
   private static final int OPEN_MAX = 100_000;
 
   private final ConnectionBudget budget = new ConnectionBudget(100 << 20, 100 << 20);
-  private final ConnectionBudget.Account account = budget.open("home");
+  private final ConnectionBudget.Reservation reservation = budget.open("home");
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private final RequestWindow window = new RequestWindow(account, isClosed::get);
+  private final RequestWindow window = new RequestWindow(reservation, isClosed::get);
 
   private int fill(int lineBytes) {
     int open = 0;
@@ -32,7 +32,7 @@ final class RequestWindowTest {
   void aStrangerMayHaveLittleOpen() {
     int open = fill(1_000);
     assertTrue(open < 30, "open " + open);
-    account.trust(1);
+    reservation.trust(1);
     assertTrue(window.hasRoom());
     assertEquals(1_024, open + fill(1_000));
   }
@@ -50,7 +50,7 @@ final class RequestWindowTest {
 
   @Test
   void readsThatWaitCountWithTheirThreads() {
-    account.trust(1);
+    reservation.trust(1);
     int open = 0;
     while (window.hasRoom()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
@@ -63,13 +63,13 @@ final class RequestWindowTest {
 
   @Test
   void longRequestsFillTheWindowBeforeTheirNumberDoes() {
-    account.trust(1);
+    reservation.trust(1);
     int open = fill(100_000);
     assertTrue(open < 30, "open " + open);
     window.end(1);
     assertTrue(window.hasRoom());
     window.end(open - 1);
-    account.settle();
+    reservation.releaseUnused();
     assertTrue(budget.used() < 10_000, "used " + budget.used());
   }
 }

@@ -339,7 +339,7 @@ final class LineChannelTest {
 
   @Test
   void strangersWithEndlessLinesAreReadNoFurtherWhenThereAreMany() throws Exception {
-    ConnectionBudget.Account others = budget.open("others");
+    ConnectionBudget.Reservation others = budget.open("others");
     others.add(2_000_000);
     open();
     CompletableFuture<Void> said =
@@ -349,7 +349,7 @@ final class LineChannelTest {
     assertTrue(budget.used() < 2_100_000, "used " + budget.used());
     assertTrue(heard.events.isEmpty());
     others.add(-2_000_000);
-    others.settle();
+    others.releaseUnused();
     assertEquals(900_000, heard.next().length());
     said.join();
   }

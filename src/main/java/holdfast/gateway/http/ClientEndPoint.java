@@ -53,7 +53,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private final String origin;
   private final boolean mayBePlain;
   private final Optional<String> rejection;
-  private final ConnectionBudget.Account account;
+  private final ConnectionBudget.Reservation reservation;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final Runnable turn = this::runTurn;
   private final AtomicBoolean mayRead = new AtomicBoolean();
@@ -90,7 +90,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     remote = Origin.address(socket);
     origin = Origin.of(socket);
     mayBePlain = settings.tls().map(tls -> tls.mayBePlain().test(socket)).orElse(true);
-    account = settings.limit().budget().open(origin);
+    reservation = settings.limit().budget().open(origin);
     whenClosed(ticket::release);
     rejection = ticket.isRejected() ? Optional.of(settings.onRejected().get()) : Optional.empty();
     if (ticket.isRejected()) {
@@ -123,8 +123,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   }
 
   /// This connection's part of the budget. HTTP is trusted only until its open requests have ended.
-  public ConnectionBudget.Account memory() {
-    return account;
+  public ConnectionBudget.Reservation memory() {
+    return reservation;
   }
 
   /// Why this connection is not served, if it exceeds the limit.
@@ -144,12 +144,12 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   @Override
   public void onOpen() {
     super.onOpen();
-    account.onEvict(() -> jetty.reads(isSignedIn()).evict(() -> runOrClose(onEvicted)));
+    reservation.onEvict(() -> jetty.reads(isSignedIn()).evict(() -> runOrClose(onEvicted)));
     updateCharge();
   }
 
   void beginHttp2(HTTP2Session session) {
-    Http2Backlog frames = new Http2Backlog(session, account);
+    Http2Backlog frames = new Http2Backlog(session, reservation);
     session.addEventListener(frames);
     backlog = Optional.of(frames);
     whenClosed(frames::close);
@@ -164,7 +164,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   }
 
   private boolean isSignedIn() {
-    return isWebSocket && account.isTrusted();
+    return isWebSocket && reservation.isTrusted();
   }
 
   // ---- turns
@@ -227,12 +227,12 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private synchronized void updateCharge() {
     if (openRequests == 0 && !isWebSocket) {
       // An idle connection is evicted before any user's, and its next request may be anyone's.
-      account.distrust();
+      reservation.distrust();
     }
     int bytes = Math.max(charge(), jetty.settings().connectionBytesMin());
     if (bytes != chargedBytes) {
       chargedBytes = bytes;
-      account.fix(bytes);
+      reservation.setOverhead(bytes);
     }
   }
 
@@ -274,7 +274,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
       backlog.ifPresent(Http2Backlog::releaseFinished);
     }
     updateCharge();
-    account.settle();
+    reservation.releaseUnused();
   }
 
   /// Runs `action` when the socket is closed, or now if it is. The action must not block.
@@ -286,7 +286,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   public void onClose(Throwable cause) {
     jetty.reads(true).cancel(origin, turn);
     jetty.reads(false).cancel(origin, turn);
-    account.close();
+    reservation.close();
     closed.complete(null);
     super.onClose(cause);
   }

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// One budget for the memory that all connections of a port hold: begun lines, requests without a
-/// reply, TLS state, frames that wait to be sent. Each connection has an account in it, whatever
+/// reply, TLS state, frames that wait to be sent. Each connection has a reservation in it, whatever
 /// its protocol. When the budget is used up, unauthenticated clients are evicted first, down to a
 /// reserve for signing in. Slow readers follow, then the connections of the user who holds most.
 /// Thread-safe.
@@ -37,13 +37,13 @@ public final class ConnectionBudget {
   /// What a stranger may send of one line, however short memory is.
   static final int STRANGER_LINE_BYTES = 16 << 10;
 
-  /// Accounts are counted in steps of this size.
+  /// Reservations are counted in steps of this size.
   static final int STEP_BYTES = 4 << 10;
 
   /// The memory of a connection on which nothing has come.
   static final int CONNECTION_BYTES = 2 << 10;
 
-  /// Evictions free this fraction (1/n) at once, since each looks at all accounts.
+  /// Evictions free this fraction (1/n) at once, since each looks at all reservations.
   private static final int FREED = 8;
 
   /// Unauthenticated clients keep this fraction (1/n) of their quota, however much users hold.
@@ -63,7 +63,7 @@ public final class ConnectionBudget {
   private final long strangersBytesMax;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong usedByStrangers = new AtomicLong();
-  private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
+  private final Set<Reservation> reservations = ConcurrentHashMap.newKeySet();
   private final ReentrantLock evicting = new ReentrantLock();
 
   /// Places of closed connections that no new one has taken. Guarded by `evicting`.
@@ -75,13 +75,13 @@ public final class ConnectionBudget {
     this.strangersBytesMax = strangersBytesMax;
   }
 
-  /// Opens the account of a new connection.
+  /// Opens the reservation of a new connection.
   ///
   /// @param origin see `Origin`
-  public Account open(String origin) {
-    Account account = new Account(origin);
-    account.fix(0);
-    return account;
+  public Reservation open(String origin) {
+    Reservation reservation = new Reservation(origin);
+    reservation.setOverhead(0);
+    return reservation;
   }
 
   /// The counted bytes.
@@ -120,7 +120,7 @@ public final class ConnectionBudget {
       boolean isOfOthers = !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
       List<Candidate> passable =
           candidates.stream()
-              .filter(one -> isOfOthers || now - one.account.openedNanos > STAY_MIN_NANOS)
+              .filter(one -> isOfOthers || now - one.reservation.openedNanos > STAY_MIN_NANOS)
               .toList();
       return evictSome(passable) || evictSome(ofTheUserWithMost());
     } finally {
@@ -130,14 +130,14 @@ public final class ConnectionBudget {
 
   private boolean evictSome(List<Candidate> candidates) {
     int count = Math.min((candidates.size() + FREED - 1) / FREED, PLACES_MAX);
-    candidates.stream().limit(count).forEach(one -> one.account.evict());
+    candidates.stream().limit(count).forEach(one -> one.reservation.evict());
     places = Math.max(0, count - 1);
     return count > 0;
   }
 
   private List<Candidate> ofTheUserWithMost() {
     return members().stream()
-        .collect(Collectors.groupingBy(one -> one.account.user))
+        .collect(Collectors.groupingBy(one -> one.reservation.user))
         .values()
         .stream()
         .filter(all -> all.size() > USER_CONNECTIONS)
@@ -156,7 +156,7 @@ public final class ConnectionBudget {
         if (usedByStrangers.get() <= strangersGoal && !(isShort() && beyondReserve() > 0)) {
           break;
         }
-        one.account.evict();
+        one.reservation.evict();
       }
       if (isShort()) {
         evictWhileShort(slowReaders());
@@ -174,57 +174,59 @@ public final class ConnectionBudget {
       if (!isShort()) {
         return;
       }
-      one.account.evict();
+      one.reservation.evict();
     }
   }
 
-  /// An account as it was when an eviction began: sorting needs values that do not change.
+  /// A reservation as it was when an eviction began: sorting needs values that do not change.
   ///
   /// @param ofOwner what all of this stranger's address, or of this user, hold
-  private record Candidate(Account account, long bytes, long ofOwner) {
+  private record Candidate(Reservation reservation, long bytes, long ofOwner) {
     static final Comparator<Candidate> ORDER =
         Comparator.comparingLong(Candidate::ofOwner)
             .thenComparingLong(Candidate::bytes)
             .reversed()
-            .thenComparingLong(one -> one.account.openedNanos);
+            .thenComparingLong(one -> one.reservation.openedNanos);
 
     boolean isOf(String origin) {
-      return account.origin.equals(origin);
+      return reservation.origin.equals(origin);
     }
   }
 
   /// Returns the connections that hold memory because their clients do not read, largest first.
   private List<Candidate> slowReaders() {
-    return candidates(account -> account.hasBacklog(SLOW_WRITE_NANOS), account -> account);
+    return candidates(
+        reservation -> reservation.hasBacklog(SLOW_WRITE_NANOS), reservation -> reservation);
   }
 
   /// Those of the address that holds most come first, and of these the largest, then the oldest.
   private List<Candidate> strangers() {
-    return candidates(account -> !account.isTrusted, account -> account.origin);
+    return candidates(reservation -> !reservation.isTrusted, reservation -> reservation.origin);
   }
 
   /// Those of the user who holds most come first, and of these the largest, then the oldest.
   private List<Candidate> members() {
-    return candidates(account -> account.isTrusted, account -> account.user);
+    return candidates(reservation -> reservation.isTrusted, reservation -> reservation.user);
   }
 
-  private List<Candidate> candidates(Predicate<Account> which, Function<Account, Object> owner) {
+  private List<Candidate> candidates(
+      Predicate<Reservation> which, Function<Reservation, Object> owner) {
     Map<Object, Long> byOwner = new HashMap<>();
     List<Candidate> found = new ArrayList<>();
-    for (Account account : accounts) {
-      if (which.test(account)) {
-        found.add(new Candidate(account, account.counted, 0));
-        byOwner.merge(owner.apply(account), account.counted, Long::sum);
+    for (Reservation reservation : reservations) {
+      if (which.test(reservation)) {
+        found.add(new Candidate(reservation, reservation.counted, 0));
+        byOwner.merge(owner.apply(reservation), reservation.counted, Long::sum);
       }
     }
-    found.replaceAll(
-        one -> new Candidate(one.account, one.bytes, byOwner.get(owner.apply(one.account))));
+    found.replaceAll(one ->
+        new Candidate(one.reservation, one.bytes, byOwner.get(owner.apply(one.reservation))));
     found.sort(Candidate.ORDER);
     return found;
   }
 
   /// The memory of one connection.
-  public final class Account implements ClientChannel.Memory, AutoCloseable {
+  public final class Reservation implements ClientChannel.Memory, AutoCloseable {
     private final String origin;
     private final long openedNanos = System.nanoTime();
 
@@ -232,7 +234,7 @@ public final class ConnectionBudget {
     private final AtomicLong held = new AtomicLong();
 
     // Written under this object's lock.
-    private long fixed;
+    private long overhead;
     private volatile long steps;
     private volatile long counted;
     private volatile boolean isTrusted;
@@ -242,7 +244,7 @@ public final class ConnectionBudget {
     private volatile Runnable evict = () -> {};
     private volatile LongSupplier writeNanos = () -> 0;
 
-    private Account(String origin) {
+    private Reservation(String origin) {
       this.origin = origin;
     }
 
@@ -250,7 +252,7 @@ public final class ConnectionBudget {
     /// thread, and must not block.
     public void onEvict(Runnable close) {
       evict = close;
-      accounts.add(this);
+      reservations.add(this);
     }
 
     /// Lets the budget recognize a slow reader.
@@ -265,7 +267,7 @@ public final class ConnectionBudget {
       return held.get() > SHARE_BYTES && writeNanos.getAsLong() >= nanos;
     }
 
-    /// What is not counted any more is seen at `settle`.
+    /// What is not counted any more is seen at `releaseUnused`.
     @Override
     public void add(long bytes) {
       long now = held.addAndGet(bytes);
@@ -275,17 +277,17 @@ public final class ConnectionBudget {
     }
 
     /// Sets what the connection holds as long as it exists, besides `CONNECTION_BYTES`: TLS state.
-    public void fix(long bytes) {
+    public void setOverhead(long bytes) {
       synchronized (this) {
-        fixed = isClosed ? 0 : CONNECTION_BYTES + bytes;
+        overhead = isClosed ? 0 : CONNECTION_BYTES + bytes;
       }
       count();
     }
 
     /// Adds to what the connection holds as long as it exists: its thread, TLS state.
-    public void hold(long bytes) {
+    public void addOverhead(long bytes) {
       synchronized (this) {
-        fixed += isClosed ? 0 : bytes;
+        overhead += isClosed ? 0 : bytes;
       }
       count();
     }
@@ -331,7 +333,7 @@ public final class ConnectionBudget {
 
     /// Counts what has become free. While memory is short, evicts the connection if it is stalled:
     /// the others are limited to their share meanwhile. To be called about once a second.
-    public void settle() {
+    public void releaseUnused() {
       if (held.get() < steps) {
         count();
       }
@@ -343,10 +345,10 @@ public final class ConnectionBudget {
     /// The connection is closed. What it still holds stays counted until `add` has taken it off.
     @Override
     public void close() {
-      accounts.remove(this);
+      reservations.remove(this);
       synchronized (this) {
         isClosed = true;
-        fixed = 0;
+        overhead = 0;
       }
       count();
     }
@@ -356,7 +358,7 @@ public final class ConnectionBudget {
         long now = isEvicted ? 0 : held.get();
         steps = now <= FREE_BYTES ? 0 : (now + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
         long before = counted;
-        counted = isEvicted ? 0 : fixed + steps;
+        counted = isEvicted ? 0 : overhead + steps;
         used.addAndGet(counted - before);
         if (!isTrusted) {
           usedByStrangers.addAndGet(counted - before);
@@ -366,7 +368,7 @@ public final class ConnectionBudget {
     }
 
     private void evict() {
-      accounts.remove(this);
+      reservations.remove(this);
       synchronized (this) {
         if (isClosed || isEvicted) {
           return;

@@ -62,10 +62,11 @@ public final class TlsPort {
 
   /// Waits for a connection's first byte, and performs the handshake if it begins one.
   ///
-  /// @param account is charged the memory of TLS
+  /// @param reservation is charged the memory of TLS
   /// @throws SocketTimeoutException if nothing came within `firstByteMax`; the socket stays usable
   public SecuredSocket accept(
-      Socket socket, ConnectionBudget.Account account, Duration firstByteMax) throws IOException {
+      Socket socket, ConnectionBudget.Reservation reservation, Duration firstByteMax)
+      throws IOException {
     PushbackInputStream in = new PushbackInputStream(socket.getInputStream());
     socket.setSoTimeout(Math.toIntExact(firstByteMax.toMillis()));
     try {
@@ -74,7 +75,7 @@ public final class TlsPort {
         in.unread(first);
       }
       return first == TlsSettings.FIRST_BYTE
-          ? handshake(socket, in, account)
+          ? handshake(socket, in, reservation)
           : SecuredSocket.plain(socket, in);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -86,7 +87,8 @@ public final class TlsPort {
     }
   }
 
-  private SecuredSocket handshake(Socket socket, InputStream in, ConnectionBudget.Account account)
+  private SecuredSocket handshake(
+      Socket socket, InputStream in, ConnectionBudget.Reservation reservation)
       throws IOException, InterruptedException {
     CountDownLatch taken = new CountDownLatch(1);
     HandshakeSlots.Slot slot = slots.slot(Origin.of(socket), taken::countDown);
@@ -96,9 +98,9 @@ public final class TlsPort {
           throw new SocketException("closed while waiting for its TLS handshake");
         }
       }
-      account.hold(SOCKET_BYTES);
+      reservation.addOverhead(SOCKET_BYTES);
       socket.setSoTimeout(CHECK_MS);
-      RecordInput records = new RecordInput(in, account, slot);
+      RecordInput records = new RecordInput(in, reservation, slot);
       processors.acquire();
       try {
         SecuredSocket secured =
@@ -117,7 +119,7 @@ public final class TlsPort {
   /// The encrypted input of a connection. Counts the buffers that its largest record needs. During
   /// the handshake it gives up the processor while it waits, and enforces the deadlines.
   private final class RecordInput extends FilterInputStream {
-    private final ConnectionBudget.Account account;
+    private final ConnectionBudget.Reservation reservation;
 
     /// Counts each read as a line. Key updates, empty records and records of one byte keep the
     /// thread busy without ever completing a line.
@@ -129,9 +131,10 @@ public final class TlsPort {
     /// The time spent waiting for the client's part of the handshake.
     private long waitedNanos;
 
-    RecordInput(InputStream in, ConnectionBudget.Account account, HandshakeSlots.Slot slot) {
+    RecordInput(
+        InputStream in, ConnectionBudget.Reservation reservation, HandshakeSlots.Slot slot) {
       super(in);
-      this.account = account;
+      this.reservation = reservation;
       this.handshake = Optional.of(slot);
     }
 
@@ -139,11 +142,11 @@ public final class TlsPort {
     public int read(byte[] bytes, int offset, int length) throws IOException {
       if (length > largestRecord) {
         // One buffer for the record, and one for its plain text.
-        account.hold(2L * (length - largestRecord));
+        reservation.addOverhead(2L * (length - largestRecord));
         largestRecord = length;
       }
       if (handshake.isEmpty()) {
-        pace.onLine(0, account.isTrusted());
+        pace.onLine(0, reservation.isTrusted());
         return in.read(bytes, offset, length);
       }
       processors.release();

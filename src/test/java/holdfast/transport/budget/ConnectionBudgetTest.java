@@ -16,19 +16,19 @@ final class ConnectionBudgetTest {
   private final List<String> closed = new ArrayList<>();
   private long users;
 
-  private ConnectionBudget.Account open(String origin, String name) {
-    ConnectionBudget.Account account = budget.open(origin);
-    account.onEvict(() -> {
+  private ConnectionBudget.Reservation open(String origin, String name) {
+    ConnectionBudget.Reservation reservation = budget.open(origin);
+    reservation.onEvict(() -> {
       closed.add(name);
-      account.close();
+      reservation.close();
     });
-    return account;
+    return reservation;
   }
 
-  private ConnectionBudget.Account member(String origin, String name) {
-    ConnectionBudget.Account account = open(origin, name);
-    account.trust(++users);
-    return account;
+  private ConnectionBudget.Reservation member(String origin, String name) {
+    ConnectionBudget.Reservation reservation = open(origin, name);
+    reservation.trust(++users);
+    return reservation;
   }
 
   @Test
@@ -65,10 +65,10 @@ final class ConnectionBudgetTest {
   void tenThousandOfOneAddressMaySignInAtOnce() {
     ConnectionBudget ofServer = new ConnectionBudget(90 * MB, 60 * MB);
     for (int i = 0; i < 10_000; i++) {
-      ConnectionBudget.Account account = ofServer.open("school");
-      account.onEvict(() -> closed.add("pupil"));
-      account.fix(4 << 10);
-      account.add(700);
+      ConnectionBudget.Reservation reservation = ofServer.open("school");
+      reservation.onEvict(() -> closed.add("pupil"));
+      reservation.setOverhead(4 << 10);
+      reservation.add(700);
     }
     assertEquals(List.of(), closed);
   }
@@ -84,7 +84,7 @@ final class ConnectionBudgetTest {
 
   @Test
   void whenMemoryIsShortEachHasASmallShare() {
-    ConnectionBudget.Account one = member("a", "one");
+    ConnectionBudget.Reservation one = member("a", "one");
     assertTrue(one.allows(MB));
     member("b", "other").add(7 * MB + MB / 2);
     assertFalse(one.allows(MB));
@@ -93,20 +93,20 @@ final class ConnectionBudgetTest {
 
   @Test
   void memoryOfAClosedConnectionCountsUntilItIsReleased() {
-    ConnectionBudget.Account account = member("a", "one");
-    account.add(MB);
-    account.close();
+    ConnectionBudget.Reservation reservation = member("a", "one");
+    reservation.add(MB);
+    reservation.close();
     assertTrue(budget.used() >= MB);
-    account.add(-MB);
+    reservation.add(-MB);
     assertEquals(0, budget.used());
   }
 
   @Test
   void releasedMemoryStopsCountingAfterAWhile() {
-    ConnectionBudget.Account account = member("a", "one");
-    account.add(MB);
-    account.add(-MB);
-    account.settle();
+    ConnectionBudget.Reservation reservation = member("a", "one");
+    reservation.add(MB);
+    reservation.add(-MB);
+    reservation.releaseUnused();
     assertEquals(ConnectionBudget.CONNECTION_BYTES, budget.used());
   }
 
@@ -142,9 +142,9 @@ final class ConnectionBudgetTest {
   void theUserWhoHoldsMostGivesWay() {
     member("school", "pupil").add(MB);
     for (int i = 0; i < 100; i++) {
-      ConnectionBudget.Account account = open("school", "attack");
-      account.trust(7_000);
-      account.add(100_000);
+      ConnectionBudget.Reservation reservation = open("school", "attack");
+      reservation.trust(7_000);
+      reservation.add(100_000);
     }
     assertEquals(Set.of("attack"), Set.copyOf(closed));
   }
@@ -153,7 +153,7 @@ final class ConnectionBudgetTest {
   void slowReadersAreEvictedBeforeLargerConnectionsAndThoseThatAreSigningIn() {
     open("a", "signing in");
     for (int i = 0; i < 4; i++) {
-      ConnectionBudget.Account slow = member("a", "slow");
+      ConnectionBudget.Reservation slow = member("a", "slow");
       slow.watchWrites(() -> ConnectionBudget.SLOW_WRITE_NANOS);
       slow.add(MB);
     }
@@ -170,27 +170,27 @@ final class ConnectionBudgetTest {
 
   @Test
   void unauthenticatedClientsCannotGetASlowUserEvicted() {
-    ConnectionBudget.Account phone = member("a", "phone");
+    ConnectionBudget.Reservation phone = member("a", "phone");
     phone.watchWrites(() -> ConnectionBudget.STALLED_WRITE_NANOS);
     phone.add(5 * MB);
     for (int i = 0; i < 100; i++) {
       open("attacker", "attack").add(100_000);
-      phone.settle();
+      phone.releaseUnused();
     }
     assertEquals(Set.of("attack"), Set.copyOf(closed));
   }
 
   @Test
   void aStalledConnectionIsEvictedOnlyWhileMemoryIsShort() {
-    ConnectionBudget.Account stalled = member("a", "stalled");
+    ConnectionBudget.Reservation stalled = member("a", "stalled");
     stalled.watchWrites(() -> ConnectionBudget.STALLED_WRITE_NANOS);
     stalled.add(3 * MB);
-    stalled.settle();
+    stalled.releaseUnused();
     assertEquals(List.of(), closed);
-    ConnectionBudget.Account healthy = member("a", "healthy");
+    ConnectionBudget.Reservation healthy = member("a", "healthy");
     healthy.add(4 * MB + MB / 2);
-    healthy.settle();
-    stalled.settle();
+    healthy.releaseUnused();
+    stalled.releaseUnused();
     assertEquals(List.of("stalled"), closed);
     assertTrue(healthy.allows(MB));
   }
