@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 
 /// The writing side of one connection. Frames wait in a queue that is bounded in bytes. `flush`
 /// starts a task that writes them with blocking calls and ends when the queue is empty, so no
@@ -29,7 +28,7 @@ public final class FrameWriter implements AutoCloseable {
   private final long unreadBytesMax;
   private final long queueBytesMax;
   private final Executor executor;
-  private final LongConsumer memory;
+  private final Optional<ConnectionBudget.Reservation> memory;
 
   // Guarded by `this`.
   private ArrayDeque<byte[]> queue = new ArrayDeque<>(0);
@@ -78,11 +77,15 @@ public final class FrameWriter implements AutoCloseable {
   ///   frame
   /// @param executor runs the writing task
   public FrameWriter(SecuredSocket socket, long queueBytesMax, Executor executor) {
-    this(Sink.of(socket), queueBytesMax, queueBytesMax, executor, _ -> {});
+    this(Sink.of(socket), queueBytesMax, queueBytesMax, executor, Optional.empty());
   }
 
   private FrameWriter(
-      Sink sink, long unreadBytesMax, long queueBytesMax, Executor executor, LongConsumer memory) {
+      Sink sink,
+      long unreadBytesMax,
+      long queueBytesMax,
+      Executor executor,
+      Optional<ConnectionBudget.Reservation> memory) {
     this.sink = sink;
     this.unreadBytesMax = unreadBytesMax;
     this.queueBytesMax = queueBytesMax;
@@ -99,7 +102,11 @@ public final class FrameWriter implements AutoCloseable {
       Sink sink, long unreadBytesMax, Executor executor, ConnectionBudget.Reservation reservation) {
     FrameWriter writer =
         new FrameWriter(
-            sink, unreadBytesMax, BURST_FACTOR * unreadBytesMax, executor, reservation::add);
+            sink,
+            unreadBytesMax,
+            BURST_FACTOR * unreadBytesMax,
+            executor,
+            Optional.of(reservation));
     reservation.watchWrites(writer::writeNanos);
     return writer;
   }
@@ -111,13 +118,14 @@ public final class FrameWriter implements AutoCloseable {
       if (isFinishing || !hasRoom(frame.length)) {
         return false;
       }
+      memory.ifPresent(reservation -> reservation.onQueued(frame));
       queue.add(frame);
       bytes += frame.length;
       if (writeBegunNanos.isPresent()) {
         unreadBytes += frame.length;
       }
     }
-    memory.accept(frame.length);
+    count(frame.length);
     return true;
   }
 
@@ -193,7 +201,10 @@ public final class FrameWriter implements AutoCloseable {
       queue.add(last);
       bytes += last.length;
     }
-    memory.accept(change);
+    count(change);
+    if (discards) {
+      memory.ifPresent(ConnectionBudget.Reservation::onDiscarded);
+    }
     flush();
     return true;
   }
@@ -209,7 +220,12 @@ public final class FrameWriter implements AutoCloseable {
       discarded = discardQueue();
       notifyAll();
     }
-    memory.accept(-discarded);
+    count(-discarded);
+    memory.ifPresent(ConnectionBudget.Reservation::onDiscarded);
+  }
+
+  private void count(long change) {
+    memory.ifPresent(reservation -> reservation.add(change));
   }
 
   private long discardQueue() {
@@ -265,7 +281,8 @@ public final class FrameWriter implements AutoCloseable {
     try {
       sink.write(batch);
     } finally {
-      memory.accept(-size);
+      count(-size);
+      memory.ifPresent(reservation -> reservation.onWritten(batch));
       synchronized (this) {
         bytes -= size;
         unreadBytes = Math.max(0, unreadBytes - size);

@@ -12,6 +12,8 @@ import holdfast.transport.tls.SecuredSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,71 @@ final class FrameWriterTest {
 
   private static byte[] frame(int number, int bytes) {
     return (number + "x".repeat(bytes) + "\n").getBytes(UTF_8);
+  }
+
+  /// Signed-in listeners whose writers get a processor only in `writeAll`.
+  private static final class Listeners implements FrameWriter.Sink {
+    private final ConnectionBudget budget = new ConnectionBudget(16 << 20, 8 << 20);
+    private final List<ConnectionBudget.Reservation> reservations = new ArrayList<>();
+    private final List<FrameWriter> writers = new ArrayList<>();
+    private final List<Runnable> tasks = new ArrayList<>();
+    private int evicted;
+
+    Listeners(int count) {
+      for (int user = 1; user <= count; user++) {
+        ConnectionBudget.Reservation reservation = budget.open("office");
+        reservation.onEvict(() -> evicted++);
+        reservation.trust(user);
+        reservations.add(reservation);
+        writers.add(FrameWriter.forClient(this, 4 << 20, tasks::add, reservation));
+      }
+    }
+
+    void writeAll() {
+      tasks.forEach(Runnable::run);
+      reservations.forEach(ConnectionBudget.Reservation::releaseUnused);
+    }
+
+    @Override
+    public void write(List<byte[]> frames) {}
+
+    @Override
+    public void shutdownOutput() {}
+
+    @Override
+    public boolean isClosed() {
+      return false;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aBurstOfEventsForManyListenersCountsOnceAndEvictsNobody() {
+    Listeners listeners = new Listeners(300);
+    long idle = listeners.budget.used();
+    for (int i = 0; i < 200; i++) {
+      byte[] event = frame(i, 4_000);
+      listeners.writers.forEach(writer -> assertTrue(send(writer, event)));
+    }
+    listeners.writers.getFirst().close();
+    listeners.writers.getLast().finish(frame(0, 10), true, () -> {});
+    listeners.writeAll();
+    assertEquals(0, listeners.evicted);
+    assertEquals(idle, listeners.budget.used());
+  }
+
+  @Test
+  void framesThatAreOnlyEqualCountEach() {
+    Listeners listeners = new Listeners(300);
+    for (int i = 0; i < 20; i++) {
+      listeners.writers.forEach(writer -> send(writer, frame(0, 4_000)));
+    }
+    assertTrue(listeners.evicted > 0);
+    listeners.writeAll();
+    listeners.reservations.forEach(ConnectionBudget.Reservation::close);
+    assertEquals(0, listeners.budget.used());
   }
 
   @Test

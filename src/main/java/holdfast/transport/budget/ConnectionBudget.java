@@ -1,6 +1,7 @@
 package holdfast.transport.budget;
 
 import holdfast.api.service.ClientChannel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,6 +44,9 @@ public final class ConnectionBudget {
   /// The memory of a connection on which nothing has come.
   static final int CONNECTION_BYTES = 2 << 10;
 
+  /// The memory of a queue's reference to a frame that other queues hold, too.
+  private static final int REFERENCE_BYTES = 16;
+
   /// Evictions free this fraction (1/n) at once, since each looks at all reservations.
   private static final int FREED = 8;
 
@@ -63,6 +67,12 @@ public final class ConnectionBudget {
   private final long strangersBytesMax;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong usedByStrangers = new AtomicLong();
+
+  /// The queues that hold a frame, by the frame's identity. Kept only while the budget is more than
+  /// half used, so that it usually costs nothing.
+  @SuppressWarnings("ArrayAsKeyOfSetOrMap")
+  private final Map<byte[], Integer> queuesByFrame = new ConcurrentHashMap<>();
+
   private final Set<Reservation> reservations = ConcurrentHashMap.newKeySet();
   private final ReentrantLock evicting = new ReentrantLock();
 
@@ -233,6 +243,10 @@ public final class ConnectionBudget {
     /// Bytes that change with each request.
     private final AtomicLong held = new AtomicLong();
 
+    /// The queued frames that count in `queuesByFrame`, oldest first. Guarded by this object's
+    /// lock.
+    private final ArrayDeque<byte[]> trackedFrames = new ArrayDeque<>(0);
+
     // Written under this object's lock.
     private long overhead;
     private volatile long steps;
@@ -273,6 +287,54 @@ public final class ConnectionBudget {
       long now = held.addAndGet(bytes);
       if ((now > FREE_BYTES && now > steps) || (isClosed && now < steps)) {
         count();
+      }
+    }
+
+    /// Announces a frame that is about to be queued and added. An event for many receivers is one
+    /// array: it counts for each connection, but only once in the budget.
+    public void onQueued(byte[] frame) {
+      if (used.get() <= bytesMax / 2 || !isTrusted) {
+        return;
+      }
+      synchronized (this) {
+        if (!isClosed && !isEvicted) {
+          trackedFrames.add(frame);
+          if (queuesByFrame.merge(frame, 1, Integer::sum) > 1) {
+            used.addAndGet(REFERENCE_BYTES - frame.length);
+          }
+        }
+      }
+    }
+
+    /// Ends `onQueued` for frames that have been written and taken off, in the order of the queue.
+    @SuppressWarnings("ReferenceEquality") // Only the same array is the same memory.
+    public synchronized void onWritten(List<byte[]> frames) {
+      if (!trackedFrames.isEmpty()) {
+        recount();
+        for (byte[] frame : frames) {
+          if (trackedFrames.peek() == frame) {
+            untrackFirst();
+          }
+        }
+      }
+    }
+
+    /// Ends `onQueued` for all frames, after they have been discarded and taken off.
+    public synchronized void onDiscarded() {
+      recount();
+      untrackAll();
+    }
+
+    private void untrackAll() {
+      while (!trackedFrames.isEmpty()) {
+        untrackFirst();
+      }
+    }
+
+    private void untrackFirst() {
+      byte[] frame = trackedFrames.remove();
+      if (queuesByFrame.compute(frame, (_, queues) -> queues > 1 ? queues - 1 : null) != null) {
+        used.addAndGet(frame.length - REFERENCE_BYTES);
       }
     }
 
@@ -354,17 +416,22 @@ public final class ConnectionBudget {
     }
 
     private void count() {
-      synchronized (this) {
-        long now = isEvicted ? 0 : held.get();
-        steps = now <= FREE_BYTES ? 0 : (now + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
-        long before = counted;
-        counted = isEvicted ? 0 : overhead + steps;
-        used.addAndGet(counted - before);
-        if (!isTrusted) {
-          usedByStrangers.addAndGet(counted - before);
-        }
-      }
+      recount();
       evictIfFull();
+    }
+
+    private synchronized void recount() {
+      long now = isEvicted ? 0 : held.get();
+      steps = now <= FREE_BYTES ? 0 : (now + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+      long before = counted;
+      counted = isEvicted ? 0 : overhead + steps;
+      used.addAndGet(counted - before);
+      if (!isTrusted) {
+        usedByStrangers.addAndGet(counted - before);
+      }
+      if (isEvicted || isClosed) {
+        untrackAll();
+      }
     }
 
     private void evict() {
