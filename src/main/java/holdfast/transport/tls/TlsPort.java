@@ -17,7 +17,11 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -31,6 +35,20 @@ public final class TlsPort {
 
   /// Interval at which a waiting handshake checks whether it is overdue or closed.
   private static final int CHECK_MS = 500;
+
+  /// Time after which an idle thread of `HANDSHAKES` ends.
+  private static final int THREAD_IDLE_SECONDS = 5;
+
+  /// A handshake computes for milliseconds, too long for a virtual thread. It has a platform thread
+  /// while it has one of the `HandshakeSlots`, which bound the threads.
+  private static final ExecutorService HANDSHAKES =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          THREAD_IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().name("tls-handshake").daemon().factory());
 
   private final ServerCertificates certificates;
   private final Predicate<Socket> allowsPlain;
@@ -101,18 +119,26 @@ public final class TlsPort {
       reservation.addOverhead(SOCKET_BYTES);
       socket.setSoTimeout(CHECK_MS);
       RecordInput records = new RecordInput(in, reservation, slot);
-      processors.acquire();
-      try {
-        SecuredSocket secured =
-            SecuredSocket.handshake(socket, certificates.socket(socket, records));
-        return new SecuredSocket(
-            socket, secured.in(), new SmallRecords(secured.out()), secured.tls());
-      } finally {
-        records.handshake = Optional.empty();
-        processors.release();
+      return HANDSHAKES.submit(() -> compute(socket, records)).get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
       }
+      throw new IllegalStateException("the TLS handshake failed", e.getCause());
     } finally {
       slot.release();
+    }
+  }
+
+  private SecuredSocket compute(Socket socket, RecordInput records) throws IOException {
+    processors.acquireUninterruptibly();
+    try {
+      SecuredSocket secured = SecuredSocket.handshake(socket, certificates.socket(socket, records));
+      return new SecuredSocket(
+          socket, secured.in(), new SmallRecords(secured.out()), secured.tls());
+    } finally {
+      records.handshake = Optional.empty();
+      processors.release();
     }
   }
 
