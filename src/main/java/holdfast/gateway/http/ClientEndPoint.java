@@ -20,6 +20,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// few clients could occupy all threads. Thread-safe.
 public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The charge until the first byte is read.
-  static final int SILENT_BYTES = 2 << 10;
+  static final int SILENT_BYTES = 4 << 10;
 
   /// The charge from then on, which is doubled for TLS. An attacker can make Jetty hold at most
   /// about twice as much, and unauthenticated clients have a quarter of the heap.
@@ -39,6 +40,9 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private static final int SIGNED_IN_BYTES = 4 << 10;
 
   private static final int SIGNED_IN_TLS_BYTES = 24 << 10;
+
+  /// The bytes by which Jetty tells TLS from plain text.
+  private static final int DETECTION_BYTES = 2;
 
   /// Time for a connection beyond the limit to send its request and read the rejection.
   private static final Duration REJECTED_MAX = Duration.ofSeconds(2);
@@ -61,6 +65,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// Jetty's tasks for the next turn, which is queued unless this is empty. Guarded by itself.
   private final List<Runnable> tasks = new ArrayList<>(1);
 
+  private volatile int detectionBytesLeft;
   private volatile boolean hasHadTurn;
   private volatile boolean isWebSocket;
   private volatile Optional<Http2Backlog> backlog = Optional.empty();
@@ -91,6 +96,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     origin = Origin.of(socket);
     mayBePlain = settings.tls().map(tls -> tls.mayBePlain().test(socket)).orElse(true);
     reservation = settings.limit().budget().open(origin);
+    detectionBytesLeft = settings.tls().isPresent() ? DETECTION_BYTES : 0;
     whenClosed(ticket::release);
     rejection = ticket.isRejected() ? Optional.of(settings.onRejected().get()) : Optional.empty();
     if (ticket.isRejected()) {
@@ -210,7 +216,20 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// Reports no input after the turn's one read. Jetty then waits for the selector.
   @Override
   public int fill(ByteBuffer buffer) throws IOException {
-    return mayRead.getAndSet(false) || isInputShutdown() ? super.fill(buffer) : 0;
+    if (!mayRead.getAndSet(false) && !isInputShutdown()) {
+      return 0;
+    }
+    return detectionBytesLeft > 0 ? fillForDetection(buffer) : super.fill(buffer);
+  }
+
+  /// Gives Jetty's detector no more than it needs. The rest would be handled outside of any turn,
+  /// and may be a whole handshake.
+  private int fillForDetection(ByteBuffer buffer) throws IOException {
+    ByteBuffer first = BufferUtil.allocate(detectionBytesLeft);
+    int count = super.fill(first);
+    detectionBytesLeft = first.capacity() - first.remaining();
+    BufferUtil.append(buffer, first);
+    return count;
   }
 
   // ---- memory

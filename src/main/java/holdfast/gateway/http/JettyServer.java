@@ -132,12 +132,7 @@ final class JettyServer {
         pool,
         new ScheduledExecutorScheduler(name + "-timer", true),
         new ArrayByteBufferPool(
-            BUFFER_STEP_BYTES,
-            BUFFER_STEP_BYTES,
-            BUFFER_BYTES_MAX,
-            -1,
-            POOLED_BYTES_MAX,
-            POOLED_BYTES_MAX));
+            0, BUFFER_STEP_BYTES, BUFFER_BYTES_MAX, -1, POOLED_BYTES_MAX, POOLED_BYTES_MAX));
   }
 
   /// Returns the protocols. A connection begins with the first, and plain text uses the second.

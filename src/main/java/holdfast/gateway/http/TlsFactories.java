@@ -24,10 +24,6 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 final class TlsFactories {
   private static final String ALPN = "alpn";
 
-  /// The detector's buffer, which every silent connection holds. It is too small for a handshake,
-  /// which Jetty would otherwise compute outside the connection's turn.
-  private static final int DETECTOR_BYTES = 8;
-
   private TlsFactories() {}
 
   /// Creates the factory that starts TLS if a client does, and else the connector's next protocol.
@@ -48,9 +44,7 @@ final class TlsFactories {
     SslConnectionFactory tls = new SslConnectionFactory(contexts, ALPN);
     // It would reject a request whose host is not in the certificate.
     tls.setEnsureSecureRequestCustomizer(false);
-    DetectorConnectionFactory detector = new DetectorConnectionFactory(tls);
-    detector.setInputBufferSize(DETECTOR_BYTES);
-    return detector;
+    return new DetectorConnectionFactory(tls);
   }
 
   /// Creates the factory that continues with HTTP/2 or HTTP/1 after the handshake.
