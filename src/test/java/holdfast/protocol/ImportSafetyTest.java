@@ -234,6 +234,23 @@ final class ImportSafetyTest {
   }
 
   @Test
+  void broadcastReplyKeepsItsFlag() throws Exception {
+    String reply = "'thread_ts':'1700000000.0','text':";
+    slack(
+        "slack",
+        "C1",
+        "'text':'root'",
+        reply + "'quiet'",
+        reply + "'loud','subtype':'thread_broadcast'");
+    importing(0, "slack", "--yes", OPEN);
+    run(0, folder, "export", folder.resolve("out").toString());
+    String thread = Files.readAllLines(folder.resolve("out/import.jsonl")).getLast();
+    JsonNode replies = JsonMapper.shared().readTree(thread).at("/post/replies");
+    assertFalse(replies.at("/0/props").has("holdfast_broadcast"), thread);
+    assertTrue(replies.at("/1/props").has("holdfast_broadcast"), thread);
+  }
+
+  @Test
   void importCannotTakeTheNameOfTheCluster() throws Exception {
     String name = reader.ok("HELLO", "{}").path("cluster").asString();
     slack("slack", "C1", "'text':'hi'");
