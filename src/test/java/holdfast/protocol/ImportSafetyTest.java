@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import holdfast.wire.ClientCodec;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterEach;
@@ -231,6 +233,28 @@ final class ImportSafetyTest {
     assertEquals(0, reader.ok("MENTIONS", "{}").path("messages").size());
     JsonNode profiles = reader.ok("PROFILES", "{'usernames':['ruta'],'faces':true}");
     assertTrue(profiles.at("/profiles/0").has("face"), profiles::toString);
+  }
+
+  @Test
+  void historyOfMessagesFullOfMentionsFitsIntoAFrame() throws Exception {
+    List<String> names = IntStream.range(0, 32).mapToObj("%032d"::formatted).toList();
+    String message =
+        "{'user':'U1','ts':'1700000%03d.0','text':'@" + String.join(" @", names) + "'}";
+    slack("slack", "C1");
+    write(
+        "slack/kiln/2024-01-01.json",
+        IntStream.range(0, 200).mapToObj(message::formatted).toList().toString());
+    write(
+        "slack/users.json",
+        Stream.concat(names.stream(), Stream.of("ruta"))
+            .map("{'id':'%s'}"::formatted)
+            .toList()
+            .toString());
+    importing(0, "slack", "--yes", OPEN);
+    reader.ok("JOIN_ROOM", "{'room':'#kiln'}");
+    JsonNode page = reader.ok("HISTORY", "{'conversation':'#kiln','limit':200}");
+    assertEquals(names.size(), page.at("/messages/0/mentions").size());
+    assertTrue(page.toString().length() < ClientCodec.LINE_BYTES_MAX);
   }
 
   @Test

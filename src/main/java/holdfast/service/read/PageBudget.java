@@ -32,7 +32,9 @@ public record PageBudget(long pageBytes) {
   public long bytesOf(OkPayload.HistoryMessage message) {
     long bytes = ITEM_BYTES + textBytes(message.text());
     int names =
-        message.notifies().size() + message.thread().map(one -> one.repliers().size()).orElse(0);
+        message.notifies().size()
+            + message.mentions().size()
+            + message.thread().map(one -> one.repliers().size()).orElse(0);
     bytes += (long) NAME_BYTES * names;
     for (OkPayload.FileInfo file : message.files()) {
       bytes += ITEM_BYTES + textBytes(file.name());

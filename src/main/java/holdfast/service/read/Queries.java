@@ -65,6 +65,10 @@ public final class Queries {
   /// Saved messages that one SAVED looks at.
   private static final int SAVED_PAGE = 50;
 
+  /// Names without an account after which an imported message is not searched for more mentions.
+  /// Each costs a read, since only existing accounts are cached.
+  private static final int UNKNOWN_MENTIONS_MAX = 8;
+
   private static final OkPayload RESET = new OkPayload.Synced(Optional.empty(), false, true);
 
   private final Reads reads;
@@ -421,11 +425,19 @@ public final class Queries {
 
   /// Returns the names that an imported text mentions. They notified nobody, so none are stored.
   private List<String> mentions(String text) {
-    return Mentions.mayBeIn(text)
-        ? Mentions.namesInProse(text).stream()
-            .filter(name -> NameSyntax.mentionsAll(name) || nameCache.accountId(name).isPresent())
-            .toList()
-        : List.of();
+    if (!Mentions.mayBeIn(text)) {
+      return List.of();
+    }
+    List<String> known = new ArrayList<>();
+    int unknown = 0;
+    for (String name : Mentions.namesInProse(text)) {
+      if (NameSyntax.mentionsAll(name) || nameCache.accountId(name).isPresent()) {
+        known.add(name);
+      } else if (++unknown == UNKNOWN_MENTIONS_MAX) {
+        break;
+      }
+    }
+    return known;
   }
 
   private List<String> accountNames(List<Long> accounts) {
