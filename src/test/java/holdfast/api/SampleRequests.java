@@ -274,27 +274,28 @@ public final class SampleRequests {
         new ImportAdmin.ImportRoom(header, 1, 2, "#r", "R", "soon", true, true),
         new ImportAdmin.ImportDirect(header, 1, 2, "alice", "bob"),
         new ImportAdmin.ImportFile(header, "ci[bot]", "0".repeat(32), 9, 3, Optional.of("YWJj")),
-        new ImportAdmin.ImportMessages(
-            header,
-            List.of(
-                new ImportAdmin.ImportedMessage(
-                    2,
-                    3,
-                    "bob",
-                    4,
-                    "hi",
-                    Optional.of(1L),
-                    5,
-                    false,
-                    true,
-                    List.of(new ImportAdmin.ImportedReaction("+", "alice")),
-                    List.of(),
-                    false))),
+        new ImportAdmin.ImportMessages(header, List.of(importedMessage())),
         new ImportAdmin.ImportMembers(header, 2, List.of("bob"), true),
         new ImportAdmin.ImportTally(header, 2, 1, 9),
         new ImportAdmin.EndImport(header, 2, List.of(1L), true),
         new ImportAdmin.IssueClaim(header, "bob", "c".repeat(32)),
         new ServerAdmin.AcceptDatabase(header, new ServerId(2)),
         new ServerAdmin.ReadSlice(header, "message", Optional.of("-5"), Optional.of(0L), 12));
+  }
+
+  private static ImportAdmin.ImportedMessage importedMessage() {
+    return new ImportAdmin.ImportedMessage(
+        2,
+        3,
+        "bob",
+        4,
+        "hi",
+        Optional.of(1L),
+        5,
+        false,
+        true,
+        List.of(new ImportAdmin.ImportedReaction("+", "alice")),
+        List.of(),
+        false);
   }
 }
