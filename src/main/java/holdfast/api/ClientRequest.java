@@ -342,14 +342,15 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// `to`: `@account` or `#room`.
+  /// `to`: `@account` or `#room`. `broadcast`: the reply also appears in the room's timeline.
   record Send(
       RequestHeader header,
       String to,
       String text,
       Optional<Long> replyTo,
       @JsonInclude(NON_DEFAULT) boolean notice,
-      @JsonInclude(NON_EMPTY) List<SentFile> files)
+      @JsonInclude(NON_EMPTY) List<SentFile> files,
+      @Since(Command.VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
       implements MessageWrite {
     public Send {
       to = Rules.conversation("to", to);
@@ -358,6 +359,20 @@ public sealed interface ClientRequest {
       if (!files.isEmpty()) {
         files = Rules.files(files);
       }
+      if (broadcast && replyTo.isEmpty()) {
+        throw new InvalidRequestException("`broadcast` is for replies: add `reply_to`");
+      }
+    }
+
+    /// A message that is no broadcast.
+    public Send(
+        RequestHeader header,
+        String to,
+        String text,
+        Optional<Long> replyTo,
+        boolean notice,
+        List<SentFile> files) {
+      this(header, to, text, replyTo, notice, files, false);
     }
 
     /// A message without files.
@@ -753,27 +768,48 @@ public sealed interface ClientRequest {
     }
   }
 
+  /// `timeline`: describes each conversation's timeline, and lists its unread messages.
   record Conversations(
-      RequestHeader header, Optional<String> after, @JsonProperty(defaultValue = "50") int limit)
+      RequestHeader header,
+      Optional<String> after,
+      @JsonProperty(defaultValue = "50") int limit,
+      @JsonInclude(NON_DEFAULT) boolean timeline)
       implements MessageRead {
     public Conversations {
       after = after.map(name -> Rules.conversation("after", name));
       Rules.page(limit);
     }
+
+    /// Describes the conversations with all their replies.
+    public Conversations(RequestHeader header, Optional<String> after, int limit) {
+      this(header, after, limit, false);
+    }
   }
 
-  /// At most one of `before` and `after`.
+  /// At most one of `before` and `after`. `timeline`: in a room, leaves out replies that are no
+  /// broadcasts.
   record History(
       RequestHeader header,
       String conversation,
       Optional<Long> before,
       Optional<Long> after,
-      @JsonProperty(defaultValue = "50") int limit)
+      @JsonProperty(defaultValue = "50") int limit,
+      @JsonInclude(NON_DEFAULT) boolean timeline)
       implements MessageRead {
     public History {
       conversation = Rules.conversation("conversation", conversation);
       Rules.range(before, after);
       Rules.page(limit);
+    }
+
+    /// A page with all replies.
+    public History(
+        RequestHeader header,
+        String conversation,
+        Optional<Long> before,
+        Optional<Long> after,
+        int limit) {
+      this(header, conversation, before, after, limit, false);
     }
   }
 
@@ -807,6 +843,14 @@ public sealed interface ClientRequest {
     public Mentions {
       before.ifPresent(SearchToken::parse);
       Rules.page(limit);
+    }
+  }
+
+  /// The accounts that the caller's message `seq` addresses, and that cannot read it.
+  record Unreached(RequestHeader header, String conversation, long seq) implements MessageRead {
+    public Unreached {
+      conversation = Rules.conversation("conversation", conversation);
+      Rules.seq("seq", seq);
     }
   }
 

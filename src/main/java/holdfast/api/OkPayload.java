@@ -350,6 +350,7 @@ public sealed interface OkPayload {
 
   /// `last` is null for a room without messages. `peerReadSeq`: how far the other account of a
   /// direct conversation has read. `isPrivate`: one needs an invitation to join the room.
+  /// `unreadSeqs`: the timeline's newest unread messages, if the request has `timeline`.
   record Conversation(
       String conversation,
       long lastSeq,
@@ -359,7 +360,8 @@ public sealed interface OkPayload {
       @JsonInclude(ALWAYS) Optional<LastMessage> last,
       Optional<Long> peerReadSeq,
       @JsonProperty("private") @JsonInclude(NON_DEFAULT) boolean isPrivate,
-      @JsonUnwrapped RoomOptionsInfo options) {
+      @JsonUnwrapped RoomOptionsInfo options,
+      Optional<List<Long>> unreadSeqs) {
     /// A conversation of which that is not known.
     public Conversation(
         String conversation,
@@ -377,7 +379,8 @@ public sealed interface OkPayload {
           last,
           Optional.empty(),
           false,
-          RoomOptionsInfo.NONE);
+          RoomOptionsInfo.NONE,
+          Optional.empty());
     }
   }
 
@@ -401,18 +404,33 @@ public sealed interface OkPayload {
     }
   }
 
-  record History(List<HistoryMessage> messages, boolean more) implements OkPayload {}
+  /// `next`: where to continue after a page of a timeline that is empty although `more` follow.
+  record History(List<HistoryMessage> messages, boolean more, Optional<Long> next)
+      implements OkPayload {
+    /// A page that continues at its messages.
+    public History(List<HistoryMessage> messages, boolean more) {
+      this(messages, more, Optional.empty());
+    }
+  }
+
+  /// The addressees of a message that cannot read it.
+  record Unreached(List<UnreachedAccount> accounts) implements OkPayload {}
+
+  /// `reason`: not_member, disabled or deleted.
+  record UnreachedAccount(String username, String reason) {}
 
   /// A page of a thread.
   ///
   /// @param first its root; absent if the caller has hidden that
   /// @param messages replies, ascending
   /// @param muted the caller has muted the thread
+  /// @param canBroadcast all servers support `broadcast` in SEND
   record Replies(
       Optional<HistoryMessage> first,
       List<HistoryMessage> messages,
       boolean more,
-      @JsonInclude(NON_DEFAULT) boolean muted)
+      @JsonInclude(NON_DEFAULT) boolean muted,
+      @JsonInclude(NON_DEFAULT) boolean canBroadcast)
       implements OkPayload {}
 
   /// The replies to a message.
@@ -430,17 +448,19 @@ public sealed interface OkPayload {
       List<Mention> messages, @JsonInclude(ALWAYS) Optional<String> next, boolean more, long unread)
       implements OkPayload {}
 
-  /// A message that notified the caller. It is `unread` until MARK_SEEN names it.
+  /// A message that notified the caller. It is `unread` until MARK_SEEN names it. `untracked`: it
+  /// mentions all members of a large room, and is never `unread`.
   record Mention(
       String conversation,
       @JsonUnwrapped HistoryMessage message,
-      @JsonInclude(NON_DEFAULT) boolean unread) {}
+      @JsonInclude(NON_DEFAULT) boolean unread,
+      @JsonInclude(NON_DEFAULT) boolean untracked) {}
 
   /// `senderDeleted`, which is left out when false: the sender's account is gone. `requestId` only
   /// on one's own messages. `text` is null on the wire, and empty here, when `deleted`.
   /// `reactions`: who put which emoji, the oldest first. `guest`, which is left out when false: the
-  /// sender is one. `notice` alike: no program may answer it. `all`, `root` and `notifies`: see
-  /// [ServerEvent.Message]. `thread`: on a root with replies.
+  /// sender is one. `notice` alike: no program may answer it. `all`, `root`, `notifies` and
+  /// `broadcast`: see [ServerEvent.Message]. `thread`: on a root with replies.
   record HistoryMessage(
       long seq,
       String sender,
@@ -458,6 +478,7 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean all,
       Optional<Long> root,
       @JsonInclude(NON_EMPTY) List<String> notifies,
+      @JsonInclude(NON_DEFAULT) boolean broadcast,
       Optional<ThreadInfo> thread,
       @JsonInclude(NON_EMPTY) List<String> mentions) {
     /// The text of a deleted message is written as `null`.
@@ -496,6 +517,7 @@ public sealed interface OkPayload {
           false,
           Optional.empty(),
           List.of(),
+          false,
           Optional.empty(),
           List.of());
     }

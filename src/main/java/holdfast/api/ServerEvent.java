@@ -17,6 +17,7 @@ public sealed interface ServerEvent {
   /// `guest`: the sender has no password, and the name may be another's tomorrow. `notice`: no
   /// program may answer it. `all`: it mentions all members of the room. `root`: the seq of a
   /// reply's thread. `notifies`: the members of the room that it mentions, or notifies as a reply.
+  /// `broadcast`: the reply also appears in the room's timeline.
   record Message(
       String conversation,
       long seq,
@@ -33,6 +34,7 @@ public sealed interface ServerEvent {
       @JsonInclude(NON_EMPTY) List<OkPayload.FileInfo> files,
       Optional<Long> root,
       @JsonInclude(NON_EMPTY) List<String> notifies,
+      @JsonInclude(NON_DEFAULT) boolean broadcast,
       String cursor)
       implements ServerEvent {
     public Message {
@@ -72,6 +74,7 @@ public sealed interface ServerEvent {
           List.of(),
           Optional.empty(),
           List.of(),
+          false,
           cursor);
     }
 
@@ -206,6 +209,12 @@ public sealed interface ServerEvent {
   /// the stream of events. See `OkPayload.ProfileInfo`.
   record Profile(String username, Optional<String> name, Optional<String> faceId)
       implements ServerEvent {}
+
+  /// The account has sent MARK_SEEN for this conversation; not part of the stream of events.
+  record Seen(String conversation) implements ServerEvent {}
+
+  /// The present value of a preference that the account has set; not part of the stream of events.
+  record Preference(String name, Optional<String> value) implements ServerEvent {}
 
   record Cluster(
       @JsonInclude(ALWAYS) Optional<String> primary,

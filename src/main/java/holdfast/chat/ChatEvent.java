@@ -17,7 +17,7 @@ public sealed interface ChatEvent {
   /// of the answered message. A client that was offline gets the message in its current state:
   /// `edited` is the time of the last edit (0: none), and a `deleted` message has no text. `kind`
   /// as in [Message]. `root` is the seq of a reply's thread, and `notified` has the members that
-  /// the message notifies by name, ascending.
+  /// the message notifies by name, ascending. `broadcast` as in [Message].
   record MessageSent(
       long id,
       int part,
@@ -33,7 +33,8 @@ public sealed interface ChatEvent {
       Message.Kind kind,
       List<Attachment> files,
       Optional<Long> root,
-      List<Long> notified)
+      List<Long> notified,
+      boolean broadcast)
       implements ChatEvent {
     /// A plain message that notifies nobody, and answers no reply.
     public MessageSent(
@@ -61,7 +62,8 @@ public sealed interface ChatEvent {
           Message.Kind.PLAIN,
           List.of(),
           replyTo,
-          List.of());
+          List.of(),
+          false);
     }
 
     /// The event that `message` was sent, with the message's current state.
@@ -81,7 +83,8 @@ public sealed interface ChatEvent {
           message.kind(),
           message.files(),
           root,
-          notified);
+          notified,
+          message.broadcast());
     }
 
     /// This event for a message whose text was changed at `time`.
@@ -101,7 +104,8 @@ public sealed interface ChatEvent {
           kind,
           files,
           root,
-          notified);
+          notified,
+          broadcast);
     }
 
     /// This event for a message whose files with these ids were removed.
@@ -121,7 +125,8 @@ public sealed interface ChatEvent {
           kind,
           Attachment.markRemoved(files, ids),
           root,
-          notified);
+          notified,
+          broadcast);
     }
 
     /// This event for a deleted message.
@@ -141,7 +146,8 @@ public sealed interface ChatEvent {
           kind,
           List.of(),
           root,
-          List.of());
+          List.of(),
+          broadcast);
     }
   }
 

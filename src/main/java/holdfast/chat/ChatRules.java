@@ -233,7 +233,10 @@ final class ChatRules {
             false,
             mentions.kindOf(change, send, sender),
             send.files());
-    return mentions.add(change, message, send.audience());
+    return mentions.add(
+        change,
+        send.broadcast() && replyToSeq.isPresent() ? message.asBroadcast() : message,
+        send.audience());
   }
 
   private Outcome edit(ChatChange change, long actor, Command.Edit edit) {

@@ -295,6 +295,7 @@ public sealed interface Command {
   /// `replyTo` is the id of the answered message in the same conversation. `notice`: see
   /// [holdfast.chat.model.Message]. A majority of the voters had the `files` on disk before the
   /// command was proposed. Without an `audience`, the text is searched for mentions as in 1.0.0.
+  /// `broadcast`: the reply is also shown outside its thread.
   record Send(
       long time,
       RequestKey request,
@@ -303,8 +304,22 @@ public sealed interface Command {
       Optional<Long> replyTo,
       @JsonInclude(NON_DEFAULT) boolean notice,
       @JsonInclude(NON_EMPTY) List<Attachment> files,
-      @Since(VERSION_1_1) Optional<Audience> audience)
+      @Since(VERSION_1_1) Optional<Audience> audience,
+      @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
       implements Write {
+    /// A message that is no broadcast.
+    public Send(
+        long time,
+        RequestKey request,
+        ConversationId conversation,
+        String text,
+        Optional<Long> replyTo,
+        boolean notice,
+        List<Attachment> files,
+        Optional<Audience> audience) {
+      this(time, request, conversation, text, replyTo, notice, files, audience, false);
+    }
+
     /// A message without an audience.
     public Send(
         long time,

@@ -265,7 +265,8 @@ public final class IdTranslation {
             replyTo,
             send.notice(),
             send.files(),
-            send.audience().map(this::audience)));
+            send.audience().map(this::audience),
+            send.broadcast()));
   }
 
   /// A message is not lost because an account that it notifies is.

@@ -16,9 +16,6 @@ import java.util.Set;
 /// parsed as in version 1.0.0. That rule must never change: logs contain such commands, and servers
 /// of both versions apply them during an upgrade.
 final class MentionRules {
-  /// In a larger room, a mention of all members sets no `UNSEEN` flags: each costs a row.
-  static final int FLAGGED_MEMBERS_MAX = 256;
-
   /// All members of a room are mentioned at most once in this time.
   private static final long ALL_PAUSE_MS = 60_000;
 
@@ -94,7 +91,8 @@ final class MentionRules {
     }
     notified.forEach(account -> addMention(message, account));
     if (audience.isPresent()) {
-      boolean flagsAll = message.kind().isToAll() && state.memberCount(room) <= FLAGGED_MEMBERS_MAX;
+      boolean flagsAll =
+          message.kind().isToAll() && state.memberCount(room) <= MessageFlag.FLAGGED_MEMBERS_MAX;
       for (long account : flagsAll ? state.accountsIn(room) : notified) {
         if (account != message.sender()) {
           state.addFlag(account, MessageFlag.UNSEEN, message.id());

@@ -65,7 +65,12 @@ final class EventDeduplicator {
       case ServerEvent.Read read -> advance(read.cursor());
       case ServerEvent.Room room -> advance(room.cursor());
       case ServerEvent.Announcement announced -> advance(announced.cursor());
-      case ServerEvent.Presence _, ServerEvent.Profile _, ServerEvent.Cluster _ -> true;
+      case ServerEvent.Presence _,
+          ServerEvent.Profile _,
+          ServerEvent.Seen _,
+          ServerEvent.Preference _,
+          ServerEvent.Cluster _ ->
+          true;
     };
   }
 

@@ -434,6 +434,9 @@ final class Chat {
       }
     }
     to.read(done.seq());
+    if (!isScript()) {
+      ThreadCommands.reportUnreached(this, message, done.seq());
+    }
   }
 
   static String quoted(String text) {
@@ -732,14 +735,26 @@ final class Chat {
     if (ignores(message.sender())) {
       return;
     }
-    String text =
-        isTerminal()
-            ? Conversation.decoratedText(message, () -> conversation(name), inThread)
-            : Conversation.text(message);
     if (message.sender().equals(me) && name.equals(present)) {
       newestOwn = newest(false);
     }
-    out.message(new PrintedMessage(name, message.sender(), text, message.time()), me, here, asked);
+    Function<String, PrintedMessage> printed =
+        text -> new PrintedMessage(name, message.sender(), text, message.time());
+    if (isTerminal()) {
+      CompletableFuture<Optional<HistoryMessage>> parent =
+          Conversation.quotedSeq(message, inThread)
+              .map(seq -> ThreadCommands.parent(this, name, seq))
+              .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+      var _ =
+          out.reserve(
+              parent.thenApply(
+                  found -> printed.apply(Conversation.decoratedText(message, found, inThread))),
+              me,
+              here,
+              asked);
+    } else {
+      out.message(printed.apply(Conversation.text(message)), me, here, asked);
+    }
     FileCommands.printLinks(this, message);
     conversation(name).onPrinted(message, me);
   }

@@ -7,7 +7,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 
 /// A conversation as far as this console knows it. Guarded by its [Chat].
 final class Conversation {
@@ -16,6 +16,9 @@ final class Conversation {
 
   /// The messages printed or received, by seq.
   final NavigableMap<Long, HistoryMessage> messages = new TreeMap<>();
+
+  /// Messages that were fetched only to be quoted, by seq. Empty if they could not be read.
+  final NavigableMap<Long, CompletableFuture<Optional<HistoryMessage>>> parents = new TreeMap<>();
 
   /// Whether a page of its history has come.
   boolean loaded;
@@ -68,6 +71,7 @@ final class Conversation {
       if (message.seq() <= last.seq() && message.time() > last.time()) {
         // The name of a closed room, or of a guest who has left, is free for others.
         messages.clear();
+        parents.clear();
         lastSeq = 0;
         readSeq = 0;
         loadedSeq = 0;
@@ -144,25 +148,33 @@ final class Conversation {
         : message.text() + (message.edited().isPresent() ? " (edited)" : "");
   }
 
+  /// Returns the seq of the message that a terminal quotes above this one.
+  ///
+  /// @param inThread see `decoratedText`
+  static Optional<Long> quotedSeq(HistoryMessage message, boolean inThread) {
+    boolean answersRoot = message.replyTo().equals(message.root());
+    return message
+        .replyTo()
+        .filter(seq -> seq > 0 && !message.deleted() && !(inThread && answersRoot));
+  }
+
   /// Returns the text for a terminal: an action is marked, a reply quotes its original, and the
   /// root of a thread counts its replies.
   ///
+  /// @param parent the message that `quotedSeq` names, if it could be read
   /// @param inThread the message is printed below its root, so neither needs to refer to the other
-  static String decoratedText(HistoryMessage message, Supplier<Conversation> in, boolean inThread) {
+  static String decoratedText(
+      HistoryMessage message, Optional<HistoryMessage> parent, boolean inThread) {
     String text = text(message);
     if (text.startsWith(Commands.DEED)) {
       text = "*" + text.substring(Commands.DEED.length()) + "*";
     }
-    long answered = message.replyTo().orElse(0L);
-    boolean answersRoot = message.replyTo().equals(message.root());
-    if (answered > 0 && !message.deleted() && !(inThread && answersRoot)) {
-      HistoryMessage quoted = in.get().messages.get(answered);
-      text =
-          (quoted == null || quoted.deleted()
-                  ? "(to " + (quoted == null ? "" : "deleted ") + "message " + answered + ")"
-                  : "(to " + quoted.sender() + ": " + Chat.quoted(quoted.text()) + ")")
-              + "\n"
-              + text;
+    if (quotedSeq(message, inThread).isPresent()) {
+      String quote =
+          parent
+              .map(one -> one.sender() + ": " + Chat.quoted(one.deleted() ? text(one) : one.text()))
+              .orElse("an earlier message");
+      text = "(to " + quote + ")\n" + text;
     }
     if (!inThread && message.thread().isPresent()) {
       long replies = message.thread().get().replies();

@@ -112,6 +112,8 @@ final class Events implements ChatClient.Listener {
       }
       case ServerEvent.Presence _,
           ServerEvent.Profile _,
+          ServerEvent.Seen _,
+          ServerEvent.Preference _,
           ServerEvent.FilesRemoved _,
           ServerEvent.Cluster _ -> {}
     }
@@ -138,6 +140,7 @@ final class Events implements ChatClient.Listener {
             event.all(),
             event.root(),
             event.notifies(),
+            event.broadcast(),
             Optional.empty(),
             List.of());
     boolean sentHere = event.requestId().filter(chat.client::isOwn).isPresent();
@@ -209,6 +212,7 @@ final class Events implements ChatClient.Listener {
         message.all(),
         message.root(),
         message.notifies(),
+        message.broadcast(),
         message.thread(),
         message.mentions());
   }
@@ -216,6 +220,7 @@ final class Events implements ChatClient.Listener {
   private static void onChange(
       Chat chat, String name, long seq, UnaryOperator<HistoryMessage> change) {
     synchronized (chat) {
+      chat.conversation(name).parents.remove(seq);
       HistoryMessage now =
           chat.conversation(name).messages.computeIfPresent(seq, (_, one) -> change.apply(one));
       if (now != null && (!chat.isTerminal() || name.equals(chat.present()))) {

@@ -23,9 +23,17 @@ final class OrderedOutput implements Output {
   ///
   /// @param notes must complete normally, and soon
   /// @return completes once the notes no longer delay other output
-  synchronized CompletableFuture<Void> reserve(Kind kind, CompletableFuture<List<String>> notes) {
-    CompletableFuture<Runnable> printing =
-        notes.thenApply(lines -> () -> lines.forEach(line -> target.note(kind, line)));
+  CompletableFuture<Void> reserve(Kind kind, CompletableFuture<List<String>> notes) {
+    return reserve(notes.thenApply(lines -> () -> lines.forEach(line -> target.note(kind, line))));
+  }
+
+  /// Reserves the current position for a message, as `reserve` does for notes.
+  CompletableFuture<Void> reserve(
+      CompletableFuture<PrintedMessage> said, String me, String present, boolean asked) {
+    return reserve(said.thenApply(message -> () -> target.message(message, me, present, asked)));
+  }
+
+  private synchronized CompletableFuture<Void> reserve(CompletableFuture<Runnable> printing) {
     queue.add(printing);
     return printing.thenRun(this::printReady);
   }

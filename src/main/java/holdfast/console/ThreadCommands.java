@@ -13,11 +13,22 @@ import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.client.ChatException;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
+import holdfast.console.SavedSessions.Unsent;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The commands that show and mute threads, and list the user's mentions.
+/// The commands that show and mute threads, and list the user's mentions. Also fetches what is
+/// printed about replies and mentions.
 final class ThreadCommands {
+  /// How long a reply, and all output after it, waits for the message that it quotes.
+  private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(3);
+
+  /// Fetched parents that are kept per conversation.
+  private static final int PARENTS_MAX = 200;
+
   private ThreadCommands() {}
 
   static void thread(Chat chat, String rest) {
@@ -68,6 +79,61 @@ final class ThreadCommands {
                     : "No mentions.");
           }
         });
+  }
+
+  /// Returns the message that a reply quotes, from a server if the console does not have it. The
+  /// result completes normally and soon. The caller holds the chat's lock.
+  static CompletableFuture<Optional<HistoryMessage>> parent(Chat chat, String name, long seq) {
+    Conversation in = chat.conversation(name);
+    if (in.messages.containsKey(seq)) {
+      return CompletableFuture.completedFuture(Optional.of(in.messages.get(seq)));
+    }
+    in.parents.values().removeIf(fetch -> fetch.isDone() && fetch.join().isEmpty());
+    if (in.parents.size() >= PARENTS_MAX) {
+      in.parents.pollFirstEntry();
+    }
+    ClientRequest request =
+        new ClientRequest.History(PLAIN, name, Optional.of(seq + 1), Optional.empty(), 1);
+    return in.parents.computeIfAbsent(
+        seq,
+        _ ->
+            askAsync(chat, request, OkPayload.History.class)
+                .thenApply(
+                    page -> page.messages().stream().filter(one -> one.seq() == seq).findFirst())
+                .orTimeout(PARENT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> Optional.empty()));
+  }
+
+  /// Prints which addressees the user's message has not reached. Servers before 1.2 do not tell.
+  static void reportUnreached(Chat chat, Unsent message, long seq) {
+    String name = message.conversation();
+    // Of several direct messages in a row, the last one is enough.
+    boolean mayMiss =
+        name.startsWith("#")
+            ? message.replyTo() > 0 || message.text().contains("@")
+            : chat.outbox.sending() == 0;
+    if (!mayMiss) {
+      return;
+    }
+    chat.ask(
+        askAsync(chat, new ClientRequest.Unreached(PLAIN, name, seq), OkPayload.Unreached.class),
+        found -> found.accounts().forEach(account -> chat.out.info(unreached(name, account))),
+        _ -> {});
+  }
+
+  private static String unreached(String conversation, OkPayload.UnreachedAccount account) {
+    String who = account.username();
+    return account.reason().equals("not_member")
+        ? "%s is not in %s and was not notified. A moderator can invite them there: /invite %s"
+            .formatted(who, conversation, who)
+        : "%s was not notified: the account is %s.".formatted(who, account.reason());
+  }
+
+  /// `ask` blocks while many reads are outstanding, and their responses need the caller's lock.
+  private static <T extends OkPayload> CompletableFuture<T> askAsync(
+      Chat chat, ClientRequest request, Class<T> type) {
+    return CompletableFuture.completedFuture(request)
+        .thenComposeAsync(one -> chat.client.ask(one, type), Thread::startVirtualThread);
   }
 
   private static long newestThread(Chat chat) {

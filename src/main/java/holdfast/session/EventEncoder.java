@@ -75,6 +75,7 @@ public final class EventEncoder {
                   OkPayload.FileInfo.of(m.files()),
                   m.root(),
                   names(m.notified()),
+                  m.broadcast(),
                   cursor));
       case ChatEvent.MessageEdited e ->
           shared(

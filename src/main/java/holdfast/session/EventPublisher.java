@@ -1,6 +1,7 @@
 package holdfast.session;
 
 import holdfast.api.EventCursor;
+import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
@@ -272,6 +273,24 @@ final class EventPublisher {
         }
         connection.offer(shared.get());
       }
+    }
+  }
+
+  /// Tells the account's clients on this server that it has seen mentions. Best effort.
+  void pushSeen(long account, ConversationId conversation) {
+    offerTo(account, () -> new ServerEvent.Seen(encoder.conversationName(conversation, account)));
+  }
+
+  /// Tells the account's clients on this server the value of its preference. Best effort.
+  void pushPreference(long account, String name) {
+    offerTo(account, () -> new ServerEvent.Preference(name, state.preference(account, name)));
+  }
+
+  private void offerTo(long account, Supplier<ServerEvent> event) {
+    List<ClientConnection> connections = connectionsOf(account);
+    if (!connections.isEmpty()) {
+      SharedEvent shared = new SharedEvent(event.get());
+      connections.forEach(connection -> connection.offer(shared));
     }
   }
 

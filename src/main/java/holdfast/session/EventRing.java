@@ -133,6 +133,7 @@ final class EventRing {
   private boolean isPlain(ChatEvent.MessageSent message) {
     return message.edited() == 0
         && !message.deleted()
+        && !message.broadcast()
         && message.files().isEmpty()
         && message.notified().isEmpty()
         && message.root().equals(message.replyTo())

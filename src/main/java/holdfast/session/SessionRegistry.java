@@ -233,6 +233,11 @@ public final class SessionRegistry implements LocalClients {
         case Command.EndSession end -> onSessionEnded(end.request().account());
         case Command.EndAccountSession end -> onSessionEnded(end.account());
         case Command.SetProfile set -> notifier.changedProfile(set.request().account());
+        case Command.MarkSeen mark ->
+            publisher.pushSeen(mark.request().account(), mark.conversation());
+        // Account 0 has the servers' own settings.
+        case Command.SetPreference set when set.request().account() != 0 ->
+            publisher.pushPreference(set.request().account(), set.name());
         case Command.EnterAsGuest _ -> publisher.setGuest(entry.id(), true);
         case Command.Register register when register.guest() != 0 -> {
           publisher.setGuest(register.guest(), false);

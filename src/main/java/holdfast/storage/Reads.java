@@ -38,6 +38,7 @@ import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.ThreadReads;
+import holdfast.storage.chat.TimelineReads;
 import holdfast.storage.chat.VerifiedMessages;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
@@ -375,6 +376,20 @@ public final class Reads {
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
   }
 
+  /// As `history`, but in a room without the replies that are no broadcasts. The search for others
+  /// is limited, so a page may be short or empty and still have `more`.
+  public ConversationReads.TimelinePage timeline(
+      long account,
+      ConversationId conversation,
+      OptionalLong before,
+      OptionalLong after,
+      int limit) {
+    Check.that(before.isEmpty() || after.isEmpty(), "timeline before and after");
+    checkLimit(limit);
+    return indexed((main, rows) ->
+        new ConversationReads(main, rows).timeline(account, conversation, before, after, limit));
+  }
+
   /// Returns a page of the thread that has the message `seq`, with the replies chosen as by
   /// `history`. Empty if there is no such message.
   public Optional<ThreadReads.ThreadPage> thread(
@@ -399,9 +414,10 @@ public final class Reads {
     return indexed((main, rows) -> new ThreadReads(main, rows).followers(parent));
   }
 
-  /// See `ThreadReads.isSilenced`.
-  public boolean isSilenced(long account, Message message) {
-    return indexed((main, rows) -> new ThreadReads(main, rows).isSilenced(account, message));
+  /// See `ThreadReads.isUnread`.
+  public boolean isUnread(long account, Message message, boolean hasFlags) {
+    return indexed(
+        (main, rows) -> new ThreadReads(main, rows).isUnread(account, message, hasFlags));
   }
 
   /// Returns the messages with ids below `before` that notified `account` in its rooms. A page may
@@ -447,9 +463,18 @@ public final class Reads {
   /// in the list, the page is empty.
   public Page<ConversationRow> conversations(
       long account, Optional<ConversationId> after, int limit) {
+    return conversations(account, after, limit, Optional.empty());
+  }
+
+  /// With a filter, each row describes the conversation's timeline, and the page may end early.
+  public Page<ConversationRow> conversations(
+      long account,
+      Optional<ConversationId> after,
+      int limit,
+      Optional<TimelineReads.Filter> filter) {
     checkLimit(limit);
-    return indexed(
-        (main, rows) -> new ConversationReads(main, rows).conversations(account, after, limit));
+    return indexed((main, rows) ->
+        new ConversationReads(main, rows).conversations(account, after, limit, filter));
   }
 
   public Unread unread(long account) {

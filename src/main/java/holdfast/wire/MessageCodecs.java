@@ -27,6 +27,7 @@ final class MessageCodecs {
     private String text;
     private Long replyTo;
     private boolean notice;
+    private boolean broadcast;
     private List<ClientRequest.SentFile> files = List.of();
 
     SendPayload(JsonParser parser) {
@@ -36,6 +37,7 @@ final class MessageCodecs {
           case "text" -> text = JsonValues.string(parser);
           case "reply_to" -> replyTo = JsonValues.count(parser);
           case "notice" -> notice = JsonValues.bool(parser);
+          case "broadcast" -> broadcast = JsonValues.bool(parser);
           case "files" -> files = records(ClientRequest.SentFile.class, parser);
           default -> parser.skipChildren();
         }
@@ -50,7 +52,8 @@ final class MessageCodecs {
           required("text", text),
           Optional.ofNullable(replyTo),
           notice,
-          files);
+          files,
+          broadcast);
     }
   }
 
@@ -61,6 +64,7 @@ final class MessageCodecs {
     writeIfPresent("reply_to", send.replyTo(), json);
     writeIfTrue("notice", send.notice(), json);
     writeUnlessEmpty("files", send.files(), json);
+    writeIfTrue("broadcast", send.broadcast(), json);
     json.writeEndObject();
   }
 
@@ -70,6 +74,7 @@ final class MessageCodecs {
     String text = null;
     Long replyTo = null;
     boolean notice = false;
+    boolean broadcast = false;
     List<Attachment> files = List.of();
     Audience audience = null;
     while (JsonValues.nextField(parser)) {
@@ -78,6 +83,7 @@ final class MessageCodecs {
         case "text" -> text = JsonValues.string(parser);
         case "reply_to" -> replyTo = JsonValues.count(parser);
         case "notice" -> notice = JsonValues.bool(parser);
+        case "broadcast" -> broadcast = JsonValues.bool(parser);
         case "files" -> files = records(Attachment.class, parser);
         case "audience" -> audience = readAudience(parser);
         default -> common.read(parser);
@@ -91,7 +97,8 @@ final class MessageCodecs {
         Optional.ofNullable(replyTo),
         notice,
         files,
-        Optional.ofNullable(audience));
+        Optional.ofNullable(audience),
+        broadcast);
   }
 
   /// Every message to a room has an audience.
@@ -118,6 +125,7 @@ final class MessageCodecs {
     writeIfTrue("notice", send.notice(), json);
     writeUnlessEmpty("files", send.files(), json);
     send.audience().ifPresent(audience -> json.writePOJOProperty("audience", audience));
+    writeIfTrue("broadcast", send.broadcast(), json);
     json.writeEndObject();
   }
 
@@ -149,6 +157,7 @@ final class MessageCodecs {
     writeUnlessEmpty("files", message.files(), json);
     writeIfPresent("root", message.root(), json);
     writeUnlessEmpty("notifies", message.notifies(), json);
+    writeIfTrue("broadcast", message.broadcast(), json);
     json.writeStringProperty("cursor", message.cursor());
     json.writeEndObject();
   }

@@ -140,6 +140,10 @@ public final class SampleRequests {
     return List.of(
         new ClientRequest.Replies(header, "#r", 3, Optional.of(9L), none(0), 50),
         new ClientRequest.Replies(header, "#r", 3, none(0), Optional.of(0L), 10),
+        new ClientRequest.Send(header, "#r", "yes", Optional.of(3L), false, List.of(), true),
+        new ClientRequest.History(header, "#r", none(0), none(0), 50, true),
+        new ClientRequest.Conversations(header, none(), 50, true),
+        new ClientRequest.Unreached(header, "#r", 3),
         new ClientRequest.MuteThread(header, "#r", 3, true),
         new ClientRequest.Mentions(header, true, Optional.of(SearchToken.text(7)), 10),
         new ClientRequest.MarkSeen(header, "#r", List.of(3L, 9L)),

@@ -21,7 +21,7 @@ public final class FakeCluster implements AutoCloseable {
   /// 1 Jan 2026 12:00 UTC, in ms.
   public static final long NOON = 1_767_268_800_000L;
 
-  static final String ID = "0123456789abcdef0123456789abcdef";
+  public static final String ID = "0123456789abcdef0123456789abcdef";
 
   private final List<FakeServer> servers = new CopyOnWriteArrayList<>();
   private final List<ServerEvent.Message> messages = new ArrayList<>();
@@ -180,6 +180,7 @@ public final class FakeCluster implements AutoCloseable {
             files,
             Optional.empty(),
             notifies,
+            false,
             EventCursor.text(ID, messages.size() + 1, 0));
     messages.add(message);
     for (FakeServer server : servers) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.client.ClientSettings;
@@ -256,6 +257,69 @@ class TerminalScreenTest {
     String picture = shown.picture();
     assertTrue(
         picture.matches("(?s).*alice: the plan.txt\\s+the plan.txt \\(1 KB.*thanks.*"), picture);
+  }
+
+  @Test
+  void aReplyQuotesAParentThatWasNeverPrintedAndKeepsItsPlace() throws Exception {
+    type("/room #team\r");
+    shown.await("-- #team --");
+    CompletableFuture<Runnable> answerParent = new CompletableFuture<>();
+    OkPayload.HistoryMessage parent =
+        new OkPayload.HistoryMessage(
+            700,
+            "dave",
+            "who has the key?",
+            FakeCluster.NOON,
+            Optional.empty(),
+            Map.of(),
+            Optional.empty(),
+            false);
+    server.script((peer, request) ->
+        request instanceof ClientRequest.History
+            && answerParent.complete(
+                () -> peer.ok(request, new OkPayload.History(List.of(parent), true))));
+    for (FakeServer.Peer peer : server.peers()) {
+      peer.push(
+          new ServerEvent.Message(
+              "#team",
+              900,
+              "bob",
+              "I have it",
+              FakeCluster.NOON,
+              Optional.of(700L),
+              Optional.empty(),
+              EventCursor.text(FakeCluster.ID, 900, 0)));
+      peer.push(
+          new ServerEvent.Message(
+              "#team",
+              901,
+              "bob",
+              "come by",
+              FakeCluster.NOON,
+              Optional.empty(),
+              Optional.empty(),
+              EventCursor.text(FakeCluster.ID, 901, 0)));
+    }
+    answerParent.get().run();
+    shown.await("come by");
+    String picture = shown.picture();
+    assertTrue(picture.matches("(?s).*dave: who has the key.*I have it.*come by.*"), picture);
+  }
+
+  @Test
+  void theSenderIsToldOfAMentionThatReachesNobody() throws Exception {
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Unreached) {
+        peer.ok(
+            request,
+            new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("dave", "not_member"))));
+      }
+      return request instanceof ClientRequest.Unreached;
+    });
+    type("/room #team\r");
+    shown.await("-- #team --");
+    type("please come, @dave\r");
+    shown.await("dave is not in #team");
   }
 
   @Test

@@ -365,6 +365,13 @@ public final class ErrorTable {
       REPLIES | carol | {'conversation':'#secret','seq':9} | NO_SUCH_ROOM
       REPLIES | alice | {'conversation':'#open','seq':9} | NO_SUCH_MESSAGE
       REPLIES | carol | {'conversation':'#open','seq':1} | NOT_A_MEMBER
+      UNREACHED | alice | {'conversation':'#open','seq':0} | BAD_REQUEST
+      UNREACHED | alice | {'conversation':'@no-such','seq':1} | NO_SUCH_USER
+      UNREACHED | carol | {'conversation':'#secret','seq':9} | NO_SUCH_ROOM
+      UNREACHED | alice | {'conversation':'#open','seq':9} | NO_SUCH_MESSAGE
+      UNREACHED | carol | {'conversation':'#open','seq':1} | NOT_A_MEMBER
+      UNREACHED | bob | {'conversation':'#open','seq':1} | FORBIDDEN
+      SEND | alice | {'to':'#open','text':'x','broadcast':true} | BAD_REQUEST
       MENTIONS | alice | {'before':'yesterday'} | BAD_REQUEST
       SAVED | alice | {'before':'yesterday'} | BAD_REQUEST
 

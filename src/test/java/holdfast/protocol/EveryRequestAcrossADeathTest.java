@@ -199,6 +199,7 @@ final class EveryRequestAcrossADeathTest {
         Ask.of(owner, "SAVED", "{}"),
         Ask.of(owner, "MENTIONS", "{}"),
         Ask.of(owner, "REPLIES", "{'conversation':'%s','seq':1}".formatted(before.talk())),
+        Ask.of(owner, "UNREACHED", "{'conversation':'%s','seq':1}".formatted(before.talk())),
         Ask.of(owner, "WEBHOOKS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "PINS", "{'room':'%s'}".formatted(before.talk())),
         Ask.of(owner, "INVITE_CODES", "{'room':'%s'}".formatted(before.talk())),

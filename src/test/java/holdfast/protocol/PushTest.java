@@ -261,7 +261,7 @@ final class PushTest {
       ask(cat, "SEND", reply.formatted("not me"));
       assertGets(bobs, "not me");
       ask(cat, "LEAVE_ROOM", "{'room':'%s'}".formatted(talk));
-      ask(bob, "MARK_READ", "{'conversation':'%s','seq':2}".formatted(talk));
+      ask(bob, "MARK_SEEN", "{'conversation':'%s','seqs':[2]}".formatted(talk));
       int primary = servers.primary();
       try (RawClient _ = servers.as(bob, primary)) {
         ask(ann, "SEND", reply.formatted("I have it"));
@@ -287,6 +287,25 @@ final class PushTest {
     ask(ann, "SEND", "{'to':'%s','text':'muted','reply_to':1}".formatted(talk));
     send(ann, bob, "direct");
     assertGets(phone, "direct");
+  }
+
+  @Test
+  void onlyWhatIsUnreadInTheWebClientIsPushed() throws Exception {
+    Person ann = servers.person("ann");
+    Person bob = servers.person("bob");
+    Person eve = servers.person("eve");
+    Device phone = subscribe(bob);
+    String talk = room(ann, bob, eve);
+    send(ann, talk, "question");
+    ask(bob, "MARK_READ", "{'conversation':'%s','seq':1}".formatted(talk));
+    ask(bob, "SET_PREFERENCE", "{'name':'notify.%s','value':'all'}".formatted(talk));
+    ask(bob, "SET_PREFERENCE", "{'name':'ignore','value':'%s'}".formatted(eve.name()));
+    send(eve, bob, "ignored");
+    ask(ann, "SEND", "{'to':'%s','text':'not for bob','reply_to':1}".formatted(talk));
+    send(ann, bob, "direct");
+    assertGets(phone, "direct");
+    ask(ann, "SEND", "{'to':'%s','text':'for all','reply_to':1,'broadcast':true}".formatted(talk));
+    assertGets(phone, "for all");
   }
 
   /// Waits until the backups have a report that the primary made after its last write.

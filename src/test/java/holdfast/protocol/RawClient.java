@@ -55,6 +55,7 @@ public final class RawClient implements AutoCloseable {
   private final Deque<JsonNode> pushed = new ArrayDeque<>();
   private final Deque<JsonNode> presences = new ArrayDeque<>();
   private final Deque<JsonNode> profiles = new ArrayDeque<>();
+  private final Deque<JsonNode> ownChanges = new ArrayDeque<>();
   private Optional<JsonNode> last = Optional.empty();
   private int lastId;
 
@@ -236,9 +237,19 @@ public final class RawClient implements AutoCloseable {
       presences.add(frame.path("payload"));
     } else if (frame.path("type").asString().equals("PROFILE")) {
       profiles.add(frame.path("payload"));
+    } else if (frame.path("type").asString().matches("SEEN|PREFERENCE")) {
+      ownChanges.add(frame);
     } else {
       pushed.add(frame);
     }
+  }
+
+  /// The next SEEN or PREFERENCE event. These are not part of the stream of events.
+  JsonNode ownChange() throws IOException {
+    while (ownChanges.isEmpty()) {
+      sort(next());
+    }
+    return ownChanges.remove();
   }
 
   /// The payload of the next PROFILE event. These have no order relative to other events.

@@ -125,6 +125,70 @@ final class ThreadsTest {
     assertEquals(List.of(3, 6), seqs(cat.read("REPLIES", at(1, ",'after':0"))));
   }
 
+  private JsonNode timelineOf(Member reader) throws IOException {
+    return reader.read("CONVERSATIONS", "{'timeline':true}").at("/conversations/0");
+  }
+
+  @Test
+  void aTimelineHasOnlyThoseRepliesThatAreBroadcasts() throws IOException {
+    say(ann, "question");
+    assertFalse(reply(bob, 1, "answer").has("broadcast"));
+    assertTrue(say(bob, "for all", ",'reply_to':1,'broadcast':true").path("broadcast").asBoolean());
+    bob.ok("EDIT", at(3, ",'text':'for everybody'"));
+    reply(ann, 3, "thanks");
+
+    JsonNode page = cat.read("HISTORY", "{'conversation':'%s','timeline':true}".formatted(room));
+    assertEquals(List.of(1, 3), seqs(page));
+    assertTrue(page.at("/messages/1/broadcast").asBoolean());
+    JsonNode thread = cat.read("REPLIES", at(1, ""));
+    assertEquals(List.of(2, 3, 4), seqs(thread));
+    assertTrue(thread.path("can_broadcast").asBoolean());
+    JsonNode conversation = timelineOf(cat);
+    assertEquals("[1,3]", conversation.path("unread_seqs").toString());
+    assertEquals(3, conversation.at("/last/seq").asInt());
+    assertEquals(4, conversation.path("unread").asInt());
+  }
+
+  @Test
+  void unreadMessagesFollowThePreferencesAndOtherDevicesAreTold() throws IOException {
+    say(ann, "one");
+    say(bob, "@%s two".formatted(cat.name()));
+    say(ann, "three");
+    try (RawClient phone = servers.as(cat.person, Door.PRIMARY)) {
+      cat.ok("SET_PREFERENCE", "{'name':'ignore','value':'nobody  %s'}".formatted(bob.name()));
+      assertEquals("ignore", phone.ownChange().at("/payload/name").asString());
+      assertEquals("[1,3]", timelineOf(cat).path("unread_seqs").toString());
+      cat.ok("MARK_SEEN", "{'conversation':'%s','seqs':[2]}".formatted(room));
+      assertEquals(room, phone.ownChange().at("/payload/conversation").asString());
+    }
+    cat.ok("MARK_READ", at(3, ""));
+    cat.ok("SET_PREFERENCE", "{'name':'unread.@%s','value':'-1'}".formatted(ann.name()));
+    assertEquals("[]", timelineOf(cat).path("unread_seqs").toString());
+    cat.ok("SET_PREFERENCE", "{'name':'unread.%s','value':'2'}".formatted(room));
+    assertEquals("[3]", timelineOf(cat).path("unread_seqs").toString());
+  }
+
+  @Test
+  void theSenderLearnsWhomAMessageCannotReach() throws Exception {
+    String outsider = servers.person("dan").name();
+    say(cat, "bye");
+    try (RawClient operator = servers.operator(servers.primary())) {
+      operator.ok("DISABLE_ACCOUNT", "{'username':'%s'}".formatted(cat.name()));
+    }
+    reply(ann, 1, "@%s and @%s, not @no-such or @all".formatted(bob.name(), outsider));
+    String disabled = "{'username':'%s','reason':'disabled'}".formatted(cat.name());
+    assertEquals(
+        RawClient.json(
+            "[{'username':'%s','reason':'not_member'},%s]".formatted(outsider, disabled)),
+        ann.read("UNREACHED", at(2, "")).path("accounts").toString());
+    ann.ok("SEND", "{'to':'@%s','text':'hello?'}".formatted(cat.name()));
+    assertEquals(
+        RawClient.json("[" + disabled + "]"),
+        ann.read("UNREACHED", "{'conversation':'@%s','seq':1}".formatted(cat.name()))
+            .path("accounts")
+            .toString());
+  }
+
   @Test
   void aReplyNotifiesTheThreadExceptThoseWhoMutedItOrLeft() throws IOException {
     say(ann, "question");

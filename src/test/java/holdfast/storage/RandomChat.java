@@ -115,7 +115,8 @@ public final class RandomChat {
         Optional.of(messageIn(conversation)),
         random.nextInt(4) == 0,
         List.of(),
-        Optional.of(audience).filter(_ -> random.nextInt(4) > 0));
+        Optional.of(audience).filter(_ -> random.nextInt(4) > 0),
+        model.state().commandVersion() >= Command.VERSION_1_2 && requests % 3 == 0);
   }
 
   private Command flag(RequestKey request, ConversationId conversation) {

@@ -22,12 +22,15 @@ import holdfast.storage.chat.MentionReads.MentionPage;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.storage.chat.TimelineReads;
 import holdfast.util.Cases;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -165,6 +168,7 @@ final class ReadsModelTest {
           model.conversationsOf(account),
           pages(after -> reads.conversations(account, after, limit), ConversationRow::conversation),
           where);
+      checkTimelines(account, limit);
       for (String pattern : List.of("*", "#r*", "#?1", "#[r]*", "#general")) {
         assertEquals(
             model.rooms(account, pattern),
@@ -180,6 +184,41 @@ final class ReadsModelTest {
     checkNames(reads);
     checkSearch(reads);
     model.readers().forEach(account -> checkMentions(account, random.nextBoolean()));
+  }
+
+  private void checkTimelines(long account, int limit) {
+    Reads reads = bench.reads();
+    long ignored = model.readers().getFirst();
+    var filter = Optional.of(new TimelineReads.Filter(Set.of(ignored), Map.of()));
+    OptionalLong none = OptionalLong.empty();
+    for (ConversationRow row :
+        reads.conversations(account, Optional.empty(), 200, filter).items()) {
+      List<Message> all = model.timeline(account, row.conversation());
+      List<Message> drawn = all.stream().filter(m -> m.sender() != ignored).toList();
+      assertEquals(drawn.reversed().stream().findFirst(), row.last(), where);
+      assertEquals(
+          drawn.stream()
+              .filter(m -> m.seq() > row.readSeq() && !m.deleted())
+              .map(Message::seq)
+              .toList(),
+          row.unreadSeqs().orElseThrow(),
+          where);
+      Page<ShownMessage> first =
+          reads.timeline(account, row.conversation(), none, OptionalLong.of(0), limit).messages();
+      Page<ShownMessage> last =
+          reads.timeline(account, row.conversation(), none, none, limit).messages();
+      int count = Math.min(limit, all.size());
+      assertEquals(
+          all.subList(0, count), first.items().stream().map(ShownMessage::message).toList(), where);
+      assertEquals(
+          all.subList(all.size() - count, all.size()),
+          last.items().stream().map(ShownMessage::message).toList(),
+          where);
+      assertEquals(
+          List.of(count < all.size(), count < all.size()),
+          List.of(first.more(), last.more()),
+          where);
+    }
   }
 
   private void checkMentions(long account, boolean unseenOnly) {

@@ -79,6 +79,7 @@ final class ProtocolPageTest {
           Map.entry("CONVERSATIONS", Set.of(OkPayload.Conversations.class)),
           Map.entry("HISTORY", Set.of(OkPayload.History.class)),
           Map.entry("REPLIES", Set.of(OkPayload.Replies.class)),
+          Map.entry("UNREACHED", Set.of(OkPayload.Unreached.class)),
           Map.entry("MENTIONS", Set.of(OkPayload.Mentions.class)),
           Map.entry("ROOMS", Set.of(OkPayload.Rooms.class)),
           Map.entry("MEMBERS", Set.of(OkPayload.Members.class)),

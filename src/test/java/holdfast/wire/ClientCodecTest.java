@@ -81,6 +81,7 @@ class ClientCodecTest {
           false,
           none(0),
           List.of(),
+          false,
           Optional.empty(),
           List.of());
 
@@ -379,6 +380,7 @@ class ClientCodecTest {
             true,
             none(0),
             List.of(),
+            false,
             Optional.of(new OkPayload.ThreadInfo(1, List.of("anna"), 4)),
             List.of());
     OkPayload.HistoryMessage reply =
@@ -399,12 +401,58 @@ class ClientCodecTest {
             false,
             Optional.of(3L),
             List.of("bob"),
+            false,
             Optional.empty(),
             List.of());
     return Stream.of(
-        new OkPayload.Replies(Optional.of(root), List.of(reply), false, true),
+        new OkPayload.Replies(Optional.of(root), List.of(reply), false, true, false),
+        new OkPayload.Replies(Optional.empty(), List.of(broadcast()), false, false, true),
         new OkPayload.Mentions(
-            List.of(new OkPayload.Mention("#r", reply, true)), Optional.of("s1.7"), true, 1));
+            List.of(new OkPayload.Mention("#r", broadcast(), false, true)), none(), false, 0),
+        new OkPayload.History(List.of(), true, Optional.of(7L)),
+        new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("bob", "disabled"))),
+        new OkPayload.Conversations(
+            List.of(
+                new OkPayload.Conversation(
+                    "#r",
+                    4,
+                    1,
+                    3,
+                    0,
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    OkPayload.RoomOptionsInfo.NONE,
+                    Optional.of(List.of(2L, 4L)))),
+            false),
+        new OkPayload.Mentions(
+            List.of(new OkPayload.Mention("#r", reply, true, false)),
+            Optional.of("s1.7"),
+            true,
+            1));
+  }
+
+  private static OkPayload.HistoryMessage broadcast() {
+    return new OkPayload.HistoryMessage(
+        5,
+        "anna",
+        "@all",
+        6,
+        none(0),
+        false,
+        Optional.of(3L),
+        Map.of(),
+        none(),
+        false,
+        false,
+        false,
+        List.of(),
+        true,
+        Optional.of(3L),
+        List.of(),
+        true,
+        Optional.empty(),
+        List.of());
   }
 
   /// What is said of guests, in the answers that have more of other users.
@@ -462,6 +510,7 @@ class ClientCodecTest {
                     false,
                     none(0),
                     List.of(),
+                    false,
                     Optional.empty(),
                     List.of())),
             false));
@@ -494,10 +543,11 @@ class ClientCodecTest {
                     false)),
             none(0),
             List.of(),
+            false,
             "c2.3fa9c012.h.0"),
         new ServerEvent.Message(
             "#r", 4, "anna", "hi", 5, none(0), none(), none(0), false, true, false, false,
-            List.of(), none(0), List.of(), CURSOR),
+            List.of(), none(0), List.of(), false, CURSOR),
         new ServerEvent.Room(
             "#r",
             "left",
@@ -537,6 +587,7 @@ class ClientCodecTest {
             List.of(),
             none(0),
             List.of(),
+            false,
             CURSOR),
         new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, CURSOR),
         new ServerEvent.FilesRemoved("#r", 4, List.of("a".repeat(32)), CURSOR),
@@ -552,6 +603,9 @@ class ClientCodecTest {
         new ServerEvent.Room("#r", "topic", "bob", "bob", none(), Optional.of(""), CURSOR),
         new ServerEvent.Announcement("soon", 5, CURSOR),
         new ServerEvent.Presence("bob", true),
+        new ServerEvent.Seen("#r"),
+        new ServerEvent.Preference("ignore", Optional.of("bob")),
+        new ServerEvent.Preference("ignore", none()),
         new ServerEvent.Profile("anna", Optional.of("Anna"), Optional.of("7")),
         new ServerEvent.Cluster(
             Optional.of("2"), 7, List.of(new ServerAddress("2", "h", 8092)), false),

@@ -60,6 +60,17 @@ public class CommandCodecTest {
   static List<Command.Write> writes() {
     List<Command.Write> all = new ArrayList<>(commonWrites());
     all.addAll(writesWithOptions());
+    all.add(
+        new Command.Send(
+            TIME,
+            PLAIN,
+            ConversationId.room(9),
+            "yes",
+            Optional.of(7L),
+            false,
+            List.of(),
+            Optional.empty(),
+            true));
     all.add(new Command.SetProfile(TIME, BY_ALICE, Optional.of("Zoë"), "zoe", Optional.of("")));
     all.add(
         new Command.Send(

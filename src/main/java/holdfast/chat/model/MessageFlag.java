@@ -8,6 +8,9 @@ public enum MessageFlag {
   /// Replies in the thread of this root do not notify the account.
   MUTED(1_000);
 
+  /// In a larger room, a mention of all members sets no `UNSEEN` flags: each costs a row.
+  public static final int FLAGGED_MEMBERS_MAX = 256;
+
   private final int messagesMax;
 
   MessageFlag(int messagesMax) {

@@ -75,7 +75,11 @@ final class EventStream {
                   new ServerLine(
                       client.shared().source(username), "SETNAME", name.orElse(username)))
               : NOTHING;
-      case ServerEvent.FilesRemoved _, ServerEvent.Cluster _ -> NOTHING;
+      case ServerEvent.FilesRemoved _,
+          ServerEvent.Seen _,
+          ServerEvent.Preference _,
+          ServerEvent.Cluster _ ->
+          NOTHING;
     };
   }
 

@@ -13,6 +13,7 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.service.push.PushQueue.Delivery;
 import holdfast.service.push.PushQueue.Notification;
+import holdfast.service.request.UnreadPreferences;
 import holdfast.session.Clients;
 import holdfast.session.NameCache;
 import holdfast.session.Presence;
@@ -195,13 +196,12 @@ public final class PushSender implements Workers.Work {
     }
   }
 
-  /// What the service worker gets. Empty if the message is read, deleted, muted, from a blocked
-  /// account, or in a room that the receiver has left.
+  /// What the service worker gets. Empty if the message is read, deleted, muted, from a blocked or
+  /// ignored account, or in a room that the receiver has left.
   private Optional<byte[]> payload(Receiver receiver) {
     long account = receiver.account();
     ConversationId conversation = receiver.conversation();
     if (views.time() - receiver.time() > WebPush.TTL.toMillis()
-        || reads.readSeq(account, conversation) >= receiver.seq()
         || (conversation.isRoom()
             ? reads.member(conversation.roomId(), account).isEmpty()
             : !conversation.isDirectOf(account))) {
@@ -219,7 +219,9 @@ public final class PushSender implements Workers.Work {
     return reads
         .messageAt(conversation, receiver.seq())
         .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))
-        .filter(message -> !conversation.isRoom() || !reads.isSilenced(account, message))
+        .filter(message -> reads.isUnread(account, message, views.mayLog(Command.VERSION_1_1)))
+        .filter(message ->
+            !UnreadPreferences.ignored(preferences).contains(names.accountName(message.sender())))
         .map(message -> payload(account, name, message, hasText));
   }
 

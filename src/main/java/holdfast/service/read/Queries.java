@@ -22,6 +22,7 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.service.request.NameResolver;
+import holdfast.service.request.UnreadPreferences;
 import holdfast.session.ClientConnection;
 import holdfast.session.EventEncoder;
 import holdfast.session.Login;
@@ -30,6 +31,7 @@ import holdfast.session.Presence;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
+import holdfast.storage.chat.ConversationReads.TimelinePage;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
@@ -40,8 +42,12 @@ import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.ThreadReads.ThreadPage;
+import holdfast.storage.chat.TimelineReads;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -98,6 +104,7 @@ public final class Queries {
       case ClientRequest.History history -> history(history, login);
       case ClientRequest.Replies replies -> replies(replies, login);
       case ClientRequest.Mentions mentions -> mentions(mentions, login);
+      case ClientRequest.Unreached unreached -> unreached(unreached, login);
       case ClientRequest.Search search -> search(search, login);
       case ClientRequest.Pins pins -> pins(pins, login);
       case ClientRequest.Saved saved -> saved(saved, login);
@@ -120,7 +127,11 @@ public final class Queries {
             .filter(_ -> request.after().isEmpty())
             .map(one -> reads.invitations(one.account()))
             .filter(rooms -> !rooms.isEmpty());
-    Page<ConversationRow> page = reads.conversations(login.account(), after, request.limit());
+    Page<ConversationRow> page =
+        request.timeline()
+            ? reads.conversations(
+                login.account(), after, request.limit(), Optional.of(filterOf(login)))
+            : reads.conversations(login.account(), after, request.limit());
     List<OkPayload.Conversation> rows = new ArrayList<>();
     long bytes = 0;
     for (ConversationRow row : page.items()) {
@@ -132,6 +143,27 @@ public final class Queries {
       rows.add(shown);
     }
     return new OkPayload.Conversations(rows, page.more(), invited);
+  }
+
+  private TimelineReads.Filter filterOf(Login login) {
+    Map<String, String> preferences = reads.preferences(login.account());
+    Set<Long> ignored = new HashSet<>();
+    UnreadPreferences.ignored(preferences).stream()
+        .distinct()
+        .forEach(name -> nameCache.accountId(name).ifPresent(ignored::add));
+    Map<ConversationId, Long> marks = new HashMap<>();
+    UnreadPreferences.marks(preferences)
+        .forEach(
+            (name, seq) -> findConversation(name, login).ifPresent(found -> marks.put(found, seq)));
+    return new TimelineReads.Filter(ignored, marks);
+  }
+
+  private Optional<ConversationId> findConversation(String name, Login login) {
+    return name.startsWith("@")
+        ? nameCache
+            .accountId(name.substring(1))
+            .map(other -> ConversationId.direct(login.account(), other))
+        : names.findRoom(name, login).map(ConversationId::room);
   }
 
   private OkPayload.Conversation conversation(ConversationRow row, Login login) {
@@ -156,7 +188,8 @@ public final class Queries {
             && reads.room(row.conversation().roomId()).map(Room::isPrivate).orElse(false),
         row.conversation().isRoom()
             ? options(row.conversation().roomId())
-            : OkPayload.RoomOptionsInfo.NONE);
+            : OkPayload.RoomOptionsInfo.NONE,
+        row.unreadSeqs());
   }
 
   private OkPayload.RoomOptionsInfo options(long room) {
@@ -177,15 +210,56 @@ public final class Queries {
 
   private OkPayload history(ClientRequest.History request, Login login) throws RequestRefused {
     ConversationId conversation = names.conversation(request.conversation(), login);
-    Page<ShownMessage> page =
-        reads.history(
-            login.account(),
-            conversation,
-            toOptionalLong(request.before()),
-            toOptionalLong(request.after()),
-            request.limit());
+    OptionalLong before = toOptionalLong(request.before());
+    OptionalLong after = toOptionalLong(request.after());
+    TimelinePage page =
+        request.timeline()
+            ? reads.timeline(login.account(), conversation, before, after, request.limit())
+            : new TimelinePage(
+                reads.history(login.account(), conversation, before, after, request.limit()),
+                Optional.empty());
     names.requireParty(conversation, request.conversation(), login);
-    return fitted(page, request.after().isPresent(), 0, login);
+    OkPayload.History shown = fitted(page.messages(), after.isPresent(), 0, login);
+    return new OkPayload.History(shown.messages(), shown.more(), page.next());
+  }
+
+  /// A direct message addresses its receiver. One in a room addresses those whom it mentions, and
+  /// the author of the message that it answers.
+  private OkPayload unreached(ClientRequest.Unreached request, Login login) throws RequestRefused {
+    ConversationId conversation = names.placeOfMessage(request.conversation(), login);
+    Message message = names.messageAt(conversation, request.seq());
+    names.requireParty(conversation, request.conversation(), login);
+    if (message.sender() != login.account()) {
+      throw new RequestRefused(
+          ErrorCode.FORBIDDEN, "only its sender can ask whom a message has not reached");
+    }
+    Set<Long> addressees = new LinkedHashSet<>();
+    if (conversation.isRoom()) {
+      Mentions.namesInProse(message.text()).stream()
+          .filter(name -> !NameSyntax.mentionsAll(name))
+          .forEach(name -> nameCache.accountId(name).ifPresent(addressees::add));
+      message.replyTo().flatMap(reads::message).map(Message::sender).ifPresent(addressees::add);
+    } else {
+      addressees.add(conversation.other(login.account()));
+    }
+    return new OkPayload.Unreached(
+        addressees.stream()
+            .flatMap(id -> reads.account(id).stream())
+            .filter(account -> !account.username().endsWith(Webhook.SUFFIX))
+            .flatMap(account ->
+                whyUnreached(account, conversation)
+                    .map(reason -> new OkPayload.UnreachedAccount(account.username(), reason))
+                    .stream())
+            .toList());
+  }
+
+  private Optional<String> whyUnreached(Account account, ConversationId conversation) {
+    if (account.isDeleted() || account.isDisabled()) {
+      return Optional.of(account.isDeleted() ? "deleted" : "disabled");
+    }
+    return conversation.isRoom() && reads.member(conversation.roomId(), account.id()).isEmpty()
+        ? Optional.of("not_member")
+        : Optional.empty();
   }
 
   private OkPayload replies(ClientRequest.Replies request, Login login) throws RequestRefused {
@@ -207,7 +281,8 @@ public final class Queries {
             request.after().isPresent(),
             root.map(budget::bytesOf).orElse(0L),
             login);
-    return new OkPayload.Replies(root, page.messages(), page.more(), thread.muted());
+    return new OkPayload.Replies(
+        root, page.messages(), page.more(), thread.muted(), thread.canBroadcast());
   }
 
   private OkPayload mentions(ClientRequest.Mentions request, Login login) {
@@ -223,8 +298,13 @@ public final class Queries {
         next = OptionalLong.of(page.messages().get(found.size() - 1).message().id());
         break;
       }
-      boolean unread = page.unseen().contains(message.message().id());
-      found.add(new OkPayload.Mention(shown.conversation(), shown.message(), unread));
+      long id = message.message().id();
+      found.add(
+          new OkPayload.Mention(
+              shown.conversation(),
+              shown.message(),
+              page.unseen().contains(id),
+              page.untracked().contains(id)));
     }
     return new OkPayload.Mentions(
         found,
@@ -415,6 +495,7 @@ public final class Queries {
         message.kind().isToAll(),
         shown.root(),
         accountNames(shown.notified()),
+        message.broadcast(),
         shown
             .thread()
             .map(thread ->

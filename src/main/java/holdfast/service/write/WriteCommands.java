@@ -162,7 +162,8 @@ public final class WriteCommands {
         parent.map(Message::id),
         send.notice(),
         attachments,
-        audience);
+        audience,
+        send.broadcast() && conversation.isRoom());
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)

@@ -19,6 +19,9 @@ import java.util.stream.LongStream;
 /// the messages. The time of a read is proportional to its result; for lists of an account's
 /// conversations, to the number of these.
 public final class ConversationReads {
+  /// The cost of searching timelines at which a page of conversations ends early.
+  private static final int PAGE_COST_MAX = 10 * TimelineReads.COST_MAX;
+
   private final Sqlite main;
   private final ChatRows rows;
   private final MessageRows messageRows;
@@ -132,6 +135,37 @@ public final class ConversationReads {
         !found.isEmpty() && (seqs.more() || page.more()));
   }
 
+  /// See `Reads.timeline`.
+  public TimelinePage timeline(
+      long account,
+      ConversationId conversation,
+      OptionalLong before,
+      OptionalLong after,
+      int limit) {
+    long last = index.lastSeq(conversation);
+    boolean forward = after.isPresent();
+    long from =
+        forward
+            ? Math.clamp(after.getAsLong(), 0, last) + 1
+            : Math.clamp(before.orElse(last + 1), 1, last + 1) - 1;
+    TimelineReads.Slice slice =
+        new TimelineReads(main, index, account).slice(conversation, from, forward, limit);
+    List<Long> seqs = slice.seqs().items();
+    Page<Message> page = stored(conversation, seqs);
+    List<Message> found = page.items();
+    boolean more = slice.seqs().more() || page.more();
+    return new TimelinePage(
+        new Page<>(threads.shown(forward ? found : found.reversed()), more),
+        more && found.isEmpty()
+            ? Optional.of(seqs.isEmpty() ? slice.end() : seqs.getLast())
+            : Optional.empty());
+  }
+
+  /// A page of a timeline.
+  ///
+  /// @param next the seq beyond which the timeline continues, if the page is empty and has `more`
+  public record TimelinePage(Page<ShownMessage> messages, Optional<Long> next) {}
+
   /// The messages with these seqs, which must exist and ascend or descend, up to `Page.TEXTS_MAX`.
   private Page<Message> stored(ConversationId conversation, List<Long> seqs) {
     List<Message> found = new ArrayList<>();
@@ -171,7 +205,11 @@ public final class ConversationReads {
 
   /// See `Reads.conversations`.
   public Page<ConversationRow> conversations(
-      long account, Optional<ConversationId> after, int limit) {
+      long account,
+      Optional<ConversationId> after,
+      int limit,
+      Optional<TimelineReads.Filter> filter) {
+    TimelineReads timelines = new TimelineReads(main, index, account);
     List<Entry> entries = entries(account);
     entries.sort(Comparator.comparingLong(Entry::place).reversed());
     int begin = after.isPresent() ? indexAfter(entries, after.get()) : 0;
@@ -179,20 +217,26 @@ public final class ConversationReads {
     List<ConversationRow> found = new ArrayList<>();
     int characters = 0;
     for (Entry entry : entries.subList(begin, Math.min(entries.size(), begin + limit))) {
-      if (characters > Page.TEXTS_MAX) {
+      if (characters > Page.TEXTS_MAX || timelines.cost() > PAGE_COST_MAX) {
         break;
       }
-      ConversationRow row = rowOf(account, entry, hides);
+      Optional<TimelineReads.Tail> tail =
+          filter.map(
+              one -> timelines.tail(entry.conversation(), entry.lastSeq(), entry.readSeq(), one));
+      ConversationRow row = rowOf(account, entry, hides, tail);
       characters += row.last().map(last -> last.text().length()).orElse(0);
       found.add(row);
     }
     return new Page<>(found, begin + found.size() < entries.size());
   }
 
-  private ConversationRow rowOf(long account, Entry entry, boolean hides) {
+  private ConversationRow rowOf(
+      long account, Entry entry, boolean hides, Optional<TimelineReads.Tail> tail) {
     ConversationId conversation = entry.conversation();
     Optional<Message> last = Optional.empty();
-    if (entry.lastSeq() > 0) {
+    if (tail.isPresent()) {
+      last = messageAt(conversation, tail.get().last().orElse(0));
+    } else if (entry.lastSeq() > 0) {
       last =
           hides
               ? messageRows.shownDown(account, conversation, entry.lastSeq(), 1).items().stream()
@@ -216,7 +260,8 @@ public final class ConversationReads {
         Math.min(entry.readSeq(), entry.lastSeq()),
         peerRead,
         mentions,
-        last);
+        last,
+        tail.map(TimelineReads.Tail::unread));
   }
 
   /// The index after `after`; 0 if the account has left it since, so that nothing is missed.
@@ -344,14 +389,16 @@ public final class ConversationReads {
   /// @param readSeq at most `lastSeq`
   /// @param peerReadSeq the same of the other account; empty: a room
   /// @param mentions unread messages of a room that mention the account, counted up to a limit
-  /// @param last the newest message that the account has not hidden
+  /// @param last the newest message that the account has not hidden; with a filter, of the timeline
+  /// @param unreadSeqs with a filter: the timeline's newest unread messages, ascending
   public record ConversationRow(
       ConversationId conversation,
       long lastSeq,
       long readSeq,
       Optional<Long> peerReadSeq,
       long mentions,
-      Optional<Message> last) {}
+      Optional<Message> last,
+      Optional<List<Long>> unreadSeqs) {}
 
   /// The number of unread messages of an account, and of conversations with unread messages.
   public record Unread(long messages, long conversations) {}

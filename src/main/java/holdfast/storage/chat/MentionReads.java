@@ -30,8 +30,11 @@ public final class MentionReads {
   /// A page of the list, newest messages first.
   ///
   /// @param unseen the ids of all messages of the list that have that flag, on any page
+  /// @param untracked the ids of this page's messages for which the account got no flag, because
+  ///   they mention all members of a large room
   /// @param next the id below which the list continues; empty at its end
-  public record MentionPage(List<ShownMessage> messages, Set<Long> unseen, OptionalLong next) {}
+  public record MentionPage(
+      List<ShownMessage> messages, Set<Long> unseen, Set<Long> untracked, OptionalLong next) {}
 
   /// `main` and `index` must be in the same snapshot.
   public MentionReads(Sqlite main, IndexRows index, long account) {
@@ -54,14 +57,33 @@ public final class MentionReads {
     long last = before;
     for (long id : ids.descendingSet()) {
       if (lookedAt++ == limit || characters > Page.TEXTS_MAX) {
-        return new MentionPage(threads.shown(found), unseen, OptionalLong.of(last));
+        return pageOf(found, unseen, OptionalLong.of(last));
       }
       Optional<Message> message = listed(id);
       characters += message.map(one -> one.text().length()).orElse(0);
       message.ifPresent(found::add);
       last = id;
     }
-    return new MentionPage(threads.shown(found), unseen, OptionalLong.empty());
+    return pageOf(found, unseen, OptionalLong.empty());
+  }
+
+  private MentionPage pageOf(List<Message> found, Set<Long> unseen, OptionalLong next) {
+    List<ShownMessage> shown = threads.shown(found);
+    Set<Long> untracked = new TreeSet<>();
+    for (ShownMessage one : shown) {
+      Message message = one.message();
+      if (!one.notified().contains(account)
+          && !unseen.contains(message.id())
+          && isLarge(message.conversation())) {
+        untracked.add(message.id());
+      }
+    }
+    return new MentionPage(shown, unseen, untracked, next);
+  }
+
+  private boolean isLarge(ConversationId room) {
+    return main.query("SELECT members FROM room WHERE id = ?").with(room.roomId()).number()
+        > MessageFlag.FLAGGED_MEMBERS_MAX;
   }
 
   /// Returns the highest `count` ids below `before` that mention the account or a whole room of it.

@@ -65,6 +65,13 @@ final class MessageRows {
         != 0;
   }
 
+  /// The seqs from `first` to `last` that the account has hidden.
+  List<Long> hidden(long account, ConversationId conversation, long first, long last) {
+    return main.query("SELECT seq" + HIDDEN_THERE + " AND seq BETWEEN ?4 AND ?5")
+        .with(account, conversation.low(), conversation.high(), first, last)
+        .list(row -> row.getLong(1));
+  }
+
   /// Whether the account has hidden any message.
   boolean hidesAny(long account) {
     return main.query("SELECT EXISTS (SELECT 1" + HIDDEN + ")").with(account).number() != 0;

@@ -1,46 +1,18 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 
 /// Finds the accounts with a push subscription that new messages are meant for: the receiver of a
-/// direct message, those who are mentioned, and those who want all messages of a room.
+/// direct message, those who are mentioned, and those who want all messages of a room's timeline.
 public final class PushReads {
   /// Messages that one call looks at.
   private static final int SLICE = 1_000;
 
   /// Messages that `lastBefore` goes back.
   private static final int BACK_MAX = 10_000;
-
-  /// `newest`: a notification replaces the one before it in its conversation, so only the last
-  /// message of each sender counts. CROSS JOIN fixes the order of the loops: the members of a room
-  /// are listed only for `@all`.
-  private static final String RECEIVERS =
-      """
-      WITH newest AS MATERIALIZED (
-        SELECT max(id) AS id, low, high, sender FROM message
-        WHERE id > ?1 AND id <= ?2 AND deleted = 0 AND %s GROUP BY low, high, sender),
-      meant(id, account) AS (
-        SELECT id, low + high - sender FROM newest WHERE low > 0
-        UNION SELECT id, account FROM mention WHERE id > ?1 AND id <= ?2 AND account > 0
-        UNION SELECT mention.id, member.account FROM mention
-          CROSS JOIN room_member member ON member.room = mention.room
-          WHERE mention.id > ?1 AND mention.id <= ?2 AND mention.account = 0
-        UNION SELECT newest.id, member.account FROM newest
-          CROSS JOIN room ON room.id = newest.high
-          CROSS JOIN preference ON preference.name = 'notify.' || room.name
-            AND preference.value = 'all'
-          CROSS JOIN room_member member ON member.room = room.id
-            AND member.account = preference.account
-          WHERE newest.low = 0)
-      SELECT meant.account, message.id, low, high, seq, time FROM meant
-        CROSS JOIN message ON message.id = meant.id
-        WHERE meant.account <> sender AND EXISTS (
-          SELECT 1 FROM login_session WHERE account = meant.account AND push_endpoint <> '')
-        ORDER BY message.id
-      """
-          .formatted(ImportRows.NOT_IMPORTED);
 
   private final Sqlite main;
 
@@ -69,7 +41,7 @@ public final class PushReads {
             .first(row -> row.getLong(1))
             .orElse(upTo);
     List<Receiver> found =
-        main.query(RECEIVERS)
+        main.query(receiversQuery())
             .with(after, end)
             .list(row ->
                 new Receiver(
@@ -79,6 +51,37 @@ public final class PushReads {
                     row.getLong(5),
                     row.getLong(6)));
     return new Slice(found, end);
+  }
+
+  /// `newest`: a notification replaces the one before it in its conversation, so only the last
+  /// message of each sender counts. CROSS JOIN fixes the order of the loops: the members of a room
+  /// are listed only for `@all`.
+  private String receiversQuery() {
+    return """
+    WITH newest AS MATERIALIZED (
+      SELECT max(id) AS id, low, high, sender FROM message
+      WHERE id > ?1 AND id <= ?2 AND deleted = 0 AND %s
+        AND (low > 0 OR reply_to_seq = 0 OR %s) GROUP BY low, high, sender),
+    meant(id, account) AS (
+      SELECT id, low + high - sender FROM newest WHERE low > 0
+      UNION SELECT id, account FROM mention WHERE id > ?1 AND id <= ?2 AND account > 0
+      UNION SELECT mention.id, member.account FROM mention
+        CROSS JOIN room_member member ON member.room = mention.room
+        WHERE mention.id > ?1 AND mention.id <= ?2 AND mention.account = 0
+      UNION SELECT newest.id, member.account FROM newest
+        CROSS JOIN room ON room.id = newest.high
+        CROSS JOIN preference ON preference.name = 'notify.' || room.name
+          AND preference.value = 'all'
+        CROSS JOIN room_member member ON member.room = room.id
+          AND member.account = preference.account
+        WHERE newest.low = 0)
+    SELECT meant.account, message.id, low, high, seq, time FROM meant
+      CROSS JOIN message ON message.id = meant.id
+      WHERE meant.account <> sender AND EXISTS (
+        SELECT 1 FROM login_session WHERE account = meant.account AND push_endpoint <> '')
+      ORDER BY message.id
+    """
+        .formatted(ImportRows.NOT_IMPORTED, ReplyIndex.broadcastColumn(main));
   }
 
   /// An id up to `upTo` after which the messages since `time` follow, or the newest of them.

@@ -428,7 +428,12 @@ public final class SqliteChatState extends AccountRelations {
       files.add(message);
     }
     index.addMessage(message.id(), message.sender(), conversation, message.seq());
-    replies.add(conversation, message.seq(), message.replyToSeq().orElse(0L), message.sender());
+    replies.add(
+        conversation,
+        message.seq(),
+        message.replyToSeq().orElse(0L),
+        message.sender(),
+        message.broadcast());
   }
 
   @Override

@@ -7,6 +7,7 @@ import holdfast.chat.model.MessageFlag;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.ReplyIndex;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,8 @@ public final class ThreadReads {
   /// The number of a thread's newest replies among which the repliers are found.
   static final int REPLIERS_AMONG = 200;
 
+  private final Sqlite main;
+  private final IndexRows index;
   private final ReplyIndex replies;
   private final MessageRows messageRows;
   private final VerifiedMessages messages;
@@ -43,11 +46,17 @@ public final class ThreadReads {
   ///
   /// @param root empty if the reader has hidden it
   /// @param replies ascending
+  /// @param canBroadcast whether broadcasts can be stored, which means that all servers know them
   public record ThreadPage(
-      Optional<ShownMessage> root, Page<ShownMessage> replies, boolean muted) {}
+      Optional<ShownMessage> root,
+      Page<ShownMessage> replies,
+      boolean muted,
+      boolean canBroadcast) {}
 
   /// Both must be in the same snapshot.
   public ThreadReads(Sqlite main, IndexRows index) {
+    this.main = main;
+    this.index = index;
     replies = new ReplyIndex(main);
     messageRows = new MessageRows(main);
     messages = new VerifiedMessages(main, index);
@@ -119,12 +128,25 @@ public final class ThreadReads {
         .toList();
   }
 
-  /// Whether `message` is a reply in a thread that `account` has muted, and does not mention it.
-  public boolean isSilenced(long account, Message message) {
-    return message.replyToSeq().isPresent()
-        && !message.kind().isToAll()
-        && !messageRows.notified(message).contains(account)
-        && root(message).filter(root -> isMuted(account, root)).isPresent();
+  /// Whether a message that is meant for `account` still deserves a notification. A reply that is
+  /// only in its thread does until it is seen, wherever the read position is.
+  ///
+  /// @param hasFlags whether the cluster's version sets `UNSEEN` flags
+  public boolean isUnread(long account, Message message, boolean hasFlags) {
+    boolean isAhead = message.seq() > index.readSeq(account, message.conversation());
+    if (!message.conversation().isRoom() || message.replyToSeq().isEmpty()) {
+      return isAhead;
+    }
+    boolean isNamed = messageRows.notified(message).contains(account);
+    if (message.broadcast()) {
+      return isAhead
+          && (isNamed
+              || message.kind().isToAll()
+              || root(message).filter(root -> isMuted(account, root)).isEmpty());
+    }
+    boolean mayLackFlag = isNamed ? !hasFlags : message.kind().isToAll();
+    return messageRows.hasFlag(account, MessageFlag.UNSEEN, message.id())
+        || (mayLackFlag && isAhead);
   }
 
   private boolean isMuted(long account, Message root) {
@@ -148,7 +170,8 @@ public final class ThreadReads {
                     ? Optional.empty()
                     : Optional.of(shown(List.of(root)).getFirst()),
                 replies(account, root, before, after, limit),
-                isMuted(account, root)));
+                isMuted(account, root),
+                Schema.MAIN.isCurrent(main)));
   }
 
   private Page<ShownMessage> replies(

@@ -66,7 +66,8 @@ public final class ConversationIndex {
       long seq,
       long account,
       boolean isMessage,
-      long replyToSeq) {}
+      long replyToSeq,
+      boolean broadcast) {}
 
   private ConversationIndex(Sqlite main, int weightMax) {
     this.main = main;
@@ -143,10 +144,11 @@ public final class ConversationIndex {
   private List<Stored> storedAfter(long id) {
     return main.query(
             """
-            SELECT id, low, high, seq, sender, 1, reply_to_seq FROM message WHERE id > ?1
-            UNION ALL SELECT id, low, high, seq, account, 0, 0 FROM mark WHERE id > ?1
+            SELECT id, low, high, seq, sender, 1, reply_to_seq, %s FROM message WHERE id > ?1
+            UNION ALL SELECT id, low, high, seq, account, 0, 0, 0 FROM mark WHERE id > ?1
             ORDER BY id LIMIT ?2
-            """)
+            """
+                .formatted(ReplyIndex.broadcastColumn(main)))
         .with(id, Math.min(LOAD_ROWS, tableWeightMax))
         .list(row ->
             new Stored(
@@ -155,14 +157,15 @@ public final class ConversationIndex {
                 row.getLong(4),
                 row.getLong(5),
                 row.getBoolean(6),
-                row.getLong(7)));
+                row.getLong(7),
+                row.getBoolean(8)));
   }
 
   /// Adds a row that may be merged already, or follow messages that were purged since. Any other
   /// seq than the next one is damage, and the index must not take it over.
   private void addAgain(Stored row) {
     ConversationId conversation = row.conversation;
-    new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account);
+    new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account, row.broadcast);
     long lastSeq = rows().lastSeq(conversation);
     if (!row.isMessage
         || (row.seq <= lastSeq && rows().ids(conversation, row.seq, row.seq).contains(row.id))) {

@@ -95,7 +95,9 @@ public final class IndexCheck {
 
   private void readRows() {
     boolean hasReplies = main.number("PRAGMA user_version") >= ReplyIndex.SCHEMA_VERSION;
-    main.query("SELECT low, high, id, seq, sender, reply_to_seq FROM message")
+    String broadcastColumn = ReplyIndex.broadcastColumn(main);
+    main.query(
+            "SELECT low, high, id, seq, sender, reply_to_seq, " + broadcastColumn + " FROM message")
         .visit(row -> {
           Key key = Key.of(row);
           long id = row.getLong(3);
@@ -110,7 +112,13 @@ public final class IndexCheck {
           rows.hash += hash(seq, id);
           addRead(rows, id, row.getLong(5), seq);
           if (hasReplies && ReplyIndex.isReply(seq, row.getLong(6))) {
-            reply(key, id, seq, row.getLong(5), row.getLong(6));
+            long root = new ReplyIndex(main).rootOf(key.low, key.high, row.getLong(6));
+            reply(
+                key,
+                id,
+                seq,
+                new ReplyIndex.Entry(root, row.getLong(5), row.getBoolean(7)),
+                broadcastColumn);
           }
           return true;
         });
@@ -125,17 +133,12 @@ public final class IndexCheck {
   }
 
   /// A backup has no index until its first start, and a purge removes the parents of replies.
-  private void reply(Key key, long id, long seq, long sender, long replyToSeq) {
-    ReplyIndex replies = new ReplyIndex(main);
-    long root =
-        replies
-            .entry(key.low, key.high, replyToSeq)
-            .map(ReplyIndex.Entry::rootSeq)
-            .orElse(replyToSeq);
+  private void reply(
+      Key key, long id, long seq, ReplyIndex.Entry expected, String broadcastColumn) {
     boolean agrees =
-        replies
-            .entry(key.low, key.high, seq)
-            .map(new ReplyIndex.Entry(root, sender)::equals)
+        new ReplyIndex(main)
+            .entry(key.low, key.high, seq, broadcastColumn)
+            .map(expected::equals)
             .orElse(id > mergePoint);
     if (!agrees && !ConversationIndex.hasEnded(main, key.low, key.high)) {
       add("rows and index disagree about a thread in " + key);

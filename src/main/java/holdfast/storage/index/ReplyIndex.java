@@ -1,6 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +24,16 @@ public final class ReplyIndex {
   private final Sqlite main;
 
   /// A row of the table.
-  record Entry(long rootSeq, long sender) {}
+  record Entry(long rootSeq, long sender, boolean broadcast) {}
 
   public ReplyIndex(Sqlite main) {
     this.main = main;
+  }
+
+  /// Returns the SQL for the column `broadcast` of this table and of `message`, which both lack it
+  /// before schema version 3.
+  public static String broadcastColumn(Sqlite main) {
+    return Schema.MAIN.isCurrent(main) ? "broadcast" : "0";
   }
 
   /// Whether a message with this `reply_to_seq` has a row. Only damage makes it point forward.
@@ -35,10 +42,16 @@ public final class ReplyIndex {
   }
 
   /// Adds the message `seq` if it is a reply. Earlier messages must have been added.
-  public void add(ConversationId conversation, long seq, long replyToSeq, long sender) {
+  public void add(
+      ConversationId conversation, long seq, long replyToSeq, long sender, boolean broadcast) {
     if (isReply(seq, replyToSeq)) {
       long root = rootOf(conversation, replyToSeq);
-      main.query("INSERT OR REPLACE INTO reply VALUES (?, ?, ?, ?, ?)")
+      String into = "INSERT OR REPLACE INTO reply(low, high, seq, root_seq, sender";
+      main.query(
+              into
+                  + (broadcast
+                      ? ", broadcast) VALUES (?, ?, ?, ?, ?, 1)"
+                      : ") VALUES (?, ?, ?, ?, ?)"))
           .with(conversation.low(), conversation.high(), seq, root, sender)
           .update();
     }
@@ -51,15 +64,35 @@ public final class ReplyIndex {
         .update();
   }
 
-  Optional<Entry> entry(long low, long high, long seq) {
-    return main.query("SELECT root_seq, sender FROM reply WHERE low = ? AND high = ? AND seq = ?")
+  /// @param broadcastColumn from the method of that name
+  Optional<Entry> entry(long low, long high, long seq, String broadcastColumn) {
+    return main.query(
+            "SELECT root_seq, sender, "
+                + broadcastColumn
+                + " FROM reply WHERE low = ? AND high = ? AND seq = ?")
         .with(low, high, seq)
-        .first(row -> new Entry(row.getLong(1), row.getLong(2)));
+        .first(row -> new Entry(row.getLong(1), row.getLong(2), row.getBoolean(3)));
+  }
+
+  /// Returns the seqs of the replies from `first` to `last` that are no broadcasts.
+  public List<Long> onlyInThreads(ConversationId conversation, long first, long last) {
+    return main.query(
+            "SELECT seq FROM reply WHERE low = ? AND high = ? AND seq BETWEEN ? AND ? AND NOT "
+                + broadcastColumn(main))
+        .with(conversation.low(), conversation.high(), first, last)
+        .list(row -> row.getLong(1));
   }
 
   /// Returns the seq of the root of the message's thread; `seq` itself if it is no reply.
   public long rootOf(ConversationId conversation, long seq) {
-    return entry(conversation.low(), conversation.high(), seq).map(Entry::rootSeq).orElse(seq);
+    return rootOf(conversation.low(), conversation.high(), seq);
+  }
+
+  long rootOf(long low, long high, long seq) {
+    return main.query("SELECT root_seq FROM reply WHERE low = ? AND high = ? AND seq = ?")
+        .with(low, high, seq)
+        .first(row -> row.getLong(1))
+        .orElse(seq);
   }
 
   /// Counts the replies of a thread, up to `max`.

@@ -11,6 +11,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.storage.chat.ImportRows;
+import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.FilesColumn;
@@ -88,10 +89,10 @@ final class TimelineMove {
     old.prepare(
             """
             SELECT id, time, sender, request_id, payload_high, payload_low, low, high, text, reply_to,
-              notice, files FROM message WHERE id > ? AND id <= ? AND deleted = 0 AND %s
+              notice, files, %s FROM message WHERE id > ? AND id <= ? AND deleted = 0 AND %s
               ORDER BY id
             """
-                .formatted(ImportRows.NOT_IMPORTED))
+                .formatted(ReplyIndex.broadcastColumn(old), ImportRows.NOT_IMPORTED))
         .with(idOf(common), idOf(start))
         .visit(row -> {
           into.add(row.getLong(1), writes.commandOf(sendOf(row)), Optional.empty());
@@ -173,7 +174,9 @@ final class TimelineMove {
         row.getString(9),
         Optional.of(row.getLong(10)).filter(id -> id > 0),
         List.of(Message.Kind.values()).get(row.getInt(11)).isNotice(),
-        FilesColumn.decode(row.getString(12)));
+        FilesColumn.decode(row.getString(12)),
+        Optional.empty(),
+        row.getBoolean(13));
   }
 
   private static long idOf(LogPosition position) {

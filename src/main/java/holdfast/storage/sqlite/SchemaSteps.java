@@ -181,6 +181,7 @@ final class SchemaSteps {
           List.of(
               new Column("message", "original_time", "INTEGER", "0"),
               new Column("message", "broadcast", "INTEGER", "0"),
+              new Column("reply", "broadcast", "INTEGER", "0"),
               new Column("account", "identity", "TEXT", "''")),
           """
           -- As a blob, because substr ends a text at a NUL. '*': see Account.SSO_PASSWORD_HASH.

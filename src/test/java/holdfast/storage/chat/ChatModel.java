@@ -236,6 +236,13 @@ public final class ChatModel {
     return new Page<>(older.subList(from, older.size()), from > 0);
   }
 
+  /// The messages of a conversation, in a room without the replies that are no broadcasts.
+  public List<Message> timeline(long account, ConversationId conversation) {
+    return shownTo(account, conversation).stream()
+        .filter(m -> !conversation.isRoom() || m.replyTo().isEmpty() || m.broadcast())
+        .toList();
+  }
+
   /// All messages that `account` finds, newest first.
   public List<ShownMessage> search(
       long account, SearchQuery query, Optional<ConversationId> conversation) {
@@ -276,7 +283,8 @@ public final class ChatModel {
                       ? Optional.empty()
                       : Optional.of(state.readSeq(conversation.other(account), conversation)),
                   state.mentionsAfter(account, conversation, readSeq),
-                  shown.isEmpty() ? Optional.empty() : Optional.of(shown.getLast()))));
+                  shown.isEmpty() ? Optional.empty() : Optional.of(shown.getLast()),
+                  Optional.empty())));
     }
     placed.sort(Comparator.comparingLong(Placed::place).reversed());
     return placed.stream().map(Placed::row).toList();

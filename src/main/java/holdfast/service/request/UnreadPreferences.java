@@ -1,0 +1,31 @@
+package holdfast.service.request;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Parses the preferences that decide what is unread. Clients set them to any text, so values that
+/// make no sense are skipped.
+public final class UnreadPreferences {
+  private static final String IGNORE = "ignore";
+  private static final String MARK_PREFIX = "unread.";
+
+  private UnreadPreferences() {}
+
+  /// Returns the usernames whose messages the account does not see.
+  public static List<String> ignored(Map<String, String> preferences) {
+    String names = preferences.getOrDefault(IGNORE, "").strip();
+    return names.isEmpty() ? List.of() : List.of(names.split(" +", -1));
+  }
+
+  /// Returns the seq from which each conversation is marked as unread, by the conversation's name.
+  public static Map<String, Long> marks(Map<String, String> preferences) {
+    Map<String, Long> marks = new HashMap<>();
+    preferences.forEach((name, value) -> {
+      if (name.startsWith(MARK_PREFIX) && value.matches("[1-9]\\d{0,14}")) {
+        marks.put(name.substring(MARK_PREFIX.length()), Long.valueOf(value));
+      }
+    });
+    return marks;
+  }
+}

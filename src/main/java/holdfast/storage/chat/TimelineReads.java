@@ -1,0 +1,151 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.index.ReplyIndex;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/// Finds the seqs of an account's timelines, in one snapshot. A room's timeline leaves out replies
+/// unless they are broadcasts. Any number of those may follow each other, so each search has a
+/// limit. Its cost is counted in seqs that were looked up in the indexes.
+public final class TimelineReads {
+  /// The cost at which a search in one conversation stops: about 10 ms.
+  static final int COST_MAX = 20_000;
+
+  /// The number of unread messages that are listed per conversation.
+  static final int UNREAD_LISTED_MAX = 100;
+
+  /// The cost of reading a message's row.
+  private static final int ROW_COST = 10;
+
+  // A search looks at ranges of seqs whose length doubles.
+  private static final int RANGE_SEQS_MIN = 4;
+  private static final int RANGE_SEQS_MAX = 1_024;
+
+  private final Sqlite main;
+  private final IndexRows index;
+  private final long account;
+  private final ReplyIndex replies;
+  private final MessageRows messageRows;
+  private long cost;
+
+  /// The preferences that change what an account has not read.
+  ///
+  /// @param ignored the accounts whose messages it does not see
+  /// @param marks the seq from which it has marked a conversation as unread
+  public record Filter(Set<Long> ignored, Map<ConversationId, Long> marks) {}
+
+  /// The end of a timeline, without the messages of ignored accounts.
+  ///
+  /// @param last the seq of its newest message
+  /// @param unread the seqs of its newest unread messages that are not deleted, ascending
+  record Tail(OptionalLong last, List<Long> unread) {}
+
+  /// A part of a timeline.
+  ///
+  /// @param seqs the nearest to the start of the search first
+  /// @param end the last seq that the search looked at
+  record Slice(Page<Long> seqs, long end) {}
+
+  private record Row(long seq, long sender, boolean deleted) {}
+
+  TimelineReads(Sqlite main, IndexRows index, long account) {
+    this.main = main;
+    this.index = index;
+    this.account = account;
+    replies = new ReplyIndex(main);
+    messageRows = new MessageRows(main);
+  }
+
+  /// The cost of all searches so far.
+  long cost() {
+    return cost;
+  }
+
+  /// Returns up to `limit` seqs, going up or down from `from`. If the search reaches its limit,
+  /// there may be `more` although it has found fewer, or none.
+  Slice slice(ConversationId conversation, long from, boolean forward, int limit) {
+    long last = index.lastSeq(conversation);
+    long stop = cost + COST_MAX;
+    List<Long> found = new ArrayList<>();
+    long next = from;
+    long length = limit + 1;
+    while (found.size() <= limit && next >= 1 && next <= last && cost < stop) {
+      long end = forward ? Math.min(last, next + length - 1) : Math.max(1, next - length + 1);
+      found.addAll(
+          forward ? between(conversation, next, end) : between(conversation, end, next).reversed());
+      next = forward ? end + 1 : end - 1;
+      length = Math.min(2 * length, RANGE_SEQS_MAX);
+    }
+    Page<Long> seqs =
+        found.size() > limit
+            ? Page.cut(found, limit)
+            : new Page<>(found, next >= 1 && next <= last);
+    return new Slice(seqs, forward ? next - 1 : next + 1);
+  }
+
+  /// Returns the end of a timeline for an account that has read up to `readSeq`.
+  Tail tail(ConversationId conversation, long lastSeq, long readSeq, Filter filter) {
+    long firstUnread =
+        Math.min(readSeq + 1, filter.marks.getOrDefault(conversation, Long.MAX_VALUE));
+    long stop = cost + COST_MAX;
+    OptionalLong last = OptionalLong.empty();
+    List<Long> unread = new ArrayList<>();
+    long next = lastSeq;
+    long length = Math.clamp(lastSeq - firstUnread + 1, RANGE_SEQS_MIN, UNREAD_LISTED_MAX);
+    while (next >= 1
+        && cost < stop
+        && (last.isEmpty() || (next >= firstUnread && unread.size() < UNREAD_LISTED_MAX))) {
+      long first = Math.max(1, next - length + 1);
+      for (Row row : rows(conversation, between(conversation, first, next))) {
+        if (!filter.ignored.contains(row.sender)) {
+          last = OptionalLong.of(last.orElse(row.seq));
+          if (row.seq >= firstUnread && !row.deleted && unread.size() < UNREAD_LISTED_MAX) {
+            unread.add(row.seq);
+          }
+        }
+      }
+      next = first - 1;
+      length = Math.min(2 * length, RANGE_SEQS_MAX);
+    }
+    return new Tail(last, unread.reversed());
+  }
+
+  /// Returns the timeline's seqs from `first` to `last`, ascending.
+  private List<Long> between(ConversationId conversation, long first, long last) {
+    cost += last - first + 1;
+    Set<Long> skipped = new HashSet<>(messageRows.hidden(account, conversation, first, last));
+    if (conversation.isRoom()) {
+      skipped.addAll(replies.onlyInThreads(conversation, first, last));
+    }
+    return LongStream.rangeClosed(first, last).boxed().filter(s -> !skipped.contains(s)).toList();
+  }
+
+  /// Returns the rows of the ascending `seqs`, newest first.
+  private List<Row> rows(ConversationId conversation, List<Long> seqs) {
+    if (seqs.isEmpty()) {
+      return List.of();
+    }
+    cost += (long) ROW_COST * seqs.size();
+    long first = seqs.getFirst();
+    List<Long> range = index.ids(conversation, first, seqs.getLast());
+    List<Long> ids =
+        seqs.stream()
+            .filter(seq -> seq - first < range.size())
+            .map(seq -> range.get((int) (seq - first)))
+            .toList();
+    return main.query(
+            "SELECT seq, sender, deleted FROM message WHERE +low = ? AND +high = ?"
+                + " AND id IN (SELECT value FROM json_each(?)) ORDER BY id DESC")
+        .with(conversation.low(), conversation.high())
+        .set(3, ids.toString())
+        .list(row -> new Row(row.getLong(1), row.getLong(2), row.getBoolean(3)));
+  }
+}
