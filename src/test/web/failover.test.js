@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { isSent, ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
 test('a message appears at once and keeps its place and its key', async () => {
@@ -105,7 +106,7 @@ test('a hidden page notices a hung server, though its timers come once a minute'
   bob.end();
   cluster.server(2).hang();
   alice.send('hello');
-  const delay = await clock.until(() => hidden.state.conversations[0]?.unread === 1, 'the message', 600_000);
+  const delay = await clock.until(() => unreadOf(hidden.state, ROOM).count === 1, 'the message', 600_000);
   assert.ok(delay < 240_000, `${delay} ms`);
 });
 
@@ -185,7 +186,7 @@ test('after a day everything is loaded anew instead of event by event', async ()
   browsers.alice.goOnline();
   await clock.until(() => texts(alice).length > 0, 'messages');
   assert.equal(cluster.requests.find(request => request.type === 'LOGIN').payload.cursor, null);
-  assert.equal(alice.state.conversations[0].unread, 400);
+  assert.equal(alice.state.conversations[0].lastSeq - alice.state.conversations[0].readSeq, 400);
   assert.equal(alice.state.open.messages.at(-1).text, 'm400');
 });
 

@@ -1,18 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
+import { randomFrom } from './fakes/random.js';
 import { isSent, ROOM, twoPeople } from './fakes/scenario.js';
 
 // More seeds, or the one that failed: SEEDS=1000 or SEED=17 before `node --test src/test/web/simulation.test.js`.
 const SEEDS = process.env.SEED ? [Number(process.env.SEED)] : Array.from({ length: Number(process.env.SEEDS ?? 10) }, (_, i) => i + 1);
 const STEPS = 150;
-
-function randomFrom(seed) {
-  let state = seed * 2654435761;
-  return max => {
-    state = (Math.imul(state ^ (state >>> 15), 2246822519) + 374761393) >>> 0;
-    return (state >>> 8) % max;
-  };
-}
 
 // Draws who writes, and what fails, from the seed; then everything heals, and nothing may be lost, doubled or out of order.
 async function run(seed) {
@@ -128,9 +122,9 @@ function checkPage({ chat }, { state }) {
   const shown = state.open.messages.map(content);
   const stored = messages.map(content);
   assert.deepEqual(shown, stored.slice(-shown.length));
-  const counts = ({ lastSeq, readSeq, unread, mentions }) => [lastSeq, readSeq, unread, mentions];
-  const [{ last_seq: lastSeq, read_seq: readSeq, unread, mentions }] = chat.CONVERSATIONS(state.me, {}).conversations;
-  assert.deepEqual(counts(state.conversations.find(each => each.name === ROOM)), [lastSeq, readSeq, unread, mentions]);
+  const { lastSeq, readSeq } = state.conversations.find(each => each.name === ROOM);
+  const [expected] = chat.CONVERSATIONS(state.me, { timeline: true }).conversations;
+  assert.deepEqual([lastSeq, readSeq, unreadOf(state, ROOM).timeline], [expected.last_seq, expected.read_seq, expected.unread_seqs]);
 }
 
 for (const seed of SEEDS) test(`nothing is lost, doubled or out of order, seed ${seed}`, () => run(seed));

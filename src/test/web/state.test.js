@@ -3,6 +3,7 @@ import test from 'node:test';
 import { withUnsent } from '../../main/resources/holdfast/web/core/messages.js';
 import { nameBefore } from '../../main/resources/holdfast/web/core/room.js';
 import { INITIAL, onEvent, opened } from '../../main/resources/holdfast/web/core/state.js';
+import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
 test('nothing lies between a name and the name before it', () => {
@@ -20,10 +21,10 @@ test('an unsent message is never dated before the message above it, although the
 });
 
 test('an event that comes twice changes nothing the second time', () => {
-  const conversation = { name: ROOM, lastSeq: 0, readSeq: 0, unread: 0, mentions: 0, last: null, peerReadSeq: null, draft: '' };
+  const conversation = { name: ROOM, lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null, draft: '' };
   const events = [
     ['MESSAGE', { conversation: ROOM, seq: 1, sender: 'bob', text: 'hi @alice', time: 1 }],
-    ['MESSAGE', { conversation: ROOM, seq: 2, sender: 'bob', text: 'there', time: 2, reply_to: 1, root: 1 }],
+    ['MESSAGE', { conversation: ROOM, seq: 2, sender: 'bob', text: 'there', time: 2, reply_to: 1, root: 1, broadcast: true }],
     ['REACTION', { conversation: ROOM, seq: 1, username: 'bob', emoji: '👍', removed: false }],
     ['REACTION', { conversation: ROOM, seq: 1, username: 'eve', emoji: '👍', removed: false }],
     ['MESSAGE_EDITED', { conversation: ROOM, seq: 2, text: 'here', edited: 3 }],
@@ -36,13 +37,13 @@ test('an event that comes twice changes nothing the second time', () => {
   const once = apply(start);
   assert.deepEqual(apply(once), once);
   assert.deepEqual(once.open.messages.map(({ text, reactions }) => [text, reactions]), [['hi @alice', { '👍': ['bob', 'eve'] }], [null, {}]]);
-  assert.equal(once.conversations[0].unread, 1);
+  assert.deepEqual(once.conversations[0].recentSeqs, [1]);
   assert.deepEqual(once.open.messages[0].thread, { replies: 1, repliers: ['bob'], lastSeq: 2 });
 });
 
 test('a name may begin a new conversation, and what comes twice does not', () => {
   const message = (seq, text, time) => ['MESSAGE', { conversation: '@anna', seq, sender: 'anna', text, time }];
-  const conversation = { name: '@anna', lastSeq: 0, readSeq: 0, unread: 0, mentions: 0, last: null, peerReadSeq: null, draft: '' };
+  const conversation = { name: '@anna', lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null, draft: '' };
   const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened('@anna', 1) };
   const apply = (state, [type, event]) => onEvent(state, type, event, true);
   const first = [message(1, 'one', 1), message(2, 'two', 2), message(1, 'one', 1)].reduce(apply, start);
@@ -64,27 +65,12 @@ test('parts of the state that did not change stay the same object', async () => 
   assert.equal(alice.state.preferences, before.preferences);
 });
 
-test('unread messages and mentions are counted as the server counts them', async () => {
-  const { clock, cluster, alice, bob } = await twoPeople();
-  for (const text of ['hi', '@alice look', 'x@alice.org', 'well, @alice?']) bob.send(text);
-  await clock.advance(500);
-  const counted = ({ unread, mentions: count, lastSeq, readSeq }) => [unread, count, lastSeq, readSeq];
-  assert.deepEqual(counted(alice.state.conversations[0]), [4, 2, 4, 0]);
-  alice.markRead(2);
-  await clock.advance(1_000);
-  assert.deepEqual(counted(alice.state.conversations[0]), [2, 1, 4, 2]);
-  alice.markRead(4);
-  assert.deepEqual(counted(alice.state.conversations[0]), [0, 0, 4, 4]);
-  await clock.advance(1_000);
-  assert.equal(cluster.chat.conversations.get(ROOM).read.alice, 4);
-});
-
 test('nothing is marked as read that the page has not marked', async () => {
   const { clock, cluster, alice, bob } = await twoPeople();
   bob.send('one');
   await clock.advance(10_000);
   assert.equal(cluster.chat.conversations.get(ROOM).read.alice ?? 0, 0);
-  assert.equal(alice.state.conversations[0].unread, 1);
+  assert.equal(unreadOf(alice.state, ROOM).count, 1);
 });
 
 test('the line before new messages stays until one leaves', async () => {
@@ -185,8 +171,8 @@ test('a message in a new conversation brings it into the list', async () => {
   bob.send('psst');
   await clock.advance(500);
   assert.equal(alice.state.conversations[0].name, '@bob');
-  assert.equal(alice.state.conversations[0].unread, 1);
-  assert.equal(bob.state.conversations[0].unread, 0);
+  assert.equal(unreadOf(alice.state, '@bob').count, 1);
+  assert.equal(unreadOf(bob.state, '@alice').count, 0);
 });
 
 test('a room that does not exist is refused with the reason', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { unreadIn } from '../../main/resources/holdfast/web/core/state.js';
-import { ROOM, twoPeople } from './fakes/scenario.js';
+import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
+import { ROOM, texts, twoPeople } from './fakes/scenario.js';
 
 const inThread = client => client.state.open.thread.messages.map(message => message.text);
-const unreadMentions = client => client.state.mentions.items.filter(item => item.isUnread).map(item => item.message.seq);
+const unreadMentions = client => unreadOf(client.state, ROOM).mentions.map(item => item.message.seq);
 
 test('a thread has each reply once and follows edits, also when a server dies', async () => {
   const { clock, cluster, alice, bob, within } = await twoPeople();
@@ -20,12 +20,13 @@ test('a thread has each reply once and follows edits, also when a server dies', 
   bob.edit(2, 'better answer');
   await clock.advance(1_000);
   assert.deepEqual(inThread(alice), ['question', 'better answer', 'thanks']);
+  assert.deepEqual(texts(alice), ['question', 'unrelated']);
   for (const { messages } of [alice.state.open, alice.state.open.thread, bob.state.open]) {
     assert.deepEqual(messages[0].thread, { replies: 2, repliers: ['alice', 'bob'], lastSeq: 4 });
   }
 });
 
-test('a long thread is loaded back to the linked reply', async () => {
+test('a long thread opens at the linked reply, and can be read from there to its end', async () => {
   const { clock, alice, bob, within } = await twoPeople();
   bob.send('question');
   for (let i = 0; i < 250; i++) bob.send(`r${i}`, { replyTo: 1 });
@@ -33,8 +34,40 @@ test('a long thread is loaded back to the linked reply', async () => {
   await within(alice.openThread(1));
   assert.deepEqual(inThread(alice).slice(0, 2), ['question', 'r150']);
   await within(alice.openThread(1, 5));
-  assert.equal(inThread(alice).length, 251);
-  assert.equal(alice.state.open.thread.hasOlder, false);
+  assert.deepEqual(inThread(alice).slice(0, 5), ['question', 'r0', 'r1', 'r2', 'r3']);
+  bob.send('r250', { replyTo: 1 });
+  await clock.advance(200);
+  assert.equal(inThread(alice).at(-1), 'r102');
+  while (alice.state.open.thread.hasNewer) await within(alice.loadNewerReplies());
+  assert.deepEqual(inThread(alice).slice(1), Array.from({ length: 251 }, (_, i) => `r${i}`));
+  assert.equal(await within(alice.threadOf(ROOM, 5)), 1);
+  assert.equal(await within(alice.threadOf(ROOM, 1)), null);
+});
+
+for (const [servers, settings] of Object.entries({ 'skip them': {}, 'skip a few': { skippedMax: 70 }, 'skip none': { isOld: true } })) {
+  test(`a room that ends with many replies opens and can be read, if servers ${servers}`, async () => {
+    const { clock, cluster, alice, within } = await twoPeople();
+    Object.assign(cluster.chat, settings);
+    cluster.chat.SEND('bob', { to: ROOM, text: 'question' });
+    for (let i = 0; i < 250; i++) cluster.chat.SEND('bob', { to: ROOM, text: `r${i}`, reply_to: 1 });
+    const page = alice.reload();
+    await clock.advance(1_000);
+    await within(page.open(ROOM));
+    while (page.state.open.hasOlder) await within(page.loadOlder());
+    while (page.state.open.hasNewer) await within(page.loadNewer());
+    assert.deepEqual(texts(page), ['question']);
+    page.markShown([1], { isAtEnd: true });
+    assert.equal(unreadOf(page.state, ROOM).count, 0);
+  });
+}
+
+test('the sender learns that a mention has not reached a non-member', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  cluster.chat.REGISTER(null, { username: 'carol', password: 'correct horse' });
+  alice.send('@bob hello');
+  alice.send('@carol hello');
+  await clock.advance(500);
+  assert.deepEqual(alice.state.unreached, { [`${ROOM}/2`]: [{ username: 'carol', reason: 'not_member' }] });
 });
 
 test('a mention stays unread until it is seen itself, however many follow', async () => {
@@ -42,11 +75,11 @@ test('a mention stays unread until it is seen itself, however many follow', asyn
   for (let i = 0; i < 120; i++) bob.send('@alice look');
   await clock.advance(3_000);
   alice.markRead(120);
-  alice.markSeen(Array.from({ length: 119 }, (_, i) => i + 2));
+  alice.markShown(Array.from({ length: 119 }, (_, i) => i + 2));
   await clock.advance(3_000);
-  assert.equal(alice.state.conversations[0].unread, 0);
+  assert.equal(unreadOf(alice.state, ROOM).count, 1);
   assert.deepEqual(unreadMentions(alice), [1]);
-  alice.markSeen([1]);
+  alice.markShown([1]);
   alice.refreshMentions();
   await clock.advance(1_000);
   assert.deepEqual(unreadMentions(alice), []);
@@ -60,7 +93,7 @@ test('a conversation marked as unread keeps its read position, and opens at the 
   await within(alice.markUnread(2));
   alice.close();
   await clock.advance(1_000);
-  const unread = () => unreadIn(alice.state.conversations[0], alice.state.preferences);
+  const unread = () => unreadOf(alice.state, ROOM).count;
   assert.equal(unread(), 2);
   assert.equal(cluster.chat.conversations.get(ROOM).read.alice, 3);
   await within(alice.open(ROOM));

@@ -1,5 +1,7 @@
 const refusal = (code, message = code.toLowerCase()) => ({ error: { code, message, retry: false } });
 
+const isInTimeline = (found, message) => !found.key.startsWith('#') || !message.root || message.broadcast;
+
 // The rules of the chat that the tests need, as PROTOCOL.md has them: one state for all servers, and the log of its events.
 export class Chat {
   accounts = new Map();
@@ -8,6 +10,13 @@ export class Chat {
   events = [];
   offline = new Set();
   seen = new Set();
+  mutedThreads = new Set();
+
+  // Whether reads ignore `timeline`, as in version 1.1.
+  isOld = false;
+
+  // Thread replies that one HISTORY skips.
+  skippedMax = Infinity;
 
   // Requests before this place in the log are not remembered.
   forgottenBefore = 0;
@@ -96,16 +105,17 @@ export class Chat {
     return {};
   }
 
-  SEND(account, { to, text, reply_to: replyTo = null }, requestId) {
+  SEND(account, { to, text, reply_to: replyTo = null, broadcast }, requestId) {
     const found = this.find(account, to);
     if (!found) return refusal('NO_SUCH_ROOM');
     if (!found.members.includes(account)) return refusal('NOT_A_MEMBER');
     if (text.trim() === '') return refusal('BAD_REQUEST', 'text is empty');
     const seq = found.messages.length + 1;
-    const message = { seq, sender: account, text, time: this.index, edited: null, deleted: false, reply_to: replyTo, reactions: {}, requestId };
+    const message = { seq, sender: account, text, time: this.index, edited: null, deleted: false, reply_to: replyTo, broadcast, reactions: {}, requestId };
     const root = replyTo && (found.messages[replyTo - 1].root ?? replyTo);
     const answered = root ? [root, replyTo].map(each => found.messages[each - 1].sender) : [];
-    const isNotified = name => name !== account && (answered.includes(name) || new RegExp(`(^|\\W)@${name}\\b`).test(text));
+    const follows = name => answered.includes(name) && !this.mutedThreads.has(`${name} ${to} ${root}`);
+    const isNotified = name => name !== account && (follows(name) || new RegExp(`(^|\\W)@${name}\\b`).test(text));
     Object.assign(message, { root, notifies: to.startsWith('#') ? found.members.filter(isNotified) : [] });
     found.messages.push(message);
     found.time = this.index;
@@ -153,11 +163,18 @@ export class Chat {
 
   MARK_SEEN(account, { conversation, seqs }) {
     seqs.forEach(seq => this.seen.add(`${account} ${conversation} ${seq}`));
+    this.#event('SEEN', [account], () => ({ conversation }));
+    return {};
+  }
+
+  MUTE_THREAD(account, { conversation, seq, remove }) {
+    this.mutedThreads[remove ? 'delete' : 'add'](`${account} ${conversation} ${seq}`);
     return {};
   }
 
   SET_PREFERENCE(account, { name, value }) {
     this.accounts.get(account).preferences[name] = value;
+    this.#event('PREFERENCE', [account], () => ({ name, value }));
     return {};
   }
 
@@ -188,38 +205,58 @@ export class Chat {
     return { ...message, reactions: { ...message.reactions }, request_id: reader === message.sender ? requestId : undefined };
   }
 
-  CONVERSATIONS(account, { limit = 50, after }) {
+  CONVERSATIONS(account, { limit = 50, after, timeline }) {
     const all = [...this.conversations.values()]
       .filter(each => each.members.includes(account) && (each.key.startsWith('#') || each.messages.length))
       .sort((a, b) => b.time - a.time)
-      .map(each => this.#summary(each, account));
+      .map(each => this.#summary(each, account, timeline && !this.isOld));
     const from = after ? all.findIndex(each => each.conversation === after) + 1 : 0;
     const invited = [...this.conversations.values()].filter(each => each.invited === account).map(each => each.key);
     return { conversations: all.slice(from, from + limit), more: all.length > from + limit, ...(invited.length > 0 && { invited }) };
   }
 
-  #summary(found, account) {
+  #summary(found, account, timeline) {
     const read = found.read[account] ?? 0;
     const unread = found.messages.slice(read);
-    const last = found.messages.at(-1);
+    const { preferences } = this.accounts.get(account);
+    const ignored = (preferences.ignore ?? '').split(' ');
+    const drawn = found.messages.filter(each => !timeline || (isInTimeline(found, each) && !ignored.includes(each.sender)));
+    const from = Math.min(read + 1, Number(preferences[`unread.${found.nameFor(account)}`] ?? Infinity));
+    const last = drawn.at(-1);
     const isMention = each => !each.deleted && each.notifies.includes(account);
     return {
       conversation: found.nameFor(account),
       last_seq: found.messages.length,
       read_seq: read,
       unread: unread.length,
+      unread_seqs: timeline ? drawn.filter(each => each.seq >= from && !each.deleted).map(each => each.seq).slice(-100) : undefined,
       mentions: unread.filter(isMention).length,
       last: last ? { seq: last.seq, sender: last.sender, text: last.text, time: last.time, deleted: last.deleted } : null,
     };
   }
 
-  HISTORY(account, { conversation, before, after, limit = 50 }) {
+  HISTORY(account, { conversation, before, after, limit = 50, timeline }) {
     const found = this.find(account, conversation);
     if (!found) return refusal('NO_SUCH_ROOM');
     if (!found.members.includes(account)) return refusal('NOT_A_MEMBER');
     const all = found.messages.filter(each => each.seq < (before ?? Infinity) && each.seq > (after ?? 0));
-    const page = after === undefined ? all.slice(-limit) : all.slice(0, limit);
-    return { messages: page.map(message => this.#withThread(found, message, account)), more: all.length > page.length };
+    const nearestFirst = after === undefined ? all.toReversed() : all;
+    const page = [];
+    let skipped = 0;
+    while (page.length < limit && skipped < this.skippedMax && page.length + skipped < all.length) {
+      const message = nearestFirst[page.length + skipped];
+      if (!timeline || this.isOld || isInTimeline(found, message)) page.push(message);
+      else skipped++;
+    }
+    const next = page.length === 0 ? nearestFirst[skipped - 1]?.seq : undefined;
+    const messages = page.sort((a, b) => a.seq - b.seq).map(message => this.#withThread(found, message, account));
+    return { messages, more: all.length > page.length + skipped, next };
+  }
+
+  UNREACHED(account, { conversation, seq }) {
+    const found = this.find(account, conversation);
+    const named = [...this.accounts.keys()].filter(name => found.messages[seq - 1].text?.includes(`@${name}`));
+    return { accounts: named.filter(name => !found.members.includes(name)).map(username => ({ username, reason: 'not_member' })) };
   }
 
   #withThread(found, message, account) {
@@ -229,10 +266,10 @@ export class Chat {
     return { ...this.#shown(message, account), thread };
   }
 
-  REPLIES(account, { conversation, seq, before = Infinity, limit }) {
+  REPLIES(account, { conversation, seq, before = Infinity, after, limit }) {
     const found = this.find(account, conversation);
-    const all = found.messages.filter(each => each.root === seq && each.seq < before);
-    const messages = all.slice(-limit).map(message => this.#shown(message, account));
+    const all = found.messages.filter(each => each.root === seq && each.seq < before && each.seq > (after ?? 0));
+    const messages = (after === undefined ? all.slice(-limit) : all.slice(0, limit)).map(message => this.#shown(message, account));
     return { first: this.#withThread(found, found.messages[seq - 1], account), messages, more: all.length > limit };
   }
 
@@ -247,6 +284,10 @@ export class Chat {
 
   PREFERENCES(account) {
     return { preferences: { ...this.accounts.get(account).preferences } };
+  }
+
+  PROFILES() {
+    return { profiles: [] };
   }
 
   ROOMS(_, { pattern }) {

@@ -3,7 +3,8 @@ import { Chat } from './chat.js';
 const COMMIT_MS = 3;
 const HOLD_MS = 3_000;
 const HOLD_STEP_MS = 20;
-const READS = new Set(['CONVERSATIONS', 'HISTORY', 'REPLIES', 'MENTIONS', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS']);
+const READS = new Set(['CONVERSATIONS', 'HISTORY', 'REPLIES', 'MENTIONS', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS', 'UNREACHED', 'PROFILES']);
+const BEST_EFFORT = new Set(['SEEN', 'PREFERENCE']);
 const BUSY = { code: 'BUSY', message: 'an earlier write must come first', retry: true };
 const NO_PRIMARY = { code: 'NO_PRIMARY', message: 'no primary could be reached', retry: true };
 const LOGGED_OUT = { code: 'NOT_LOGGED_IN', message: 'LOGIN first', retry: false };
@@ -108,6 +109,7 @@ class Link {
   account = null;
   #token;
   #place = 0;
+  #loggedInAt = 0;
 
   #writes = [];
 
@@ -137,7 +139,9 @@ class Link {
         this.account = null;
         return this.tell({ type: 'ERROR', payload: LOGGED_OUT });
       }
-      const events = chat.eventsFor(this.account, this.#place);
+      // Best-effort events are not repeated for a client that resumes.
+      const events = chat.eventsFor(this.account, this.#place).filter(({ type, payload }) =>
+        !BEST_EFFORT.has(type) || Number(payload.cursor) > this.#loggedInAt);
       this.#place = chat.index;
       events.forEach(event => this.tell(event));
     });
@@ -172,6 +176,7 @@ class Link {
     const account = chat.accountOf(credentials);
     if (!account) return answer({ error: { code: 'BAD_CREDENTIALS', message: 'does not fit', retry: false } });
     this.account = account;
+    this.#loggedInAt = chat.index;
     this.#failed = null;
     this.#token = credentials.token ?? chat.newToken(account);
     const isReset = credentials.cursor != null && Number(credentials.cursor) > chat.index;

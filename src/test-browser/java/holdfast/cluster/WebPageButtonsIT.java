@@ -183,16 +183,23 @@ final class WebPageButtonsIT {
     click("Cancel reply");
     onMessage("hello alice", "Reply");
     say("hello yourself");
-    message(bob, "hello yourself").getByRole(AriaRole.LINK, inside("^In reply to")).waitFor();
+    message(bob, "hello alice").getByRole(AriaRole.LINK, inside("^1 reply")).waitFor();
+    alice.textbox("Reply").waitFor();
+    click("Close");
 
     onMessage("hello alice", "Reply in thread");
+    alice.page().getByLabel("Also send to the room").check();
+    alice.textbox("Reply").fill("hello again");
+    alice.textbox("Reply").press("Enter");
+    alice.page().locator(".thread [data-seq]").getByText("hello again").waitFor();
+    message(bob, "hello again").getByRole(AriaRole.LINK, inside("^In reply to")).waitFor();
     click("Mute this thread");
     assertThat(alice.button("Mute this thread")).hasAttribute("aria-pressed", "true");
     click("Close");
 
-    onMessage("hello yourself", "Edit");
+    onMessage("hello again", "Edit");
     click("Cancel");
-    onMessage("hello yourself", "Edit");
+    onMessage("hello again", "Edit");
     alice.textbox("Edited text").fill("hello bob");
     click("Save");
     message(bob, "hello bob").waitFor();
@@ -202,7 +209,7 @@ final class WebPageButtonsIT {
     chooseFor("hello bob", "Copy text");
     assertEquals("hello bob", clipboard());
     chooseFor("hello bob", "Copy link");
-    assertTrue(clipboard().matches("http.*/#/town/\\d+"), clipboard());
+    assertTrue(clipboard().matches("http.*/#/town/thread/\\d+/\\d+"), clipboard());
     chooseFor("hello bob", "Mark as unread");
     alice.log().getByText("New since").waitFor();
     chooseFor("hello bob", "Pin to the room");
@@ -296,6 +303,8 @@ final class WebPageButtonsIT {
     alice.page().getByRole(AriaRole.LINK, named("^Search in this")).click();
     alice.page().getByRole(AriaRole.SEARCHBOX).fill("in:#town hello");
     alice.page().getByRole(AriaRole.LINK, named("hello bob")).click();
+    alice.page().locator(".thread .target").getByText("hello bob").waitFor();
+    click("Close");
     message(alice, "hello bob").waitFor();
     toList();
     click("Go to or search (Ctrl+K)");

@@ -151,6 +151,7 @@ final class WebPageTeamIT {
     assertThat(bob.textbox("Message")).isFocused();
     alice.button("Close").tap();
     link(alice, "3 replies from bob, alice").waitFor();
+    assertThat(alice.log().getByText("I have it")).hasCount(0);
     awaitRead(alice, 6);
     link(alice, "Back to the list").tap();
     link(alice, "Mentions and replies$").waitFor();
@@ -168,7 +169,7 @@ final class WebPageTeamIT {
     alice.sees("the end");
     awaitRead(alice, 12);
     link(alice, "Back to the list").tap();
-    link(alice, "#town$").waitFor();
+    link(alice, "#town, 1 unread, 1 mentioning you").waitFor();
     link(alice, "Mentions and replies, 1 unread").tap();
     assertThat(alice.page().locator(".result .text"))
         .hasText(new String[] {"@channel the shop is down", "I have it"});

@@ -1,22 +1,25 @@
 /** @import { Environment } from './environment.js' */
+import { Alerts } from './alerts.js';
 import { Connector } from './connector.js';
 import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
 import { Files } from './files.js';
 import { Mentions } from './mentions.js';
+import { fromServer, isInTimeline } from './messages.js';
 import { Outbox } from './outbox.js';
 import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
 import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
-import { conversationOf, INITIAL, markedUnread, readUpTo } from './state.js';
+import { conversationOf, INITIAL, readUpTo, withPreference } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
 import { Thread } from './thread.js';
 import { Timeline } from './timeline.js';
 import { Timers } from './timers.js';
+import { isTruncated, markedUnread, positionAfter, positionOf, unreadMentions, unreadOf } from './unread.js';
 import { Writes } from './writes.js';
 
 const READ_PATIENCE_MS = 15_000;
@@ -59,6 +62,7 @@ class Client {
   #timeline;
   #thread;
   #mentions;
+  #alerts;
   #room;
   #profiles;
   #readMarks = new Map();
@@ -97,6 +101,7 @@ class Client {
     this.#timeline = new Timeline(this.#store, read, name => this.#writes.unsentOf(name));
     this.#thread = new Thread(this.#store, read, write);
     this.#mentions = new Mentions(this.#store, this.#timers, read, write);
+    this.#alerts = new Alerts(env, this.#store);
     this.#room = new Room(this.#store, read);
     this.#profiles = new Profiles(this.#store, this.#timers, read);
     this.#connector = new Connector(env, this.#servers, this.#session, {
@@ -128,6 +133,11 @@ class Client {
 
   subscribe(listener) {
     return this.#store.subscribe(listener);
+  }
+
+  // Calls listener(name, message) for each arriving message that deserves a notification. Returns how to unsubscribe.
+  onAlert(listener) {
+    return this.#alerts.subscribe(listener);
   }
 
   // Asks for anything in PROTOCOL.md. A write is repeated over a change of the server, and done once.
@@ -266,6 +276,7 @@ class Client {
     this.#timers.clear();
     this.#profiles.clear();
     this.#mentions.clear();
+    this.#alerts.clear();
     this.#readMarks.clear();
     this.#files.forgetLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
@@ -337,7 +348,7 @@ class Client {
     }
   }
 
-  // Reads what the account's other devices change without an event: preferences and unread marks.
+  // Reads what only best-effort events report: preferences and unread marks.
   #refreshSilentChanges() {
     const { phase, connection } = this.state;
     if (phase !== 'signedIn' || connection.status !== 'connected') return;
@@ -397,6 +408,9 @@ class Client {
     if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
     this.#sync.onEvent(type, event);
     this.#mentions.onEvent(type, event);
+    this.#alerts.onEvent(type, event);
+    // A notification shows the sender's real name only if it is loaded.
+    if (type === 'MESSAGE' && event.notifies?.includes(this.state.me)) this.#profiles.want(event.sender);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM' && event.change !== 'topic' && event.room === this.state.open?.name) {
       this.#timers.once('room', ROOM_PAUSE_MS, () => this.#room.refresh());
@@ -409,12 +423,20 @@ class Client {
     return this.#sync.loadMoreConversations();
   }
 
-  // The history's answer says why a room cannot be shown.
-  async open(name, seq = null) {
+  // The history's answer says why a room cannot be shown. `forThread`: the timeline may stay hidden.
+  async open(name, seq = null, { forThread = false } = {}) {
     const isShown = this.#timeline.open(name, seq);
     this.#room.load().catch(() => {});
-    this.clearUnreadMark(name);
+    if (!forThread) this.clearUnreadMark(name);
     await isShown;
+  }
+
+  // Resolves to the root of the message's thread if the message appears only there, else to null.
+  async threadOf(name, seq) {
+    if (!name.startsWith('#')) return null;
+    const { messages } = await this.request('HISTORY', { conversation: name, before: seq + 1, limit: 1 });
+    const message = messages.map(fromServer).find(one => one.seq === seq);
+    return message && !isInTimeline(name, message) ? message.root : null;
   }
 
   // A private flag: the read position stays, and others still see the messages as read.
@@ -439,6 +461,14 @@ class Client {
     return this.#thread.loadOlder();
   }
 
+  loadNewerReplies() {
+    return this.#thread.loadNewer();
+  }
+
+  showNewestReplies() {
+    return this.#thread.showNewest();
+  }
+
   muteThread(isMuted) {
     return this.#thread.mute(isMuted);
   }
@@ -451,12 +481,23 @@ class Client {
     return this.#mentions.loadMore();
   }
 
-  // Reports messages of the open conversation that a person has had on the screen.
-  markSeen(seqs) {
-    this.#mentions.markSeen(this.state.open?.name, seqs).catch(() => {});
+  // Reports the messages (ascending seqs) of the open conversation or its thread that the user has had on the screen.
+  markShown(seqs, { inThread = false, isAtEnd = false } = {}) {
+    const { open } = this.state;
+    if (!open) return;
+    const position = positionAfter(this.state, seqs, { inThread, isAtEnd });
+    this.#mentions.onShown(open.name, seqs);
+    if (position === null) return;
+    this.markRead(position);
+    if (!inThread && !open.keepsMark) this.clearUnreadMark(open.name);
   }
 
+  // Marks everything in the mentions list as read.
   markAllSeen() {
+    for (const { conversation, message } of unreadMentions(this.state).filter(item => item.isUntracked)) {
+      this.markRead(message.seq, conversation);
+      this.clearUnreadMark(conversation);
+    }
     return this.#mentions.markAllSeen();
   }
 
@@ -504,8 +545,7 @@ class Client {
   }
 
   // Scrolling marks many messages one after the other: only the last one is written.
-  async markRead(seq) {
-    const name = this.state.open?.name;
+  async markRead(seq, name = this.state.open?.name) {
     const readSeq = Math.max(this.#readMarks.get(name) ?? 0, conversationOf(this.state, name)?.readSeq ?? 0);
     if (!name || seq <= readSeq) return;
     this.#readMarks.set(name, seq);
@@ -518,11 +558,30 @@ class Client {
   // ---- writing
 
   // `attachments`: see Files.keep. With them the text may be empty. `inThread`: the timeline stays where it is.
-  async send(text, { replyTo = null, attachments = [], inThread = false, to = this.state.open.name } = {}) {
-    this.#writes.send(to, text, replyTo, attachments);
+  // `isBroadcast`: a reply in a room also appears in the timeline.
+  async send(
+    text,
+    { replyTo = null, isBroadcast = false, attachments = [], inThread = false, to = this.state.open.name } = {},
+  ) {
+    const staysInThread = !isInTimeline(to, { replyTo, isBroadcast });
+    if (inThread || staysInThread) this.#keepUnread(to);
+    else this.clearUnreadMark(to);
+    this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
     this.#typedAt = -Infinity;
-    this.clearUnreadMark(to);
-    if (to === this.state.open?.name && !inThread) await this.#timeline.showNewest();
+    if (to !== this.state.open?.name) return;
+    if (inThread) await this.#thread.showNewest();
+    else if (!staysInThread) await this.#timeline.showNewest();
+  }
+
+  // Every SEND moves the sender's read position to the end. Who writes in a thread has not read the timeline, so it gets a mark.
+  #keepUnread(name) {
+    const { preferences } = this.state;
+    const unread = unreadOf(this.state, name);
+    if (unread.timeline.length === 0) return;
+    const from = isTruncated(unread)
+      ? positionOf(conversationOf(this.state, name), preferences) + 1
+      : unread.timeline[0];
+    if (from !== markedUnread(preferences, name)) this.setPreference(`unread.${name}`, String(from)).catch(() => {});
   }
 
   async retry(key) {
@@ -582,13 +641,11 @@ class Client {
 
   // Shown at once, and again when it is confirmed: preferences that were read meanwhile may lack it.
   async setPreference(name, value) {
-    const show = () => {
-      const { [name]: _, ...others } = this.state.preferences;
-      this.#store.change({ preferences: value == null ? others : { ...others, [name]: value } });
-    };
+    const show = () => this.#store.set(withPreference(this.state, name, value));
     show();
     await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined });
     show();
+    this.#sync.onPreferenceChanged(name);
   }
 
   // Sets `name`, `face` or both; an empty text removes it.
@@ -597,10 +654,11 @@ class Client {
     this.#profiles.refresh([this.state.me]);
   }
 
-  // Servers hide the profile of a blocked account.
+  // Servers hide the profile and the mentions of a blocked account.
   async block(username, on) {
     await this.request(on ? 'BLOCK' : 'UNBLOCK', { username }, { write: true });
     this.#profiles.refresh([username]);
+    this.#mentions.refresh();
   }
 
   dismissNotice() {

@@ -7,8 +7,10 @@ const PAGE = 50;
 const LISTED_MAX = 1_000;
 const SEQS_MAX = 64; // In one MARK_SEEN.
 const REFRESH_PAUSE_MS = 200;
+const SCREENS_MAX = 20;
 
-/** @typedef {{ conversation: string, message: Message, isUnread: boolean }} Mention */
+// Whether a mention is unread follows from these fields: see unread.js.
+/** @typedef {{ conversation: string, message: Message, isUnseen: boolean, isUntracked: boolean }} Mention */
 
 const keyOf = (conversation, seq) => `${conversation}/${seq}`;
 
@@ -20,8 +22,11 @@ export class Mentions {
   #write;
   #wanted = PAGE;
   #round = 0;
+  #loads = 0;
   // Seen on this page, but not yet confirmed by a server.
   #seen = new Set();
+  // What was on the screen since the list was loaded: a new mention is drawn before it is listed.
+  #screens = [];
 
   /** @param {Store} store @param {Timers} timers */
   constructor(store, timers, read, write) {
@@ -35,15 +40,16 @@ export class Mentions {
     this.#wanted = PAGE;
     this.#round++;
     this.#seen.clear();
+    this.#screens = [];
   }
 
   refresh() {
     this.#timers.once('mentions', REFRESH_PAUSE_MS, () => this.#load());
   }
 
-  // No event reports what another device has seen.
+  // SEEN is not repeated after a disconnection, and servers of version 1.1 do not send it.
   refreshIfUnread() {
-    if (this.#items.some(item => item.isUnread)) this.refresh();
+    if (this.#items.some(item => item.isUnseen)) this.refresh();
   }
 
   loadMore() {
@@ -55,19 +61,30 @@ export class Mentions {
     const { me } = this.#store.state;
     if (type === 'MESSAGE' && isFor(fromServer(event), me)) this.refresh();
     if (type === 'READ' && event.username === me) this.refreshIfUnread();
-    if (type === 'ROOM' && event.username === me) this.refresh();
+    if (type === 'SEEN') this.refresh();
+    if (type === 'ROOM' && event.username === me) {
+      // The name may be another room's from now on.
+      this.#screens = this.#screens.filter(({ conversation }) => conversation !== event.room);
+      this.refresh();
+    }
     if (type === 'MESSAGE_EDITED' || type === 'MESSAGE_DELETED') {
-      if (this.#among(event.conversation, event.seqs ?? [event.seq]).length > 0) this.refresh();
+      // A list that is being loaded may have the message, too.
+      if (this.#loads > 0 || this.#among(event.conversation, event.seqs ?? [event.seq]).length > 0) this.refresh();
     }
   }
 
+  onShown(conversation, seqs) {
+    this.#screens = [...this.#screens, { conversation, seqs }].slice(-SCREENS_MAX);
+    this.#markSeen(conversation, seqs).catch(() => {});
+  }
+
   // Removes the unread marks of those messages that have one.
-  async markSeen(conversation, seqs) {
-    const seen = this.#among(conversation, seqs).filter(item => item.isUnread);
+  async #markSeen(conversation, seqs) {
+    const seen = this.#among(conversation, seqs).filter(item => item.isUnseen);
     if (seen.length === 0) return;
     const keys = seen.map(item => keyOf(conversation, item.message.seq));
     keys.forEach(key => this.#seen.add(key));
-    this.#show({ items: this.#items.map(item => (seen.includes(item) ? { ...item, isUnread: false } : item)) });
+    this.#show({ items: this.#items.map(item => (seen.includes(item) ? { ...item, isUnseen: false } : item)) });
     try {
       for (let from = 0; from < seen.length; from += SEQS_MAX) {
         const part = seen.slice(from, from + SEQS_MAX);
@@ -81,7 +98,7 @@ export class Mentions {
   async markAllSeen() {
     const seqs = this.#items.map(item => item.message.seq);
     const rooms = new Set(this.#items.map(item => item.conversation));
-    await Promise.all([...rooms].map(room => this.markSeen(room, seqs)));
+    await Promise.all([...rooms].map(room => this.#markSeen(room, seqs)));
   }
 
   get #items() {
@@ -96,6 +113,7 @@ export class Mentions {
     const round = ++this.#round;
     // A write may be confirmed while an older answer is under way.
     const seenBefore = new Set(this.#seen);
+    this.#loads++;
     try {
       const newest = await this.#list(this.#wanted, false);
       // Unread ones beyond that are listed, too: the user may come across them in their rooms.
@@ -104,6 +122,8 @@ export class Mentions {
       if (round === this.#round) this.#showLoaded([...newest.found, ...older], newest.more, seenBefore);
     } catch ({ code, message }) {
       if (round === this.#round) this.#show({ isLoaded: true, error: { code, message } });
+    } finally {
+      this.#loads--;
     }
   }
 
@@ -118,15 +138,15 @@ export class Mentions {
   }
 
   #showLoaded(found, more, seenBefore) {
-    const ignored = (this.#store.state.preferences.ignore ?? '').split(' ');
-    const shown = found.filter(item => !ignored.includes(item.sender));
-    const distinct = new Map(shown.map(item => [keyOf(item.conversation, item.seq), item]));
+    const distinct = new Map(found.map(item => [keyOf(item.conversation, item.seq), item]));
     const items = [...distinct].map(([key, item]) => ({
       conversation: item.conversation,
       message: fromServer(item),
-      isUnread: item.unread === true && !seenBefore.has(key) && !this.#seen.has(key),
+      isUnseen: item.unread === true && !seenBefore.has(key) && !this.#seen.has(key),
+      isUntracked: item.untracked === true,
     }));
     this.#show({ items, more, isLoaded: true, error: null });
+    this.#screens.splice(0).forEach(({ conversation, seqs }) => this.#markSeen(conversation, seqs).catch(() => {}));
   }
 
   #show(changes) {

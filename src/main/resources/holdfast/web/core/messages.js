@@ -22,6 +22,7 @@ export function fromServer(message) {
     deleted: message.deleted === true,
     replyTo: message.reply_to ?? null,
     root: message.root ?? null,
+    isBroadcast: message.broadcast === true,
     /** @type {{ replies: number, repliers: string[], lastSeq: number }} Of a root that has replies; the latest replier is first. */
     thread: message.thread
       ? { replies: message.thread.replies, repliers: message.thread.repliers, lastSeq: message.thread.last_seq }
@@ -53,6 +54,7 @@ export function fromOutbox(record, me) {
     deleted: false,
     replyTo: record.payload.reply_to ?? null,
     root: null,
+    isBroadcast: record.payload.broadcast === true,
     thread: null,
     notifies: [],
     notifiesAll: false,
@@ -70,6 +72,11 @@ export function fromOutbox(record, me) {
 /** @param {Message} message */
 export const isFor = ({ sender, deleted, notifies, notifiesAll }, me) =>
   sender !== me && !deleted && (notifiesAll || notifies.includes(me));
+
+// Whether a message appears in its conversation itself. In a room, a reply appears only in its thread, unless it is a broadcast.
+/** @param {string} name @param {{ replyTo: number, isBroadcast: boolean }} message */
+export const isInTimeline = (name, { replyTo, isBroadcast }) =>
+  !name.startsWith('#') || replyTo === null || isBroadcast;
 
 // Counts a reply in its root's summary, unless it is counted already.
 /** @param {Message[]} messages */

@@ -1,6 +1,17 @@
 /** @import { Message } from './messages.js' */
 /** @import { Mention } from './mentions.js' */
-import { change, cut, fromServer, isFor, merge, MESSAGES_MAX, react, sentOnes, withReplyCounted } from './messages.js';
+import {
+  change,
+  cut,
+  fromServer,
+  isInTimeline,
+  merge,
+  MESSAGES_MAX,
+  react,
+  sentOnes,
+  withReplyCounted,
+} from './messages.js';
+import { isIgnored, UNREAD_LISTED_MAX, unreadOf } from './unread.js';
 
 // What the page shows: pure functions from a state and something that has happened to the next state. Every event may come
 // twice (after a change of the server, or while a page of history is under way), and the second time changes nothing.
@@ -47,6 +58,9 @@ export const INITIAL = {
   // How far the files of unsent messages are, by the messages' keys: in bytes, and in servers that have them.
   /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */
   uploads: {},
+  // The addressees that one's latest messages did not reach, by `conversation/seq`.
+  /** @type {Record<string, { username: string, reason: string }[]>} */
+  unreached: {},
   /** @type {Open} */
   open: null,
   /** @type {{ items: Mention[], more: boolean, isLoaded: boolean, error: object }} */
@@ -82,6 +96,8 @@ export function opened(name, visit) {
     isLoading: true,
     firstUnread: null,
     unreadSince: null,
+    // The user chose "Mark as unread" during this visit, so reading does not remove the mark.
+    keepsMark: false,
     /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number }} */
     room: null,
     members: null,
@@ -105,11 +121,14 @@ export function openedThread(root, visit) {
     visit,
     status: 'loading',
     error: null,
-    /** @type {Message[]} The root, unless the user has hidden it, and the newest replies that a server has confirmed. */
+    /** @type {Message[]} The root, unless the user has hidden it, and consecutive replies that a server has confirmed. */
     messages: [],
     hasOlder: false,
+    hasNewer: false,
     isLoading: true,
     isMuted: false,
+    // Whether all servers support "Also send to the room".
+    canBroadcast: false,
   };
 }
 
@@ -128,6 +147,7 @@ export function withReply(state, name, message) {
   if (!thread || !belongsTo(thread, message)) return state;
   if (thread.hasOlder && message.seq < oldestReply(thread)?.seq) return state;
   const known = thread.messages.find(each => each.seq === message.seq);
+  if (thread.hasNewer && !known) return state;
   // A server's copy has more than one's own.
   if (known?.root) return state;
   const all = merge(thread.messages, [message]);
@@ -138,16 +158,6 @@ export function withReply(state, name, message) {
     hasOlder: thread.hasOlder || isFull,
   };
   return { ...state, open: { ...state.open, thread: next } };
-}
-
-// The `seq` from which the user has marked a conversation as unread, or null.
-export const markedUnread = (preferences, name) => Number(preferences[`unread.${name}`]) || null;
-
-// The number of unread messages, including those that the user has marked.
-/** @param {Conversation} conversation */
-export function unreadIn({ name, unread, lastSeq }, preferences) {
-  const from = markedUnread(preferences, name);
-  return from ? Math.max(unread, lastSeq - from + 1) : unread;
 }
 
 /** @param {State} state */
@@ -163,8 +173,10 @@ export function fromConversation(item, draft) {
     name: item.conversation,
     lastSeq: item.last_seq,
     readSeq: item.read_seq,
-    unread: item.unread,
-    mentions: item.mentions ?? 0,
+    /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
+    recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
+    // A server of version 1.1 only counts, so `recentSeqs` includes thread replies and ignored messages.
+    isEstimated: item.unread_seqs === undefined,
     last: last && {
       seq: last.seq,
       sender: last.sender,
@@ -179,6 +191,8 @@ export function fromConversation(item, draft) {
     draft,
   };
 }
+
+const seqsUpTo = (last, length) => Array.from({ length }, (_, i) => last - length + 1 + i);
 
 // Puts a page of conversations behind the known ones, or with `isFirst` in their place. What this page has marked as read,
 // and no server has confirmed yet, stays read.
@@ -197,9 +211,7 @@ export function conversationsLoaded(state, items, more, isFirst, draftOf) {
 /** @param {Conversation} conversation */
 function markedRead(conversation, seq) {
   const readSeq = Math.max(conversation.readSeq, Math.min(seq, conversation.lastSeq));
-  if (readSeq === conversation.readSeq) return conversation;
-  const unread = conversation.lastSeq - readSeq;
-  return { ...conversation, readSeq, unread, mentions: unread === 0 ? 0 : conversation.mentions };
+  return readSeq === conversation.readSeq ? conversation : { ...conversation, readSeq };
 }
 
 /** @param {State} state @param {(conversation: Conversation) => Conversation} change @returns {State} */
@@ -214,6 +226,12 @@ export function changeConversation(state, name, change) {
 
 /** @param {State} state */
 export const readUpTo = (state, name, seq) => changeConversation(state, name, each => markedRead(each, seq));
+
+/** @param {State} state @returns {State} */
+export function withPreference(state, name, value) {
+  const { [name]: _, ...others } = state.preferences;
+  return { ...state, preferences: value == null ? others : { ...others, [name]: value } };
+}
 
 /** @param {State} state @returns {State} */
 function withoutConversation(state, name) {
@@ -249,6 +267,8 @@ export function onEvent(state, type, event, isWatched) {
             ...each,
             peerReadSeq: Math.max(each.peerReadSeq ?? 0, event.seq),
           }));
+    case 'PREFERENCE':
+      return withPreference(state, event.name, event.value);
     case 'ROOM':
       return onRoom(state, event);
     case 'ANNOUNCEMENT':
@@ -261,7 +281,7 @@ export function onEvent(state, type, event, isWatched) {
 }
 
 // Whether a name has begun a new conversation: that of a closed room, or of a guest who has left, is free for others.
-const isAnother = (known, { seq, time }) => known?.last && seq <= known.last.seq && time > known.last.time;
+export const isAnother = (known, { seq, time }) => known?.last && seq <= known.last.seq && time > known.last.time;
 
 /** @param {State} state @returns {State} */
 function onMessage(state, event, isWatched) {
@@ -274,16 +294,17 @@ function onMessage(state, event, isWatched) {
     return onMessage(fresh, event, isWatched);
   }
   const known = conversationOf(state, name);
+  const message = fromServer(event);
+  const isDrawn = isInTimeline(name, message) && !isIgnored(state.preferences, sender);
   let next = state;
   if (known && seq > known.lastSeq) {
-    const text = event.deleted ? null : event.text.slice(0, LAST_TEXT_MAX);
-    const isMention = name.startsWith('#') && isFor(fromServer(event), state.me);
+    const { deleted } = message;
+    const text = deleted ? null : event.text.slice(0, LAST_TEXT_MAX);
     const fresh = {
       ...known,
       lastSeq: seq,
-      unread: seq - known.readSeq,
-      mentions: known.mentions + (isMention ? 1 : 0),
-      last: { seq, sender, text, time, deleted: event.deleted === true },
+      recentSeqs: isDrawn && !deleted ? [...known.recentSeqs, seq].slice(-UNREAD_LISTED_MAX) : known.recentSeqs,
+      last: isDrawn ? { seq, sender, text, time, deleted } : known.last,
     };
     const others = state.conversations.filter(each => each !== known);
     next = { ...state, conversations: [isOwn ? markedRead(fresh, seq) : fresh, ...others] };
@@ -291,30 +312,35 @@ function onMessage(state, event, isWatched) {
     next = readUpTo(state, name, seq);
   }
   if (next.open?.name !== name) return next;
-  next = withReply({ ...next, open: received(next.open, event, isOwn, known, isWatched) }, name, fromServer(event));
+  const startsUnread = isDrawn && !isWatched && !isOwn && unreadOf(state, name).timeline.length === 0;
+  next = withReply({ ...next, open: received(next.open, message, startsUnread) }, name, message);
   return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
 
-/** @param {Open} open @param {Conversation} conversation @returns {Open} */
-function received(open, event, isOwn, conversation, isWatched) {
+// `startsUnread`: the line "New since …" moves to this message.
+/** @param {Open} open @param {Message} arrived @returns {Open} */
+function received(open, arrived, startsUnread) {
+  const { seq, sender, time } = arrived;
   const sent = sentOnes(open.messages);
-  const lastSeq = sent.at(-1)?.seq ?? 0;
-  const isNewer = event.seq > lastSeq;
-  const isFull = open.isReadingBack && sent.length >= 300;
-  const typing = open.typing.includes(event.sender) ? open.typing.filter(name => name !== event.sender) : open.typing;
+  const isNewer = seq > (sent.at(-1)?.seq ?? 0);
+  const isFull = open.isReadingBack && sent.length >= MESSAGES_MAX;
+  const typing = open.typing.includes(sender) ? open.typing.filter(name => name !== sender) : open.typing;
+  if (!isInTimeline(open.name, arrived)) {
+    const isItsUnsentCopy = one => one.seq === null && one.requestId === arrived.requestId;
+    const hasCopy = open.messages.some(isItsUnsentCopy);
+    return { ...open, typing, messages: hasCopy ? open.messages.filter(one => !isItsUnsentCopy(one)) : open.messages };
+  }
   if (isNewer && (open.hasNewer || isFull)) return { ...open, hasNewer: true, typing };
-  if (!isNewer && event.seq < sent[0]?.seq) return { ...open, typing };
-  const known = sent.find(message => message.seq === event.seq);
-  const message = { ...fromServer(event), reactions: known?.reactions ?? {}, thread: known?.thread ?? null };
+  if (!isNewer && seq < sent[0]?.seq) return { ...open, typing };
+  const known = sent.find(message => message.seq === seq);
+  const message = { ...arrived, reactions: known?.reactions ?? {}, thread: known?.thread ?? null };
   const { messages, isCut } = cut(merge(open.messages, [message]), true);
-  const isAway = !isWatched && !isOwn && isNewer && (conversation?.unread ?? 0) === 0;
   return {
     ...open,
     messages,
     typing,
     hasOlder: open.hasOlder || isCut,
-    firstUnread: isAway ? event.seq : open.firstUnread,
-    unreadSince: isAway ? event.time : open.unreadSince,
+    ...(startsUnread && isNewer && { firstUnread: seq, unreadSince: time }),
   };
 }
 
@@ -346,9 +372,11 @@ function onDeleted(state, { conversation, seqs }) {
   const next = inAllMessages(state, conversation, messages =>
     messages.map(message => (seqs.includes(message.seq) ? { ...message, ...gone } : message)),
   );
-  return changeConversation(next, conversation, each =>
-    seqs.includes(each.last?.seq) ? { ...each, last: { ...each.last, text: null, deleted: true } } : each,
-  );
+  return changeConversation(next, conversation, each => ({
+    ...each,
+    recentSeqs: each.recentSeqs.filter(seq => !seqs.includes(seq)),
+    last: seqs.includes(each.last?.seq) ? { ...each.last, text: null, deleted: true } : each.last,
+  }));
 }
 
 /** @param {State} before @returns {State} */

@@ -1,5 +1,6 @@
 import { own } from './messages.js';
-import { announced, conversationOf, conversationsLoaded, INITIAL, onEvent } from './state.js';
+import { announced, conversationOf, conversationsLoaded, INITIAL, isAnother, onEvent } from './state.js';
+import { affectsUnread, isTruncated, unreadOf } from './unread.js';
 
 const CONVERSATIONS_PAGE = 50;
 const CONVERSATIONS_MAX = 200;
@@ -17,6 +18,7 @@ export class Sync {
   #requests;
   #timers;
   #draftOf;
+  #refreshes = 0;
 
   // Events since a read was sent: its answer may be older than they are.
   #journals = new Set();
@@ -45,11 +47,22 @@ export class Sync {
 
   async load({ announcements = [] }) {
     this.#store.set(announced(this.#store.state, announcements));
-    await Promise.all([this.loadPreferences(), this.#refreshConversations()]);
+    await Promise.all([this.#readPreferences(), this.#refreshConversations()]);
     await this.#learnPresence();
   }
 
-  loadPreferences() {
+  async loadPreferences() {
+    const before = this.#store.state.preferences;
+    const { preferences } = await this.#readPreferences();
+    const names = Object.keys({ ...before, ...preferences });
+    names.filter(name => before[name] !== preferences[name]).forEach(name => this.onPreferenceChanged(name));
+  }
+
+  onPreferenceChanged(name) {
+    if (affectsUnread(name)) this.#refreshSoon();
+  }
+
+  #readPreferences() {
     return this.read('PREFERENCES', {}, (state, { preferences }) => ({ ...state, preferences }));
   }
 
@@ -64,11 +77,21 @@ export class Sync {
     await this.#readConversations({ limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) }, true);
   }
 
+  #refreshSoon() {
+    this.#timers.once('conversations', REFRESH_PAUSE_MS, () => this.#refreshConversations());
+  }
+
+  // The response to a refresh is dropped if a later refresh has begun: it may be for other preferences.
   #readConversations(range, isFirst) {
-    return this.read('CONVERSATIONS', range, (state, answer) => ({
-      ...conversationsLoaded(state, answer.conversations, answer.more, isFirst, this.#draftOf),
-      invitedTo: isFirst ? (answer.invited ?? INITIAL.invitedTo) : state.invitedTo,
-    }));
+    const refresh = isFirst && ++this.#refreshes;
+    return this.read('CONVERSATIONS', { ...range, timeline: true }, (state, answer) =>
+      isFirst && refresh !== this.#refreshes && state.conversations.length > 0
+        ? state
+        : {
+            ...conversationsLoaded(state, answer.conversations, answer.more, isFirst, this.#draftOf),
+            invitedTo: isFirst ? (answer.invited ?? INITIAL.invitedTo) : state.invitedTo,
+          },
+    );
   }
 
   // PRESENCE tells changes only, and only while there is a connection.
@@ -106,6 +129,7 @@ export class Sync {
     if (type === 'TYPING') return this.#onTyping(event);
     this.#journals.forEach(journal => journal.push([type, event]));
     const { me } = this.#store.state;
+    if (this.#isListStale(type, event, me)) this.#refreshSoon();
     this.#store.set(onEvent(this.#store.state, type, event, this.#env.attention.isPresent));
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
@@ -122,17 +146,14 @@ export class Sync {
     if (left || isNew) {
       this.#timers.once(`presence ${left || met}`, PRESENCE_PAUSE_MS, () => this.#learnPresenceOf(left || met));
     }
-    if (this.#isListStale(type, event, me)) {
-      this.#timers.once('conversations', REFRESH_PAUSE_MS, () => this.#refreshConversations());
-    }
   }
 
-  // Whether only a server can say how the list of conversations is now.
+  // Whether only a server can say how the list of conversations is after this event.
   #isListStale(type, event, me) {
     const known = conversationOf(this.#store.state, event.conversation);
-    if (type === 'MESSAGE') return !known;
-    if (type === 'MESSAGE_DELETED') return known?.mentions > 0;
-    if (type === 'READ') return event.username === me && known?.mentions > 0;
+    if (type === 'MESSAGE') return !known || isAnother(known, event);
+    if (type === 'MESSAGE_DELETED') return isTruncated(unreadOf(this.#store.state, event.conversation));
+    if (type === 'PREFERENCE') return affectsUnread(event.name);
     return type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change);
   }
 

@@ -4,8 +4,8 @@ import { fromServer, merge } from './messages.js';
 import { oldestReply, openedThread } from './state.js';
 
 const PAGE = 100;
-// Pages that are read in order to reach a linked reply.
-const PAGES_MAX = 10;
+// Replies that are shown before a linked one.
+const AROUND = 30;
 
 // Loads the thread that is shown beside the open conversation. Events keep it up to date: see state.js.
 export class Thread {
@@ -21,15 +21,18 @@ export class Thread {
     this.#write = write;
   }
 
-  // Loads the newest replies, and earlier ones back to the reply `seq` if one is given.
+  // Loads the newest replies, or those around the reply `seq` if it is not among them.
   async open(root, seq = null) {
     const { open } = this.#store.state;
     if (!open) return;
     const visit = ++this.#visits;
     this.#store.change({ open: { ...open, thread: openedThread(root, visit) } });
     try {
-      await this.#page(visit, undefined);
-      for (let page = 1; page < PAGES_MAX && seq && this.#lacks(visit, seq); page++) await this.loadOlder();
+      await this.#page(visit, {});
+      if (seq && this.#lacks(visit, seq)) {
+        await this.#page(visit, { before: seq, limit: AROUND }, { messages: [], hasNewer: true });
+        if (this.#thread?.visit === visit) await this.#page(visit, { after: seq - 1 });
+      }
       this.#change(visit, { status: 'ready' });
     } catch ({ code, message }) {
       this.#change(visit, { status: 'refused', error: { code, message } });
@@ -48,7 +51,18 @@ export class Thread {
 
   async loadOlder() {
     const thread = this.#thread;
-    if (thread?.hasOlder && !thread.isLoading) await this.#page(thread.visit, oldestReply(thread)?.seq);
+    if (thread?.hasOlder && !thread.isLoading) await this.#page(thread.visit, { before: oldestReply(thread)?.seq });
+  }
+
+  async loadNewer() {
+    const thread = this.#thread;
+    if (thread?.hasNewer && !thread.isLoading) await this.#page(thread.visit, { after: thread.messages.at(-1)?.seq });
+  }
+
+  // Goes to the end, where new replies appear.
+  async showNewest() {
+    const thread = this.#thread;
+    if (thread?.hasNewer) await this.#page(thread.visit, {}, { messages: [], hasNewer: false });
   }
 
   async mute(isMuted) {
@@ -66,18 +80,25 @@ export class Thread {
     return thread?.visit === visit && thread.hasOlder && seq < oldestReply(thread)?.seq;
   }
 
-  async #page(visit, before) {
+  /** @param {Partial<OpenThread>} reset Replaces what was loaded before, if the page does not continue it. */
+  async #page(visit, range, reset = {}) {
     const { name, thread } = this.#store.state.open;
-    const apply = (state, { first, messages, more, muted }) => {
-      const now = state.open?.thread;
-      if (now?.visit !== visit) return state;
+    const apply = (state, { first, messages, more, muted, can_broadcast: canBroadcast }) => {
+      if (state.open?.thread?.visit !== visit) return state;
+      const now = { ...state.open.thread, ...reset };
       const loaded = [first, ...messages].filter(Boolean).map(fromServer);
-      const next = { ...now, messages: merge(now.messages, loaded), hasOlder: more, isMuted: muted === true };
+      const next = {
+        ...now,
+        messages: merge(now.messages, loaded),
+        ...(range.after === undefined ? { hasOlder: more } : { hasNewer: more }),
+        isMuted: muted === true,
+        canBroadcast: canBroadcast === true,
+      };
       return { ...state, open: { ...state.open, thread: next } };
     };
     this.#change(visit, { isLoading: true });
     try {
-      await this.#read('REPLIES', { conversation: name, seq: thread.root, before, limit: PAGE }, apply);
+      await this.#read('REPLIES', { conversation: name, seq: thread.root, limit: PAGE, ...range }, apply);
     } finally {
       this.#change(visit, { isLoading: false });
     }

@@ -1,14 +1,11 @@
 /** @import { Open } from './state.js' */
 /** @import { Store } from './store.js' */
-import { cut, fromServer, merge, sentOnes } from './messages.js';
-import { conversationOf, inAllMessages, markedUnread, opened } from './state.js';
+import { cut, fromServer, isInTimeline, merge, sentOnes } from './messages.js';
+import { conversationOf, inAllMessages, opened } from './state.js';
+import { isIgnored, isTruncated, markedUnread, unreadOf } from './unread.js';
 
 const PAGE = 50;
-const PAGE_MAX = 200;
 const AROUND = 30;
-
-// With more unread messages than this, reading begins at the first of them instead of at the end.
-const UNREAD_SHOWN_MAX = 120;
 
 // The open conversation: its pages of history. What is asked for one visit is not shown in the next.
 export class Timeline {
@@ -79,9 +76,9 @@ export class Timeline {
     if (open.hasNewer) await this.#page(open, { limit: PAGE }, toEnd);
   }
 
-  // Moves the line "New since …" to a message.
+  // Moves the line "New since …" to the message that the user has marked as unread.
   showUnreadFrom(seq) {
-    this.#change(this.#open.visit, { firstUnread: seq, unreadSince: null });
+    this.#change(this.#open.visit, { firstUnread: seq, unreadSince: null, keepsMark: true });
   }
 
   hide(name, seq) {
@@ -106,15 +103,15 @@ export class Timeline {
   // `marked`: where the user has marked the conversation as unread.
   async #load(seq, marked = null) {
     const { name, visit } = this.#open;
-    const { lastSeq = 0, readSeq = 0 } = conversationOf(this.#store.state, name) ?? {};
+    const { readSeq = 0 } = conversationOf(this.#store.state, name) ?? {};
     const isMarked = marked !== null && marked <= readSeq;
-    const firstUnread = isMarked ? marked : readSeq + 1;
-    const unread = Math.max(0, lastSeq - firstUnread + 1);
-    const middle = seq ?? (unread > UNREAD_SHOWN_MAX ? firstUnread : null);
-    if (isMarked) this.showUnreadFrom(marked);
+    const unread = unreadOf(this.#store.state, name);
+    // With many unread messages, reading begins at the first of them instead of at the end.
+    const middle = seq ?? (isTruncated(unread) ? (isMarked ? marked : readSeq + 1) : null);
+    if (isMarked) this.#change(visit, { firstUnread: marked, unreadSince: null });
     this.#change(visit, { isLoading: true });
     try {
-      if (middle === null) await this.#history(this.#open, { limit: Math.min(PAGE_MAX, PAGE + unread) }, toEnd);
+      if (middle === null) await this.#history(this.#open, { limit: PAGE + unread.timeline.length }, toEnd);
       else await this.#loadAround(middle);
       this.#change(visit, { status: 'ready', error: null, isLoading: false });
       this.#markUnread(visit);
@@ -147,22 +144,37 @@ export class Timeline {
     }
   }
 
-  #history({ name, visit }, range, apply) {
-    return this.#read('HISTORY', { conversation: name, ...range }, (state, { messages, more }) =>
-      state.open?.visit === visit
-        ? { ...state, open: { ...state.open, ...apply(state.open, messages.map(fromServer), more) } }
-        : state,
+  // Reads a page of the timeline. A server skips only a limited number of thread replies per request, and one of version 1.1
+  // skips none, so the read continues until it has found a message.
+  async #history({ name, visit }, range, apply) {
+    const shown = messages => messages.map(fromServer).filter(message => isInTimeline(name, message));
+    const { messages, more, next } = await this.#read(
+      'HISTORY',
+      { conversation: name, ...range, timeline: true },
+      (state, page) =>
+        state.open?.visit === visit
+          ? { ...state, open: { ...state.open, ...apply(state.open, shown(page.messages), page.more) } }
+          : state,
     );
+    if (!more || shown(messages).length > 0 || this.#open?.visit !== visit) return;
+    const isForward = range.after !== undefined;
+    const from = isForward ? { after: next ?? messages.at(-1).seq } : { before: next ?? messages[0].seq };
+    await this.#history({ name, visit }, { ...from, limit: range.limit }, (now, loaded, hasMore) => ({
+      messages: merge(now.messages, loaded),
+      ...(isForward ? { hasNewer: hasMore, isReadingBack: hasMore } : { hasOlder: hasMore }),
+    }));
   }
 
   // Where the line "New since …" stands. It stays until the reader leaves.
   #markUnread(visit) {
     const open = this.#open;
     if (open?.visit !== visit || open.firstUnread) return;
-    const { me } = this.#store.state;
-    const conversation = conversationOf(this.#store.state, open.name);
-    const first =
-      conversation?.unread && open.messages.find(each => each.seq > conversation.readSeq && each.sender !== me);
+    const { state } = this.#store;
+    if (unreadOf(state, open.name).timeline.length === 0) return;
+    const { readSeq } = conversationOf(state, open.name);
+    const first = open.messages.find(
+      ({ seq, sender }) => seq > readSeq && sender !== state.me && !isIgnored(state.preferences, sender),
+    );
     if (first) this.#change(visit, { firstUnread: first.seq, unreadSince: first.time });
   }
 }

@@ -1,9 +1,10 @@
 import { namesOf } from './files.js';
-import { fromOutbox, fromServer, merge, withUnsent } from './messages.js';
+import { fromOutbox, fromServer, isInTimeline, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
 import { conversationOf, inMessages, withReply } from './state.js';
 
 const UNSENT_MAX = 500;
+const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
 
@@ -31,13 +32,19 @@ export class Writes {
       .map(record => fromOutbox(record, this.#store.state.me));
   }
 
-  send(name, text, replyTo, attachments = []) {
+  send(name, text, { replyTo, isBroadcast, attachments }) {
     if (this.#outbox.records.length >= UNSENT_MAX) {
       throw new RequestError({ code: 'LIMIT', message: `${UNSENT_MAX} messages wait for a connection already.` });
     }
     const afterSeq = conversationOf(this.#store.state, name)?.lastSeq ?? 0;
     const files = attachments.length > 0 ? this.#files.keep(attachments) : undefined;
-    const payload = { to: name, text: text || namesOf(attachments), reply_to: replyTo ?? undefined, files };
+    const payload = {
+      to: name,
+      text: text || namesOf(attachments),
+      reply_to: replyTo ?? undefined,
+      broadcast: isBroadcast || undefined,
+      files,
+    };
     this.#submit(this.#record('SEND', payload, afterSeq)).catch(() => {});
   }
 
@@ -159,11 +166,27 @@ export class Writes {
     };
     const { open } = this.#store.state;
     const isShown = open?.name === conversation && !open.messages.some(each => each.seq === seq);
-    if (isShown && (!open.hasNewer || open.isGoingToEnd)) {
+    if (isShown && isInTimeline(conversation, message) && (!open.hasNewer || open.isGoingToEnd)) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
     this.#store.set(withReply(this.#store.state, conversation, message));
     this.show();
+    // A server of version 1.1 rejects the request. The message is sent all the same.
+    this.#checkReach(conversation, message).catch(() => {});
+  }
+
+  // Asks whether a message has addressees that it cannot reach.
+  async #checkReach(conversation, { seq, text, replyTo }) {
+    // Of several direct messages in a row, the last one is enough.
+    const mayMiss = conversation.startsWith('#')
+      ? replyTo !== null || text?.includes('@')
+      : this.unsentOf(conversation).every(one => one.error);
+    if (!mayMiss) return;
+    await this.#read('UNREACHED', { conversation, seq }, (state, { accounts }) => {
+      if (accounts.length === 0) return state;
+      const entries = [...Object.entries(state.unreached), [`${conversation}/${seq}`, accounts]];
+      return { ...state, unreached: Object.fromEntries(entries.slice(-UNREACHED_MAX)) };
+    });
   }
 
   // Without a login the record waits for the next one.

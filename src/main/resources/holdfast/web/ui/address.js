@@ -52,6 +52,9 @@ const encode = name => encodeURIComponent(name.replace(/^#(?!search$)/, '')).rep
 export const conversationAddress = (name, part = null) => `#/${encode(name)}${part ? '/' + part : ''}`;
 export const threadAddress = (name, root, reply = null) =>
   conversationAddress(name, `thread/${root}${reply ? '/' + reply : ''}`);
+/** The address of a message: in its thread if it is a reply in a room. */
+export const messageAddress = (name, { seq, root = null }) =>
+  root && name.startsWith('#') ? threadAddress(name, root, seq) : conversationAddress(name, seq);
 export const MENTIONS_ADDRESS = '#/-/mentions';
 export const adminAddress = (section, item = '') => `#/-/admin/${section}${item && '/' + encodeURIComponent(item)}`;
 

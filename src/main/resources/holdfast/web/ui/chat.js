@@ -1,9 +1,10 @@
 // The list of conversations and, beside it, a conversation, a search or the mentions.
 
 import { deviceStorage } from '../core/storage.js';
+import { alertCount } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
-import { client, isRoom, title, useChat } from './client.js';
-import { conversationAddress, go, WIDE } from './address.js';
+import { client, title, useChat } from './client.js';
+import { conversationAddress, go, threadAddress, WIDE } from './address.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
 import { Admin, Search } from './deferred.js';
@@ -12,6 +13,7 @@ import { handleKey } from './keys.js';
 import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
+import { badge } from './parts.js';
 import { Sidebar } from './sidebar.js';
 import { UpdateOffer } from './update.js';
 
@@ -29,11 +31,18 @@ function followLink(event) {
   go(link.hash);
 }
 
+/** A link to a reply may name only its `seq`. It then leads on to the thread. */
+async function openConversation({ name, seq, panel }) {
+  const { hash } = location;
+  const root = seq && (await client.threadOf(name, seq).catch(() => null));
+  if (location.hash !== hash) return;
+  if (root) go(threadAddress(name, root, seq), { replace: true });
+  else client.open(name, seq, { forThread: panel === 'thread' });
+}
+
 export function Chat({ address }) {
   const { page, name, seq, code } = address;
-  const unread = useChat(state =>
-    state.conversations.reduce((sum, one) => sum + (isRoom(one.name) ? one.mentions : one.unread), 0),
-  );
+  const unread = useChat(alertCount);
   const first = useChat(state => state.conversations[0]?.name);
   const heading = useChat(() => name && title(name));
   const showsOnlyList = page === 'list' && !WIDE.matches;
@@ -48,7 +57,7 @@ export function Chat({ address }) {
     const { open } = client.state;
     const isShown =
       open?.name === name && open.status !== 'refused' && (!seq || open.messages.some(message => message.seq === seq));
-    if (!isShown) client.open(name, seq);
+    if (!isShown) openConversation(address);
   }, [page, name, seq, code]);
 
   // Beside an empty place for a conversation the list looks lost: begin with the last one.
@@ -58,7 +67,7 @@ export function Chat({ address }) {
   }, [page, first]);
 
   useEffect(() => {
-    document.title = `${unread > 0 ? `(${unread}) ` : ''}${heading ? heading + ' – ' : ''}Holdfast`;
+    document.title = `${unread > 0 ? `(${badge(unread)}) ` : ''}${heading ? heading + ' – ' : ''}Holdfast`;
   }, [unread, heading]);
 
   useEffect(() => {

@@ -61,11 +61,7 @@ export function useTitle(name) {
   return useChat(() => name && title(name));
 }
 
-export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
-
-/** Whether every message of a room is notified of, not only mentions. */
-export const wantsAll = (preferences, name) => preferences[`notify.${name}`] === 'all';
-
 export const canModerate = room => room?.role === 'owner' || room?.role === 'moderator';
 
 export { sentence } from '../core/errors.js';
+export { isMuted, wantsAll } from '../core/unread.js';

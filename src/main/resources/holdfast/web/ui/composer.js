@@ -4,6 +4,7 @@
 import { conversationOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
+import { go, threadAddress } from './address.js';
 import { Completion, complete } from './completion.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
@@ -63,14 +64,15 @@ export function Composer(props) {
 /**
  * With `root`, it writes replies in that thread, and has a draft and attachments of its own.
  *
- * @param {{ id: string, name: string, root?: number, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
+ * @param {{ id: string, name: string, root?: number, canBroadcast?: boolean, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
  */
-function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast }) {
+function MessageBox({ id, name, root = null, canBroadcast = false, typing, replyTo, endReply, editLast }) {
   const box = useRef();
   const place = root ? `${name}/${root}` : name;
   const [text, setText] = useState(() => client.draft(place));
   const keep = useDraft(place);
   const [choices, setChoices] = useState(null);
+  const [isBroadcast, setBroadcast] = useState(false);
   const attached = useAttached(place, box);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
@@ -113,7 +115,7 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
   };
   const sendText = () => {
     const words = withEmoji(text.trimEnd());
-    const options = { replyTo: replyTo?.seq ?? root, to: name, inThread: root !== null };
+    const options = { replyTo: replyTo?.seq ?? root, isBroadcast, to: name, inThread: root !== null };
     if (attached.items.length === 0) client.send(words, options);
     else
       attached
@@ -121,7 +123,10 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
         .then(attachments => (words || attachments.length > 0) && client.send(words, { ...options, attachments }));
     write('');
     setChoices(null);
+    setBroadcast(false);
     endReply();
+    // In a room, the reply appears only in its thread.
+    if (replyTo && !root && isRoom(name)) go(threadAddress(name, replyTo.root ?? replyTo.seq));
   };
   const onKeyDown = event => {
     if (choices && choices.onKey(event, setChoices, insert)) return;
@@ -164,6 +169,8 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
             name="send" size=${18} /></button>
         </div>
       </div>
+      ${canBroadcast && html`<label class="switch broadcast"><input type="checkbox" checked=${isBroadcast}
+        onChange=${event => setBroadcast(event.target.checked)} />Also send to the room</label>`}
       ${length > 0 && html`<p class="length ${length > LENGTH_MAX ? 'bad' : ''}" aria-live="polite">
         ${length > LENGTH_MAX ? `${length - LENGTH_MAX} characters too many` : `${LENGTH_MAX - length} characters left`}
         ${length > LENGTH_MAX && !client.state.isGuest && html` <button type="button" class="link-button"

@@ -1,14 +1,16 @@
 // A conversation: its head, its messages, the box to write in, and a panel beside them.
 
+import { unreadOf } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
 import { client, isRoom, sentence, title, useChat } from './client.js';
-import { go } from './address.js';
+import { go, messageAddress } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
 import { Head } from './head.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
 import { attempt } from './message.js';
+import { count } from './parts.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
 import { focusMessageBox, hasMouse } from './viewport.js';
@@ -34,6 +36,7 @@ export function Conversation({ name, address }) {
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
       ${open?.status === 'refused' ? html`<${Refused} name=${name} error=${open.error} />` : html`
+        ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           editing=${editing} actions=${actions} />`}
         <div class="phone-only"><${ConnectionStatus} /></div>
@@ -43,6 +46,16 @@ export function Conversation({ name, address }) {
     ${isReady && panel === 'pins' && html`<${Pins} open=${open} />`}
     ${isReady && panel === 'about' && html`<${About} open=${open} />`}
     ${hasThread && html`<${ThreadPanel} key=${address.root} open=${open} address=${address} ignored=${ignored} />`}`;
+}
+
+/** Leads to unread mentions that reading on in the timeline does not reach: those in threads, and those that were skipped. */
+function Missed({ name, openRoot }) {
+  const { timeline, mentions } = useChat(state => unreadOf(state, name));
+  const missed = mentions.filter(({ message }) => !timeline.includes(message.seq) && message.root !== openRoot);
+  if (missed.length === 0) return null;
+  const address = messageAddress(name, missed[0].message);
+  const again = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
+  return html`<a class="missed" href=${address} onClick=${again}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
 }
 
 /** Says why a conversation cannot be shown, and what to do. */

@@ -1,6 +1,6 @@
 // Keys that work everywhere. Single letters are left to screen readers.
 
-import { unreadIn } from '../core/state.js';
+import { unreadOf } from '../core/unread.js';
 import { client, isRoom } from './client.js';
 import { conversationAddress, go, parseAddress, WIDE } from './address.js';
 import { openSwitcher } from './open.js';
@@ -9,12 +9,12 @@ import { focusMessageBox } from './viewport.js';
 
 /** Goes to the next or previous unread conversation, or to the neighbour in the list if all is read. */
 function step(direction) {
-  const { conversations, preferences } = client.state;
+  const { conversations } = client.state;
   const ordered = WIDE.matches ? alphabetical(conversations) : conversations;
   const listed = [true, false].flatMap(rooms => ordered.filter(one => isRoom(one.name) === rooms));
   const at = listed.findIndex(one => one.name === parseAddress(location.hash).name);
   const ahead = listed.map((_, i) => listed[(at + direction * (i + 1) + 2 * listed.length) % listed.length]);
-  const next = ahead.find(one => unreadIn(one, preferences) > 0) ?? ahead[0];
+  const next = ahead.find(one => unreadOf(client.state, one.name).count > 0) ?? ahead[0];
   if (next) go(conversationAddress(next.name));
 }
 

@@ -1,11 +1,13 @@
 // The messages of a conversation or a thread: where they are scrolled to, what is loaded, what counts as read.
 
 /** @import { Open } from '../core/state.js' */
+import { isInTimeline } from '../core/messages.js';
+import { unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { conversationAddress, go, hidesConversation } from './address.js';
-import { count, Icon } from './parts.js';
-import { Message } from './message.js';
+import { badge, Icon } from './parts.js';
+import { Message, replyCount } from './message.js';
 import { day, sameDay, since } from './time.js';
 
 const GROUP_MS = 5 * 60 * 1000; // Messages of one sender within this time stand together.
@@ -13,8 +15,6 @@ const AT_END = 48; // So near to the end counts as being there, px.
 const SEEN_DELAY_MS = 150;
 // Parts of the open conversation that are drawn here.
 const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
-
-const conversationOf = name => client.state.conversations.find(one => one.name === name);
 
 /**
  * With `root`, it shows that thread: `open` then has the thread's messages, the root first.
@@ -27,10 +27,11 @@ export class Log extends Component {
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
-    let { mentions } = client.state;
+    // Also a message that is not drawn here can move the read position.
+    let { mentions, conversations } = client.state;
     const onChange = () => {
-      if (mentions !== client.state.mentions) this.look();
-      mentions = client.state.mentions;
+      if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.look();
+      ({ mentions, conversations } = client.state);
     };
     this.subscriptions = [client.attention.subscribe(this.look), client.subscribe(onChange)];
     this.look();
@@ -66,13 +67,13 @@ export class Log extends Component {
     const before = previous.open.messages;
     if (before === open.messages && previous.address === address) return;
     const last = open.messages.at(-1);
-    const isForPanel = address.panel === 'thread' && last?.replyTo;
+    const isForPanel =
+      !this.props.root && last?.replyTo && (address.panel === 'thread' || !isInTimeline(open.name, last));
     const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !isForPanel;
     if (previous.address !== address && address.seq) this.place();
     else if (wrote || (this.atEnd && !previous.open.hasNewer)) this.scrollToEnd();
     else if (anchor) this.restore(anchor);
-    // A reply is in both lists, and is announced once.
-    if (!previous.open.hasNewer && (!this.props.root || hidesConversation('thread'))) this.announce(before);
+    if (!previous.open.hasNewer) this.announce(before);
     this.look();
   }
 
@@ -103,7 +104,7 @@ export class Log extends Component {
   }
 
   toNewest = async () => {
-    if (!this.props.root) await client.showNewest();
+    await (this.props.root ? client.showNewestReplies() : client.showNewest());
     if (this.box) this.scrollToEnd();
   };
 
@@ -132,15 +133,12 @@ export class Log extends Component {
     const { scrollTop, scrollHeight, clientHeight } = this.box;
     if (open.isLoading) return;
     if (open.hasOlder && scrollTop < 2 * clientHeight) root ? client.loadOlderReplies() : client.loadOlder();
-    else if (open.hasNewer && scrollHeight - scrollTop - clientHeight < 2 * clientHeight) client.loadNewer();
+    else if (open.hasNewer && scrollHeight - scrollTop - clientHeight < 2 * clientHeight)
+      root ? client.loadNewerReplies() : client.loadNewer();
   }
 
-  /**
-   * A message is read when it was on the screen together with all earlier unread ones, or when the conversation's end was
-   * reached. A mention loses its mark only when it was on the screen itself.
-   */
+  /** Reports the messages whose ends are on the screen. */
   markRead() {
-    const { open, root } = this.props;
     const top = this.box.scrollTop;
     const end = top + this.box.clientHeight + 1;
     const seen = [...this.list.children]
@@ -148,19 +146,18 @@ export class Log extends Component {
         row => row.dataset.seq && row.offsetTop + row.offsetHeight > top && row.offsetTop + row.offsetHeight <= end,
       )
       .map(row => Number(row.dataset.seq));
-    client.markSeen(seen);
-    const readSeq = conversationOf(open.name)?.readSeq ?? 0;
-    let last = readSeq;
-    if (root) while (seen.includes(last + 1)) last++;
-    else if (this.atEnd || seen[0] <= readSeq + 1) last = seen.at(-1);
-    if (last > readSeq) client.markRead(last);
+    client.markShown(seen, { inThread: Boolean(this.props.root), isAtEnd: this.atEnd });
   }
 
   /** Has screen readers say what others wrote just now: only sender and text. */
   announce(before) {
     const last = before.findLast(message => message.seq)?.seq ?? 0;
-    const fresh = this.props.open.messages.filter(
-      message => message.seq > last && message.sender !== client.state.me && message.text,
+    const { open, root, ignored } = this.props;
+    // A reply that is in both lists is announced once.
+    const isElsewhere = message => root && !hidesConversation('thread') && isInTimeline(open.name, message);
+    const isSilent = ({ sender }) => sender === client.state.me || ignored.split(' ').includes(sender);
+    const fresh = open.messages.filter(
+      message => message.seq > last && message.text && !isSilent(message) && !isElsewhere(message),
     );
     if (fresh.length > 0)
       this.speaker.textContent = fresh.map(message => `${senderName(message.sender)}: ${message.text}`).join('\n');
@@ -209,7 +206,11 @@ export class Log extends Component {
 /** The messages with days, the line of the unread ones, and what each message needs to know of others. */
 function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
   const { me } = client.state;
-  const messages = open.messages.filter(message => !ignored.split(' ').includes(message.sender));
+  // An unsent reply waits in its thread. One that has failed is shown in the timeline, too, so that it is noticed.
+  const belongsHere = message => root || isInTimeline(open.name, message) || message.error;
+  const messages = open.messages.filter(
+    message => belongsHere(message) && !ignored.split(' ').includes(message.sender),
+  );
   const bySeq = new Map(messages.map(message => [message.seq, message]));
   const lastRead = messages.findLast(message => message.seq && message.sender === me && message.seq <= peerReadSeq);
   return messages.flatMap((message, i) => {
@@ -222,6 +223,8 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
       !isFirstUnread &&
       before?.sender === message.sender &&
       before.seq !== root &&
+      !before.thread &&
+      !message.isBroadcast &&
       message.time - before.time < GROUP_MS &&
       (!message.replyTo || message.replyTo === root);
     return [
@@ -236,7 +239,7 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
           isEditing=${message.seq !== null && message.seq === editing}
           isLast=${i === messages.length - 1} root=${root} actions=${actions} />`,
       message.seq === root &&
-        html`<p key="replies" class="reply-count">${message.thread ? count(message.thread.replies, 'reply', 'replies') : 'No replies yet'}</p>`,
+        html`<p key="replies" class="reply-count">${message.thread ? replyCount(message.thread) : 'No replies yet'}</p>`,
     ];
   });
 }
@@ -272,9 +275,9 @@ function Beginning({ open }) {
 }
 
 function ToNewest({ name, run }) {
-  const unread = useChat(state => state.conversations.find(one => one.name === name)?.unread ?? 0);
+  const unread = useChat(state => unreadOf(state, name).timeline.length);
   return html`
     <button type="button" class="to-newest ${unread > 0 ? 'some' : ''}" onClick=${run}>
-      <${Icon} name="down" size=${16} />${unread > 0 ? count(unread, 'new message') : 'Newest messages'}
+      <${Icon} name="down" size=${16} />${unread > 0 ? `${badge(unread)} new ${unread === 1 ? 'message' : 'messages'}` : 'Newest messages'}
     </button>`;
 }

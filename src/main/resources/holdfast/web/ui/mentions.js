@@ -1,28 +1,27 @@
 // The list of mentions and replies to this account, across rooms.
 
 /** @import { Mention } from '../core/mentions.js' */
-/** @import { State } from '../core/state.js' */
+import { isIgnored, unreadMentions } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
 import { client, sentence, title, useChat } from './client.js';
-import { conversationAddress, threadAddress } from './address.js';
+import { messageAddress } from './address.js';
 import { attempt } from './message.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { plain } from './text.js';
 import { moment } from './time.js';
 
-/** @param {State} state */
-export const unreadMentions = state => state.mentions.items.filter(item => item.isUnread).length;
-
 export function Mentions() {
-  const { items, more, isLoaded, error } = useChat(state => state.mentions);
-  const unread = useChat(unreadMentions);
+  const state = useChat(all => all);
+  const { more, isLoaded, error } = state.mentions;
+  const items = state.mentions.items.filter(item => !isIgnored(state.preferences, item.message.sender));
+  const unread = new Set(unreadMentions(state));
   useEffect(() => client.refreshMentions(), []);
   return html`
     <main class="mentions">
       <header class="head">
         <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
         <div class="head-text"><h1>Mentions</h1></div>
-        ${unread > 0 && html`<button type="button" class="button quiet"
+        ${unread.size > 0 && html`<button type="button" class="button quiet"
           onClick=${() => attempt(client.markAllSeen())}>Mark all as read</button>`}
       </header>
       <div class="results" aria-busy=${!isLoaded}>
@@ -31,16 +30,17 @@ export function Mentions() {
         ${isLoaded && !error && items.length === 0 && html`<div class="empty"><h2>Nothing yet</h2>
           <p>Messages in your rooms that mention you or reply to you are collected here.</p></div>`}
         <ul class="cards">
-          ${items.map(item => html`<${Item} key=${`${item.conversation}/${item.message.seq}`} ...${item} />`)}
+          ${items.map(item => html`<${Item} key=${`${item.conversation}/${item.message.seq}`} item=${item} isUnread=${unread.has(item)} />`)}
         </ul>
         ${more && html`<button type="button" class="button" onClick=${() => client.loadMoreMentions()}>Show older ones</button>`}
       </div>
     </main>`;
 }
 
-/** @param {Mention} props */
-function Item({ conversation, message: { seq, root, sender, text, time }, isUnread }) {
-  const address = root ? threadAddress(conversation, root, seq) : conversationAddress(conversation, seq);
+/** @param {{ item: Mention, isUnread: boolean }} props */
+function Item({ item: { conversation, message }, isUnread }) {
+  const { root, sender, text, time } = message;
+  const address = messageAddress(conversation, message);
   return html`
     <li>
       <a class="card result ${isUnread ? 'unread' : ''}" href=${address}>

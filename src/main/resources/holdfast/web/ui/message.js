@@ -3,9 +3,10 @@
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
+import { unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, ownRoomTitle, senderName, sentence } from './client.js';
-import { conversationAddress, go, threadAddress } from './address.js';
+import { canModerate, client, isRoom, ownRoomTitle, senderName, sentence, useChat } from './client.js';
+import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { Attachments } from './files.js';
@@ -15,6 +16,7 @@ import { Avatar, count, Icon, IconButton } from './parts.js';
 import { NameButton, showPerson } from './person.js';
 import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
+import { Unreached } from './unreached.js';
 import { hasMouse } from './viewport.js';
 
 const FOLD_OPAQUE_PART = 0.8; // Of a folded text's height, as in chat.css. The rest fades out.
@@ -100,11 +102,13 @@ function MessageRow({
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
         <${Reactions} message=${message} me=${me} />
-        ${message.thread && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
+        ${own && seq && text !== null && html`<${Unreached} conversation=${conversation} seq=${seq} />`}
         <${Failure} message=${message} conversation=${conversation} />
         ${isPinned && text !== null && html`<p class="read-mark"><${Icon} name="pin" size=${12} />Pinned</p>`}
         ${isRead && html`<p class="read-mark"><${Icon} name="check" size=${12} />Read</p>`}
+        ${root && message.isBroadcast && text !== null && html`<p class="read-mark">Also sent to the room</p>`}
       </div>
+      ${message.thread && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
       ${(isUnderMouse || hasFocus || hasPopup) && !isEditing && seq && text !== null && html`
         <${Toolbar} message=${message} conversation=${conversation} role=${role} own=${own} me=${me} actions=${actions}
           inThread=${Boolean(root)} onPopup=${setPopup} />`}
@@ -177,7 +181,7 @@ function askToRemove({ seq, sender, text }) {
 /** @param {{ message: MessageData, [other: string]: any }} props */
 function Toolbar({ message, conversation, role, own, me, actions, inThread, onPopup }) {
   const { seq, text } = message;
-  const link = `${location.origin}/${conversationAddress(conversation, seq)}`;
+  const link = `${location.origin}/${messageAddress(conversation, message)}`;
   const copy = what => attempt(navigator.clipboard.writeText(what));
   const moderates = isRoom(conversation) && canModerate({ role });
   const more = event =>
@@ -188,7 +192,7 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
         { label: 'Copy text', icon: 'copy', run: () => copy(text) },
         { label: 'Copy link', icon: 'link', run: () => copy(link) },
         !own && { label: `About ${senderName(message.sender)}`, icon: 'people', run: () => showPerson(message.sender) },
-        { label: 'Mark as unread', icon: 'unread', run: () => attempt(client.markUnread(seq)) },
+        !inThread && { label: 'Mark as unread', icon: 'unread', run: () => attempt(client.markUnread(seq)) },
         {
           label: 'Save for me',
           icon: 'bookmark',
@@ -242,19 +246,25 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
 }
 
 const REPLIERS_SHOWN = 3;
+const REPLIES_COUNTED_MAX = 1_000; // By servers.
+
+export const replyCount = ({ replies }) =>
+  replies >= REPLIES_COUNTED_MAX ? `${REPLIES_COUNTED_MAX}+ replies` : count(replies, 'reply', 'replies');
 
 /**
- * The link from a thread's first message to its replies.
+ * The link from a thread's first message to its replies, or to the first unread one.
  *
  * @param {{ conversation: string, message: MessageData }} props
  */
 function Replies({ conversation, message: { seq, thread } }) {
+  const unread = useChat(state => unreadReplies(state, conversation, seq).length);
+  const firstUnread = useChat(state => unreadReplies(state, conversation, seq)[0]);
   const shown = thread.repliers.slice(0, REPLIERS_SHOWN);
   const names = shown.map(senderName).join(', ') + (thread.repliers.length > shown.length ? ' and others' : '');
   return html`
-    <a class="replies" href=${threadAddress(conversation, seq)}>
+    <a class="replies" href=${threadAddress(conversation, seq, firstUnread)}>
       ${shown.map(name => html`<${Avatar} key=${name} name=${name} small />`)}
-      <b>${count(thread.replies, 'reply', 'replies')}</b> <span>from ${names}</span>
+      <b>${replyCount(thread)}</b> ${unread > 0 && html`<span class="count urgent">${unread} unread</span> `}<span>from ${names}</span>
     </a>`;
 }
 

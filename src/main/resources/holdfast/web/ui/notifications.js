@@ -2,9 +2,12 @@
 // it is open. Otherwise the servers push them to the service worker.
 
 import { deviceStorage } from '../core/storage.js';
+import { isInTimeline } from '../core/messages.js';
+import { alertCount, unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, realName, senderName, sentence, useChat, wantsAll } from './client.js';
-import { conversationAddress } from './address.js';
+import { client, isRoom, realName, senderName, sentence, title, useChat } from './client.js';
+import { messageAddress } from './address.js';
+import { IconButton } from './parts.js';
 import { activeWorker } from './service-worker.js';
 import { plain } from './text.js';
 
@@ -119,8 +122,10 @@ export function usePush() {
 
 /** Offers notifications once there was something to notify of: browsers refuse a page that asks for them unexpectedly. */
 export function Offer() {
-  const isDue = useChat(({ conversations, me }) =>
-    conversations.some(({ name, mentions, last }) => mentions > 0 || (!isRoom(name) && last && last.sender !== me)),
+  const isDue = useChat(
+    state =>
+      alertCount(state) > 0 ||
+      state.conversations.some(({ name, last }) => !isRoom(name) && last && last.sender !== state.me),
   );
   const [isOpen, setOpen] = useState(false);
   useEffect(() => {
@@ -136,49 +141,52 @@ export function Offer() {
   };
   return html`
     <aside class="announcement offer" aria-label="Notifications">
-      <p>Get a notification when somebody writes to you or mentions you?</p>
-      <button type="button" class="button primary" onClick=${choose(true)}>Turn on</button>
-      <button type="button" class="button" onClick=${choose(false)}>No, thanks</button>
+      <p>Want notifications?</p>
+      <button type="button" class="link-button" onClick=${choose(true)}>Turn on</button>
+      <${IconButton} icon="close" label="No, thanks" size=${16} onClick=${choose(false)} />
     </aside>`;
 }
 
-const lockName = name => `shown ${name}`;
+const lockName = place => `shown ${place}`;
 /** @type {(value?: any) => void} */
 let release = () => {};
-let held = null;
+/** @type {string[]} The conversation that the user looks at, and `name/root` for its open thread. */
+let held = [];
 
-/** Lets other tabs know, by a lock, which conversation somebody looks at in this one. */
+/** Lets other tabs know, by locks, what the user looks at in this one. */
 function tellTabs() {
-  const name = client.attention.isPresent ? (client.state.open?.name ?? null) : null;
-  if (name === held) return;
-  held = name;
-  if (name) closeNotifications(name).catch(() => {});
+  const open = client.attention.isPresent && client.state.open;
+  const places = !open ? [] : open.thread ? [open.name, `${open.name}/${open.thread.root}`] : [open.name];
+  if (places.join() === held.join()) return;
+  held = places;
+  if (open) closeNotifications(open.name).catch(() => {});
   release();
   const left = new Promise(resolve => {
     release = resolve;
   });
-  if (name) navigator.locks?.request(lockName(name), { mode: 'shared' }, () => left);
+  places.forEach(place => navigator.locks?.request(lockName(place), { mode: 'shared' }, () => left));
 }
 
-/** Takes back the notification of a conversation that is shown. The badge of the app counts the others. */
+/** Takes back the notification of a conversation that is shown or read. The badge of the app counts the others. */
 async function closeNotifications(name) {
   const all = (await (await navigator.serviceWorker.getRegistration())?.getNotifications()) ?? [];
   all.filter(({ tag }) => tag === name).forEach(one => one.close());
   await navigator.setAppBadge?.(all.filter(({ tag }) => tag !== name).length);
 }
 
-async function isShown(name) {
+async function isShown(name, message) {
+  const place = isInTimeline(name, message) ? name : `${name}/${message.root}`;
   const { held: locks = [] } = (await navigator.locks?.query()) ?? {};
-  return name === held || locks.some(lock => lock.name === lockName(name));
+  return held.includes(place) || locks.some(lock => lock.name === lockName(place));
 }
 
 /** Whether this tab is the first one to tell of a message: it holds a lock until the others have seen it, too. */
-const isFirst = ({ name, lastSeq }) =>
+const isFirst = (name, { seq }) =>
   new Promise(resolve => {
     if (!navigator.locks) resolve(true);
     else
       navigator.locks
-        .request(`told ${name} ${lastSeq}`, { ifAvailable: true }, lock => {
+        .request(`told ${name} ${seq}`, { ifAvailable: true }, lock => {
           resolve(lock !== null);
           return (
             lock &&
@@ -200,19 +208,21 @@ async function isNews(name, { seq, time }) {
   return true;
 }
 
-async function notify(conversation) {
-  const { name, last } = conversation;
-  if ((await isShown(name)) || !(await isFirst(conversation)) || !(await isNews(name, last).catch(() => true))) return;
+async function notify(name, message) {
+  if (!notifies() || (await isShown(name, message)) || !(await isFirst(name, message))) return;
+  if (!(await isNews(name, message).catch(() => true))) return;
+  const { sender, text } = message;
+  const address = messageAddress(name, message);
   // The account's name comes first: a lock screen cuts off the end.
-  const who = realName(last.sender) ? `@${last.sender} (${realName(last.sender)})` : senderName(last.sender);
-  const heading = isRoom(name) ? `${who} in ${name}` : who;
-  const body = showsText(client.state.preferences) ? last.text && plain(last.text).slice(0, TEXT_MAX) : 'New message';
+  const who = realName(sender) ? `@${sender} (${realName(sender)})` : senderName(sender);
+  const heading = isRoom(name) ? `${who} in ${title(name)}` : who;
+  const body = showsText(client.state.preferences) ? plain(text).slice(0, TEXT_MAX) : 'New message';
   const options = {
     body,
     tag: name,
     renotify: true,
     icon: '/icon.png',
-    data: { address: '/' + conversationAddress(name, last.seq) },
+    data: { address: '/' + address },
   };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
@@ -223,7 +233,7 @@ async function notify(conversation) {
     const shown = new Notification(heading, options);
     shown.onclick = () => {
       window.focus();
-      location.hash = conversationAddress(name, last.seq);
+      location.hash = address;
       shown.close();
     };
   } catch {
@@ -232,34 +242,24 @@ async function notify(conversation) {
   }
 }
 
-/** Watches the list of conversations; returns how to stop. */
+/** Shows notifications for arriving messages, and takes them back once these are read on any device. Returns how to stop. */
 export function followMessages() {
-  let before = client.state.conversations;
+  let alerting = [];
   const look = () => {
-    const { conversations, preferences, me } = client.state;
+    const { state } = client;
+    const hasAlerts = name => unreadOf(state, name).alerts.length > 0;
     tellTabs();
-    if (conversations === before) return;
-    const old = new Map(before.map(one => [one.name, one]));
-    before = conversations;
-    if (!notifies() || old.size === 0) return;
-    conversations
-      .filter(one => {
-        const known = old.get(one.name);
-        const isNew = one.last && one.last.sender !== me && one.lastSeq > (known?.lastSeq ?? 0);
-        return (
-          isNew &&
-          !isMuted(preferences, one.name) &&
-          (!isRoom(one.name) || one.mentions > (known?.mentions ?? 0) || wantsAll(preferences, one.name))
-        );
-      })
-      .forEach(notify);
+    alerting.filter(name => !hasAlerts(name)).forEach(name => closeNotifications(name).catch(() => {}));
+    alerting = state.conversations.map(one => one.name).filter(hasAlerts);
   };
   const stop = client.subscribe(look);
+  const stopAlerts = client.onAlert(notify);
   const onWorker = ({ data }) => data.address && location.assign(data.address);
   navigator.serviceWorker?.addEventListener('message', onWorker);
   const stopAttention = client.attention.subscribe(tellTabs);
   return () => {
     stop();
+    stopAlerts();
     navigator.serviceWorker?.removeEventListener('message', onWorker);
     stopAttention();
   };

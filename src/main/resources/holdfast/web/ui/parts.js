@@ -60,6 +60,11 @@ export const IconButton = ({
   <button type="button" class="icon-button" aria-label=${label} title=${label} ...${rest}><${Icon} name=${icon}
     size=${size} /></button>`;
 
+const BADGE_MAX = 99;
+
+/** A number of unread messages. Beyond this limit it is not known exactly. */
+export const badge = number => (number > BADGE_MAX ? `${BADGE_MAX}+` : String(number));
+
 const TONES = 8;
 
 /** Derives an account's colour from its name. */

@@ -3,7 +3,7 @@
 import { namesOf } from '../core/files.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, sentence, title } from './client.js';
-import { conversationAddress, go, searchAddress } from './address.js';
+import { go, messageAddress, searchAddress } from './address.js';
 import { Attachments } from './files.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { usePeople } from './people.js';
@@ -101,9 +101,9 @@ export function Search({ query }) {
         ${messages?.length === 0 && !busy && html`<div class="empty"><h2>Nothing found</h2>
           <p>Try fewer words.</p></div>`}
         <ul class="cards">
-          ${messages?.map(({ conversation, seq, sender, text: found, time, files = [] }) => html`
+          ${messages?.map(({ conversation, seq, root, sender, text: found, time, files = [] }) => html`
             <li key=${conversation + seq}>
-              <a class="card result" href=${conversationAddress(conversation, seq)}>
+              <a class="card result" href=${messageAddress(conversation, { seq, root })}>
                 <${Avatar} name=${sender} />
                 <span><span class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>
                   ${title(conversation)}, ${moment(time)}</time></span>

@@ -1,23 +1,20 @@
 // The list of conversations, with the account and the connection below.
 
 import { own } from '../core/messages.js';
-import { unreadIn } from '../core/state.js';
+import { unreadMentions, unreadOf } from '../core/unread.js';
 import { html, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTitle, wantsAll } from './client.js';
+import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTitle } from './client.js';
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
-import { Avatar, Icon, IconButton, Name, Sign } from './parts.js';
+import { Avatar, badge, Icon, IconButton, Name, Sign } from './parts.js';
 import { Logo } from './logo.js';
-import { unreadMentions } from './mentions.js';
 import { Saved } from './pins.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { brief } from './time.js';
 import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
-
-const COUNT_MAX = 99;
 
 /** Beside a conversation the list keeps its order. A phone shows the last messages, and so the newest first. */
 const listed = conversations => (WIDE.matches ? alphabetical(conversations) : conversations);
@@ -100,12 +97,12 @@ function InvitationRow({ name }) {
 }
 
 function MentionsRow({ isCurrent }) {
-  const unread = useChat(unreadMentions);
+  const unread = useChat(state => unreadMentions(state).length);
   return html`
     <a class="row shortcut ${isCurrent ? 'current' : ''} ${unread > 0 ? 'unread' : ''}" href=${MENTIONS_ADDRESS}
       aria-current=${isCurrent ? 'page' : null} aria-label="Mentions and replies${unread > 0 ? `, ${unread} unread` : ''}">
       <span class="sign"><${Icon} name="at" size=${16} /></span><span>Mentions and replies</span>
-      ${unread > 0 && html`<span class="count urgent">${short(unread)}</span>`}
+      ${unread > 0 && html`<span class="count urgent">${badge(unread)}</span>`}
     </a>`;
 }
 
@@ -120,13 +117,13 @@ function Section({ name, conversations, current, me }) {
 }
 
 function Row({ conversation, isCurrent, me }) {
-  const { name, mentions, last, draft } = conversation;
-  const unread = useChat(state => unreadIn(conversation, state.preferences));
+  const { name, last, draft } = conversation;
+  const unread = useChat(state => unreadOf(state, name).count);
+  const mentions = useChat(state => unreadOf(state, name).mentions.length);
   const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
-  const notifiesOfAll = useChat(state => !isRoom(name) || wantsAll(state.preferences, name));
-  const isUrgent = unread > 0 && !muted && (mentions > 0 || notifiesOfAll);
+  const isUrgent = useChat(state => unreadOf(state, name).alerts.length > 0);
   const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
@@ -137,7 +134,7 @@ function Row({ conversation, isCurrent, me }) {
     isRoom(name) ? name : shown,
     real ?? conversation.title,
     isArchived && 'archived',
-    unread > 0 && `${unread} unread`,
+    unread > 0 && `${badge(unread)} unread`,
     mentions > 0 && `${mentions} mentioning you`,
     hasDraft && 'draft',
     unsent && 'waiting to be sent',
@@ -157,14 +154,12 @@ function Row({ conversation, isCurrent, me }) {
         onClick=${() => isCurrent && client.clearUnreadMark(name)}>
         ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && brief(last.time)}</span>
-      <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : 'Nothing written yet'}</span>
+      <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>
       ${unread > 0 ? html`<span class="count ${isUrgent ? 'urgent' : ''}" aria-hidden="true">
-        ${mentions > 0 ? '@' + short(mentions) : short(unread)}</span>`
+        ${mentions > 0 ? '@' + badge(mentions) : badge(unread)}</span>`
         : unsent ? html`<span class="row-mark waiting"><${Icon} name="send" size=${14} /></span>` : hasDraft && html`<span class="row-mark"><${Icon} name="edit" size=${14} /></span>`}
     </li>`;
 }
-
-const short = count => (count > COUNT_MAX ? `${COUNT_MAX}+` : count);
 
 function preview({ sender, text, deleted = false }, name, me) {
   if (deleted || text === null) return 'Deleted message';

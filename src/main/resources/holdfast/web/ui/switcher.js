@@ -1,16 +1,19 @@
 // Ctrl+K: go to any conversation, or search for the words.
 
+import { unreadOf } from '../core/unread.js';
 import { html, useState } from '/lib/preact.js';
-import { isRoom, realName, title, useChat } from './client.js';
+import { client, isRoom, realName, title, useChat } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
 import { closeDialog } from './layers.js';
-import { Icon, Name, Sign } from './parts.js';
+import { badge, Icon, Name, Sign } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { hasInTitle } from './titles.js';
 
 const SHOWN_MAX = 8;
 const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
+
+const unreadCount = ({ name }) => unreadOf(client.state, name).count;
 
 /** Conversations with the word in their names: those that begin with it first, then unread ones, then as in the list. */
 function matching(conversations, word) {
@@ -24,7 +27,7 @@ function matching(conversations, word) {
     .sort(
       (a, b) =>
         Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) ||
-        Number(b.unread > 0) - Number(a.unread > 0),
+        Number(unreadCount(b) > 0) - Number(unreadCount(a) > 0),
     )
     .slice(0, SHOWN_MAX);
 }
@@ -70,7 +73,7 @@ export function Switcher() {
       label: isRoom(one.name)
         ? title(one.name)
         : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,
-      more: one.unread > 0 ? `${one.unread} unread` : '',
+      more: unreadCount(one) > 0 ? `${badge(unreadCount(one))} unread` : '',
     })),
     ...(word.startsWith('@') ? [person, search] : [search, person]).filter(Boolean),
     ...others,

@@ -37,13 +37,13 @@ export function ThreadPanel({ open, address, ignored }) {
   );
   const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX);
   const target = useMemo(() => ({ seq: reply }), [reply]);
-  const { hasOlder = false, isLoading = true } = thread ?? {};
+  const { hasOlder = false, hasNewer = false, isLoading = true } = thread ?? {};
   const shown = {
     ...open,
     messages,
     hasOlder,
     isLoading,
-    hasNewer: false,
+    hasNewer,
     firstUnread: null,
     status: isReady ? 'ready' : 'loading',
   };
@@ -65,6 +65,7 @@ export function ThreadPanel({ open, address, ignored }) {
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
           actions=${actions} />`}
       <div class="phone-only"><${ConnectionStatus} /></div>
-      <${Composer} id=${REPLY_BOX} name=${name} root=${root} typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
+      <${Composer} id=${REPLY_BOX} name=${name} root=${root} canBroadcast=${isRoom(name) && thread?.canBroadcast}
+        typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
     </aside>`;
 }

@@ -1,0 +1,56 @@
+/** @import { Environment } from './environment.js' */
+/** @import { Message } from './messages.js' */
+/** @import { Store } from './store.js' */
+import { fromServer, isFor } from './messages.js';
+import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
+
+// Whether a message is unread may be known only after a read: of the mentions, or of a new conversation.
+const PENDING_MS = 30_000;
+const PENDING_MAX = 200; // Messages.
+
+// Reports arriving messages that deserve a notification: those that become one of their conversation's `alerts` in unread.js.
+export class Alerts {
+  #env;
+  #store;
+  /** @type {{ name: string, message: Message, until: number }[]} Oldest first. */
+  #pending = [];
+  #listeners = new Set();
+
+  /** @param {Environment} env @param {Store} store */
+  constructor(env, store) {
+    this.#env = env;
+    this.#store = store;
+    store.subscribe(() => this.#report());
+  }
+
+  // Calls listener(name, message). Returns how to unsubscribe.
+  subscribe(listener) {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  clear() {
+    this.#pending = [];
+  }
+
+  onEvent(type, event) {
+    if (type !== 'MESSAGE') return;
+    const { me, preferences } = this.#store.state;
+    const { conversation: name, sender } = event;
+    if (sender === me || isMuted(preferences, name) || isIgnored(preferences, sender)) return;
+    const message = fromServer(event);
+    if (!isFor(message, me) && !wantsAll(preferences, name)) return;
+    const until = this.#env.monotonic() + PENDING_MS;
+    this.#pending = [...this.#pending, { name, message, until }].slice(-PENDING_MAX);
+  }
+
+  // A notification replaces the one before it in its conversation, so only the newest is reported.
+  #report() {
+    const now = this.#env.monotonic();
+    const pending = this.#pending.filter(({ until }) => until > now);
+    const due = pending.filter(({ name, message }) => unreadOf(this.#store.state, name).alerts.includes(message.seq));
+    this.#pending = pending.filter(one => !due.includes(one));
+    const newest = new Map(due.map(({ name, message }) => [name, message]));
+    newest.forEach((message, name) => this.#listeners.forEach(listener => listener(name, message)));
+  }
+}

@@ -1,0 +1,123 @@
+/** @import { Mention } from './mentions.js' */
+/** @import { Conversation, State } from './state.js' */
+
+// The definition of "unread". Badges, the tab title, the mentions list and notifications all derive from `unreadOf`.
+//
+// A message is unread if it is neither deleted nor from an ignored account, and
+// - it is in its conversation's timeline, after the read position; or
+// - it notified this account and has not been on the screen (MENTIONS, MARK_SEEN).
+// A reply that is only in its thread can meet only the second condition, so threads need no read position.
+
+// The number of a timeline's unread messages that servers list. With that many, there may be older ones.
+export const UNREAD_LISTED_MAX = 100;
+
+/**
+ * @typedef {object} Unread The unread messages of one conversation.
+ * @property {number[]} timeline The seqs after the read position, ascending.
+ * @property {Mention[]} mentions Those that notified this account, oldest first.
+ * @property {number} count Messages in either list.
+ * @property {number[]} alerts The seqs that deserve a notification, and count in the tab title.
+ */
+
+/** @type {Unread} */
+const NOTHING = { timeline: [], mentions: [], count: 0, alerts: [] };
+
+export const isIgnored = (preferences, sender) => (preferences.ignore ?? '').split(' ').includes(sender);
+
+export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
+
+// Whether every message in the timeline notifies, not only mentions.
+export const wantsAll = (preferences, name) => !name.startsWith('#') || preferences[`notify.${name}`] === 'all';
+
+// The `seq` from which the user has marked a conversation as unread, or null.
+export const markedUnread = (preferences, name) => Number(preferences[`unread.${name}`]) || null;
+
+// Whether a preference changes the unread messages that servers list.
+export const affectsUnread = preference => preference === 'ignore' || preference.startsWith('unread.');
+
+// The read position, moved back by "Mark as unread".
+/** @param {Conversation} conversation */
+export const positionOf = ({ name, readSeq }, preferences) =>
+  Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
+
+/** @param {Unread} unread */
+export const isTruncated = ({ timeline }) => timeline.length >= UNREAD_LISTED_MAX;
+
+/** @param {State} state @returns {Unread} */
+export const unreadOf = (state, name) => byConversation(state).get(name) ?? NOTHING;
+
+/** @param {State} state */
+export const alertCount = state => [...byConversation(state).values()].reduce((sum, one) => sum + one.alerts.length, 0);
+
+/** @param {State} state */
+export const unreadMentions = state => [...byConversation(state).values()].flatMap(one => one.mentions);
+
+// The seqs of a thread's unread replies, ascending.
+/** @param {State} state */
+export const unreadReplies = (state, name, root) =>
+  unreadOf(state, name)
+    .mentions.filter(({ message }) => message.root === root)
+    .map(({ message }) => message.seq);
+
+// Every badge asks after every change of the state, so the last result is kept.
+/** @type {{ inputs: any[], result: Map<string, Unread> }} */
+let cached = { inputs: [], result: new Map() };
+
+/** @param {State} state */
+function byConversation(state) {
+  const inputs = [state.conversations, state.mentions.items, state.preferences];
+  if (inputs.some((input, i) => input !== cached.inputs[i])) cached = { inputs, result: compute(state) };
+  return cached.result;
+}
+
+/** @param {State} state */
+function compute({ conversations, mentions: { items }, preferences }) {
+  const timelines = new Map(
+    conversations.map(one => {
+      const position = positionOf(one, preferences);
+      return [one.name, one.recentSeqs.filter(seq => seq > position)];
+    }),
+  );
+  // In a large room, servers do not track who has seen an @all. The read position decides.
+  const notified = items.filter(
+    ({ conversation, message, isUnseen, isUntracked }) =>
+      (isUnseen || (isUntracked && timelines.get(conversation)?.includes(message.seq))) &&
+      !isIgnored(preferences, message.sender),
+  );
+  const result = new Map();
+  for (const name of new Set([...timelines.keys(), ...notified.map(item => item.conversation)])) {
+    const timeline = timelines.get(name) ?? [];
+    const mentions = notified.filter(item => item.conversation === name).sort((a, b) => a.message.seq - b.message.seq);
+    const mentioned = mentions.map(item => item.message.seq);
+    const all = [...new Set([...timeline, ...mentioned])];
+    const alerts = isMuted(preferences, name) ? [] : wantsAll(preferences, name) ? all : mentioned;
+    result.set(name, { timeline, mentions, count: all.length, alerts });
+  }
+  return result;
+}
+
+/**
+ * Returns the read position after the messages `shown` (ascending seqs) of the open conversation were on the screen, or null if
+ * that would skip unread ones. Reaching the end of the timeline reads all of it. The position passes what is not drawn.
+ *
+ * @param {State} state
+ * @param {number[]} shown
+ */
+export function positionAfter(state, shown, { inThread = false, isAtEnd = false } = {}) {
+  const { open, preferences } = state;
+  const conversation = state.conversations.find(one => one.name === open.name);
+  if (!conversation || open.status !== 'ready') return null;
+  const unread = unreadOf(state, open.name);
+  const before = next => (next ?? conversation.lastSeq + 1) - 1;
+  if (inThread) return isTruncated(unread) ? null : before(unread.timeline.find(seq => !shown.includes(seq)));
+
+  const drawn = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
+  const last = shown.at(-1) ?? 0;
+  if (isAtEnd && !open.hasNewer)
+    return before((conversation.isEstimated ? drawn : unread.timeline).find(seq => seq > last));
+  if (shown.length === 0) return null;
+  const above = drawn.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? shown[0] - 1 : 0);
+  const firstUnread = isTruncated(unread) ? positionOf(conversation, preferences) + 1 : unread.timeline[0];
+  if (firstUnread <= above) return null;
+  return isTruncated(unread) ? last : before(unread.timeline.find(seq => seq > last));
+}

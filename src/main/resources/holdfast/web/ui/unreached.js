@@ -1,0 +1,44 @@
+// Tells the sender, below a message, which of its addressees it did not reach. Nobody else sees this.
+
+import { own } from '../core/messages.js';
+import { html, useState } from '/lib/preact.js';
+import { canModerate, client, sentence, title, useChat } from './client.js';
+import { conversationAddress } from './address.js';
+import { toast } from './layers.js';
+import { Name } from './parts.js';
+
+export function Unreached({ conversation, seq }) {
+  const accounts = useChat(state => own(state.unreached, `${conversation}/${seq}`));
+  return accounts?.map(({ username, reason }) =>
+    reason === 'not_member'
+      ? html`<${Outsider} key=${username} room=${conversation} seq=${seq} username=${username} />`
+      : html`<p key=${username} class="unreached" role="status"><span><${Name} of=${username} /> was not notified: the
+          ${' '}account is ${reason}.</span></p>`,
+  );
+}
+
+/** Only moderators can invite. Others can send a link to a public room, which leads to its "Join" button. */
+function Outsider({ room, seq, username }) {
+  const details = useChat(state => state.open?.room);
+  const [done, setDone] = useState(null);
+  const invite = () =>
+    client.request('INVITE', { room, username }, { write: true }).then(
+      () => setDone('Invited.'),
+      error => toast(sentence(error)),
+    );
+  const sendLink = () => {
+    const text = `Please join ${title(room)}: ${location.origin}/${conversationAddress(room, seq)}`;
+    return client.request('SEND', { to: `@${username}`, text }, { write: true }).then(
+      () => setDone('Link sent.'),
+      error => toast(sentence(error)),
+    );
+  };
+  return html`
+    <p class="unreached" role="status">
+      <span><${Name} of=${username} /> is not in this room and was not notified.</span>
+      ${done ? html`<span>${done}</span>`
+        : canModerate(details) ? html`<button type="button" class="link-button" onClick=${invite}>Invite ${username}</button>`
+        : details?.private === false ? html`<button type="button" class="link-button" onClick=${sendLink}>Invite ${username} with a link</button>`
+        : html`<span>A moderator can invite them.</span>`}
+    </p>`;
+}

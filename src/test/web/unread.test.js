@@ -1,0 +1,252 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { alertCount, isIgnored, unreadMentions, unreadOf, unreadReplies } from '../../main/resources/holdfast/web/core/unread.js';
+import { Browser } from './fakes/browser.js';
+import { randomFrom } from './fakes/random.js';
+import { ROOM, twoPeople } from './fakes/scenario.js';
+
+// More seeds, or the one that failed: SEEDS=1000 or SEED=17 before `node --test src/test/web/unread.test.js`.
+const SEEDS = process.env.SEED ? [Number(process.env.SEED)] : Array.from({ length: Number(process.env.SEEDS ?? 10) }, (_, i) => i + 1);
+const STEPS = 120;
+const SETTLE_MS = 1_500;
+const NAMES = [ROOM, '#work', '@bob'];
+
+// What alice should see, from what she and the others have done. It uses nothing of the client or the fake servers.
+class Model {
+  messages = Object.fromEntries(NAMES.map(name => [name, []]));
+  ignored = new Set();
+  muted = new Set();
+  notifiesOfAll = new Set(['@bob']);
+  mutedThreads = new Set();
+
+  post(name, sender, { mentionsAlice = false, parent = null, isBroadcast = false }) {
+    const all = this.messages[name];
+    const root = parent && (parent.root ?? parent);
+    const isAnswer = root && [root, parent].some(one => one.sender === 'alice') && !this.mutedThreads.has(root);
+    const message = {
+      seq: all.length + 1,
+      sender,
+      root,
+      isInTimeline: !root || isBroadcast || name === '@bob',
+      isPassed: sender === 'alice',
+      isUnseen: name !== '@bob' && sender !== 'alice' && Boolean(mentionsAlice || isAnswer),
+    };
+    all.push(message);
+    return message;
+  }
+
+  drawn(name) {
+    return this.messages[name].filter(one => !this.ignored.has(one.sender));
+  }
+
+  expected(name) {
+    const seqs = condition => this.drawn(name).filter(one => !one.isDeleted && condition(one)).map(one => one.seq);
+    const mentions = seqs(one => one.isUnseen);
+    const all = seqs(one => one.isUnseen || (one.isInTimeline && !one.isPassed));
+    return { all, mentions, alerts: this.muted.has(name) ? [] : this.notifiesOfAll.has(name) ? all : mentions };
+  }
+
+  // The read position moves up to the first unread message after `seq`.
+  readThrough(name, seq) {
+    const next = this.drawn(name).find(one => one.seq > seq && one.isInTimeline && !one.isPassed && !one.isDeleted);
+    this.messages[name].filter(one => one.seq < (next?.seq ?? Infinity)).forEach(one => (one.isPassed = true));
+  }
+}
+
+const toggle = (set, item) => !set.delete(item) && Boolean(set.add(item));
+
+function check(model, { state }, context) {
+  for (const name of NAMES) {
+    const { all, mentions, alerts } = model.expected(name);
+    const unread = unreadOf(state, name);
+    assert.deepEqual(
+      [unread.count, unread.mentions.map(item => item.message.seq), unread.alerts.toSorted((a, b) => a - b)],
+      [all.length, mentions, alerts],
+      `${name} ${context}`,
+    );
+    for (const root of model.messages[name].filter(one => !one.root)) {
+      assert.deepEqual(unreadReplies(state, name, root.seq), mentions.filter(seq => model.messages[name][seq - 1].root === root));
+    }
+  }
+  const total = list => NAMES.reduce((sum, name) => sum + model.expected(name)[list].length, 0);
+  assert.deepEqual([alertCount(state), unreadMentions(state).length], [total('alerts'), total('mentions')], context);
+}
+
+// Alice has two devices. After every step, both show what the model expects, and have notified of exactly what it expects.
+async function run(seed) {
+  const { clock, cluster, alice, within } = await twoPeople();
+  const random = randomFrom(seed);
+  const pick = list => list[random(list.length)];
+  const write = (account, type, payload) => {
+    assert.ok(cluster.chat.write(account, type, payload).payload);
+    cluster.push();
+  };
+  write(null, 'REGISTER', { username: 'eve', password: 'correct horse' });
+  write('alice', 'CREATE_ROOM', { room: '#work' });
+  for (const [account, room] of [['eve', ROOM], ['eve', '#work'], ['bob', '#work']]) write(account, 'JOIN_ROOM', { room });
+  cluster.readDelay = () => random(30);
+  const devices = [alice, new Browser(clock, cluster, 'phone').open('http://s3')];
+  await within(devices[1].signIn('alice', 'correct horse'));
+  const notified = [[], []];
+  const listen = at => devices[at].onAlert((name, { seq, text }) => notified[at].push([name, seq, text]));
+  devices.forEach((_, at) => listen(at));
+  await clock.advance(SETTLE_MS);
+
+  const model = new Model();
+  const drawn = (device, messages) => messages.filter(one => !isIgnored(device.state.preferences, one.sender)).map(one => one.seq);
+  const see = (name, seqs) => seqs.forEach(seq => (model.messages[name][seq - 1].isUnseen = false));
+  const readTimeline = async (device, name, count = Infinity) => {
+    await within(device.open(name, null, { forThread: true }));
+    const all = drawn(device, device.state.open.messages);
+    const expected = model.drawn(name).filter(one => one.isInTimeline).map(one => one.seq);
+    assert.deepEqual(all, expected);
+    const shown = all.slice(0, count);
+    device.markShown(shown, { isAtEnd: shown.length === all.length });
+    see(name, shown);
+    model.readThrough(name, shown.at(-1) ?? 0);
+  };
+  const readThread = async (device, name, root) => {
+    await within(device.open(name, null, { forThread: true }));
+    await within(device.openThread(root));
+    const shown = drawn(device, device.state.open.thread.messages);
+    device.markShown(shown, { inThread: true });
+    see(name, shown);
+    return shown;
+  };
+  // Without a mark, the read position passes what the thread shows of the timeline.
+  const isMarked = name => cluster.chat.accounts.get('alice').preferences[`unread.${name}`] !== undefined;
+  const passThread = (name, shown) => {
+    const next = model.expected(name).all.map(seq => model.messages[name][seq - 1])
+      .find(one => one.isInTimeline && !one.isPassed && !shown.includes(one.seq));
+    model.messages[name].filter(one => one.seq < (next?.seq ?? Infinity)).forEach(one => (one.isPassed = true));
+  };
+
+  let expectedAlerts = [];
+  const post = (name, parent) => {
+    const sender = name === '@bob' ? 'bob' : pick(['bob', 'eve']);
+    const options = { mentionsAlice: random(4) === 0, parent, isBroadcast: Boolean(parent) && random(4) === 0 };
+    const { seq } = model.post(name, sender, options);
+    const text = `message ${seq}${options.mentionsAlice ? ' for @alice' : ''}`;
+    write(sender, 'SEND', { to: name === '@bob' ? '@alice' : name, text, reply_to: parent?.seq, broadcast: options.isBroadcast });
+    if (model.expected(name).alerts.includes(seq)) expectedAlerts.push([name, seq, text]);
+  };
+  const asSender = (name, { sender, seq }) => ({ conversation: name === '@bob' && sender === 'bob' ? '@alice' : name, seq });
+  const steps = {
+    post: name => post(name, null),
+    reply: (name, _, message) => post(name, message ?? null),
+    // Chatter that follows at once must not replace the cause of a notification.
+    burst: name => {
+      post(name, null);
+      if (!model.notifiesOfAll.has(name)) {
+        model.post(name, 'eve', {});
+        write('eve', 'SEND', { to: name, text: 'chatter' });
+      }
+    },
+    edit: (name, _, message) => message && !message.isDeleted && write(message.sender, 'EDIT', { ...asSender(name, message), text: '@alice' }),
+    remove: (name, _, message) => {
+      if (!message) return;
+      message.isDeleted = true;
+      write(message.sender, 'DELETE', asSender(name, message));
+    },
+    ownPost: async (name, device) => {
+      await within(device.send('mine', { to: name }));
+      model.post(name, 'alice', {});
+      model.readThrough(name, Infinity);
+    },
+    // It reads nothing of the timeline, although servers move the read position.
+    ownReply: async (name, device, parent) => {
+      if (!parent) return;
+      await within(device.send('my reply', { to: name, replyTo: parent.seq, inThread: true }));
+      const reply = model.post(name, 'alice', { parent });
+      passThread(name, []);
+      reply.isPassed = model.messages[name].every(one => one.isPassed);
+    },
+    read: (name, device) => readTimeline(device, name),
+    readSome: (name, device) => !isMarked(name) && readTimeline(device, name, 1 + random(model.messages[name].length + 1)),
+    readThread: async (name, device, message) => {
+      if (message && !isMarked(name)) passThread(name, await readThread(device, name, (message.root ?? message).seq));
+    },
+    mute: (name, device) => within(device.setPreference(`mute.${name}`, toggle(model.muted, name) ? 'on' : null)),
+    notifyOfAll: (name, device) =>
+      name !== '@bob' && within(device.setPreference(`notify.${name}`, toggle(model.notifiesOfAll, name) ? 'all' : null)),
+    muteThread: (name, _, message) => {
+      const root = message?.root ?? message;
+      if (root) write('alice', 'MUTE_THREAD', { conversation: name, seq: root.seq, remove: !toggle(model.mutedThreads, root) });
+    },
+    ignore: (_, device) => within(device.setPreference('ignore', toggle(model.ignored, 'eve') ? 'eve' : null)),
+    reload: (_, device) => {
+      const at = devices.indexOf(device);
+      devices[at] = device.reload();
+      listen(at);
+    },
+  };
+  const kinds = [...Object.keys(steps), 'post', 'post', 'reply', 'reply', 'reply'];
+  const log = [];
+  for (let step = 0; step < STEPS; step++) {
+    const [kind, name, device] = [pick(kinds), pick(NAMES), pick(devices)];
+    log.push(`${kind} ${name}`);
+    await steps[kind](name, device, model.messages[name].length > 0 ? pick(model.messages[name]) : undefined);
+    await clock.advance(SETTLE_MS);
+    devices.forEach((one, at) => {
+      const context = `on device ${at} after ${log.join(', ')}`;
+      check(model, one, context);
+      assert.deepEqual(notified[at].splice(0), expectedAlerts, context);
+    });
+    expectedAlerts = [];
+  }
+
+  // One device reads what it shows as unread, and nothing else.
+  const [reader] = devices;
+  for (const name of NAMES.filter(one => unreadOf(reader.state, one).count > 0)) {
+    await readTimeline(reader, name);
+    for (const { message } of unreadOf(reader.state, name).mentions) await readThread(reader, name, message.root);
+  }
+  await clock.advance(SETTLE_MS);
+  for (const { state } of devices) {
+    assert.deepEqual([...NAMES.map(name => unreadOf(state, name).count), alertCount(state)], [0, 0, 0, 0]);
+  }
+}
+
+for (const seed of SEEDS) test(`two devices count unread messages as the model does, seed ${seed}`, () => run(seed));
+
+test('jumping past unread messages does not read them', async () => {
+  const { clock, alice, bob } = await twoPeople();
+  for (const text of ['one', 'two', 'three', 'four']) bob.send(text);
+  await clock.advance(500);
+  alice.markShown([2, 3]);
+  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [1, 2, 3, 4]);
+  alice.markShown([1, 2]);
+  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [3, 4]);
+});
+
+test('more unread messages than servers list are read from the first one on', async () => {
+  const { clock, cluster, alice, bob, within } = await twoPeople();
+  alice.close();
+  for (let i = 0; i < 130; i++) bob.send(`m${i}`);
+  await clock.advance(3_000);
+  await within(alice.open(ROOM));
+  alice.markShown([40, 41]);
+  alice.markShown([1, 2]);
+  await clock.advance(1_000);
+  assert.equal(cluster.chat.conversations.get(ROOM).read.alice, 2);
+  bob.remove(130);
+  await clock.advance(1_000);
+  assert.equal(unreadOf(alice.state, ROOM).count, 100);
+});
+
+test('a mention that was on the screen before it was listed is never unread', async () => {
+  const { clock, alice, bob } = await twoPeople();
+  bob.send('@alice look');
+  await clock.until(() => alice.state.open.messages.length === 1, 'the message', 1_000);
+  alice.markShown([1], { isAtEnd: true });
+  const counts = new Set();
+  alice.subscribe(() => counts.add(unreadOf(alice.state, ROOM).count));
+  await clock.advance(2_000);
+  assert.deepEqual([...counts], [0]);
+});
+
+test('an @all whose readers servers do not track is unread until the read position passes it', () => {
+  const item = { conversation: ROOM, message: { seq: 2, sender: 'bob' }, isUnseen: false, isUntracked: true };
+  const at = readSeq => ({ conversations: [{ name: ROOM, readSeq, recentSeqs: [1, 2] }], mentions: { items: [item] }, preferences: {} });
+  assert.deepEqual([alertCount(at(1)), alertCount(at(2))], [1, 0]);
+});
