@@ -84,6 +84,7 @@ async function run(seed) {
   write(null, 'REGISTER', { username: 'eve', password: 'correct horse' });
   write('alice', 'CREATE_ROOM', { room: '#work' });
   for (const [account, room] of [['eve', ROOM], ['eve', '#work'], ['bob', '#work']]) write(account, 'JOIN_ROOM', { room });
+  cluster.chat.conversationsMax = seed % 2 === 0 ? 2 : Infinity;
   cluster.readDelay = () => random(30);
   const devices = [alice, new Browser(clock, cluster, 'phone').open('http://s3')];
   await within(devices[1].signIn('alice', 'correct horse'));

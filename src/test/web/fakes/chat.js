@@ -18,6 +18,9 @@ export class Chat {
   // Thread replies that one HISTORY skips.
   skippedMax = Infinity;
 
+  // Where a page of CONVERSATIONS ends early.
+  conversationsMax = Infinity;
+
   // Requests before this place in the log are not remembered.
   forgottenBefore = 0;
 
@@ -205,7 +208,8 @@ export class Chat {
     return { ...message, reactions: { ...message.reactions }, request_id: reader === message.sender ? requestId : undefined };
   }
 
-  CONVERSATIONS(account, { limit = 50, after, timeline }) {
+  CONVERSATIONS(account, { limit: wanted = 50, after, timeline }) {
+    const limit = Math.min(wanted, this.conversationsMax);
     const all = [...this.conversations.values()]
       .filter(each => each.members.includes(account) && (each.key.startsWith('#') || each.messages.length))
       .sort((a, b) => b.time - a.time)

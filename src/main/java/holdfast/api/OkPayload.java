@@ -351,6 +351,8 @@ public sealed interface OkPayload {
   /// `last` is null for a room without messages. `peerReadSeq`: how far the other account of a
   /// direct conversation has read. `isPrivate`: one needs an invitation to join the room.
   /// `unreadSeqs`: the timeline's newest unread messages, if the request has `timeline`.
+  /// `unsearchedSeq`: the search for them reached its limit, and there may be others up to this
+  /// one.
   record Conversation(
       String conversation,
       long lastSeq,
@@ -361,7 +363,8 @@ public sealed interface OkPayload {
       Optional<Long> peerReadSeq,
       @JsonProperty("private") @JsonInclude(NON_DEFAULT) boolean isPrivate,
       @JsonUnwrapped RoomOptionsInfo options,
-      Optional<List<Long>> unreadSeqs) {
+      Optional<List<Long>> unreadSeqs,
+      Optional<Long> unsearchedSeq) {
     /// A conversation of which that is not known.
     public Conversation(
         String conversation,
@@ -380,6 +383,7 @@ public sealed interface OkPayload {
           Optional.empty(),
           false,
           RoomOptionsInfo.NONE,
+          Optional.empty(),
           Optional.empty());
     }
   }

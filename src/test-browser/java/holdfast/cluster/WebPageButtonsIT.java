@@ -38,7 +38,7 @@ final class WebPageButtonsIT {
       const toNewest = control => (control.matches('.to-newest') ? 'Newest messages' : null);
       const nameOf = control => toNewest(control) ?? control.closest(LISTS)?.className ??
         (control.ariaLabel ?? control.labels?.[0]?.textContent ?? control.textContent)
-          .replace(/#?\\b(alice|bob|town|general)\\b|\\d+( members?)?/g, '…').trim();
+          .replace(/#?\\b(alice|bob|town|general|Städtchen)\\b|\\d+( members?)?/g, '…').trim();
       const look = () => document.querySelectorAll(CONTROLS).forEach(control =>
         control.checkVisibility({ visibilityProperty: true }) && !isWelcome(control) && seen.add(nameOf(control)));
       new MutationObserver(look).observe(document, { subtree: true, childList: true });
@@ -190,7 +190,7 @@ final class WebPageButtonsIT {
     onMessage("hello alice", "Reply in thread");
     alice.page().getByLabel("Also send to the room").check();
     alice.textbox("Reply").fill("hello again");
-    alice.textbox("Reply").press("Enter");
+    click("Send");
     alice.page().locator(".thread [data-seq]").getByText("hello again").waitFor();
     message(bob, "hello again").getByRole(AriaRole.LINK, inside("^In reply to")).waitFor();
     click("Mute this thread");

@@ -263,7 +263,6 @@ class TerminalScreenTest {
   void aReplyQuotesAParentThatWasNeverPrintedAndKeepsItsPlace() throws Exception {
     type("/room #team\r");
     shown.await("-- #team --");
-    CompletableFuture<Runnable> answerParent = new CompletableFuture<>();
     OkPayload.HistoryMessage parent =
         new OkPayload.HistoryMessage(
             700,
@@ -274,36 +273,29 @@ class TerminalScreenTest {
             Map.of(),
             Optional.empty(),
             false);
-    server.script((peer, request) ->
-        request instanceof ClientRequest.History
-            && answerParent.complete(
-                () -> peer.ok(request, new OkPayload.History(List.of(parent), true))));
-    for (FakeServer.Peer peer : server.peers()) {
-      peer.push(
-          new ServerEvent.Message(
-              "#team",
-              900,
-              "bob",
-              "I have it",
-              FakeCluster.NOON,
-              Optional.of(700L),
-              Optional.empty(),
-              EventCursor.text(FakeCluster.ID, 900, 0)));
-      peer.push(
-          new ServerEvent.Message(
-              "#team",
-              901,
-              "bob",
-              "come by",
-              FakeCluster.NOON,
-              Optional.empty(),
-              Optional.empty(),
-              EventCursor.text(FakeCluster.ID, 901, 0)));
-    }
-    answerParent.get().run();
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.History) {
+        peer.push(fromBob(901, "come by", Optional.empty()));
+        peer.ok(request, new OkPayload.History(List.of(parent), true));
+      }
+      return request instanceof ClientRequest.History;
+    });
+    server.peers().forEach(peer -> peer.push(fromBob(900, "I have it", Optional.of(700L))));
     shown.await("come by");
     String picture = shown.picture();
     assertTrue(picture.matches("(?s).*dave: who has the key.*I have it.*come by.*"), picture);
+  }
+
+  private static ServerEvent fromBob(long seq, String text, Optional<Long> replyTo) {
+    return new ServerEvent.Message(
+        "#team",
+        seq,
+        "bob",
+        text,
+        FakeCluster.NOON,
+        replyTo,
+        Optional.empty(),
+        EventCursor.text(FakeCluster.ID, seq, 0));
   }
 
   @Test

@@ -8,11 +8,15 @@ import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
+import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.TimelinePage;
+import holdfast.storage.chat.TimelineReads;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +70,12 @@ final class TimelineReadsTest {
       TimelinePage second = page(bench, OptionalLong.of(first.next().orElseThrow()));
       assertEquals(List.of(1L), seqs(second));
       assertFalse(second.messages().more());
+
+      var marked = Optional.of(new TimelineReads.Filter(Set.of(), Map.of(ROOM, 1L)));
+      ConversationRow row =
+          bench.reads().conversations(ALICE, Optional.empty(), 1, marked).items().getFirst();
+      assertEquals(Optional.of(List.of()), row.unreadSeqs());
+      assertTrue(row.unsearchedSeq().isPresent());
     }
   }
 }

@@ -423,7 +423,8 @@ class ClientCodecTest {
                     Optional.empty(),
                     false,
                     OkPayload.RoomOptionsInfo.NONE,
-                    Optional.of(List.of(2L, 4L)))),
+                    Optional.of(List.of(2L, 4L)),
+                    Optional.of(1L))),
             false),
         new OkPayload.Mentions(
             List.of(new OkPayload.Mention("#r", reply, true, false)),

@@ -22,6 +22,9 @@ public record PageBudget(long pageBytes) {
   /// The longest name, a former guest's, with quotes and comma.
   private static final int NAME_BYTES = 50;
 
+  /// The longest seq in a list.
+  private static final int SEQ_BYTES = 17;
+
   /// The longest JSON escape sequence.
   private static final int ESCAPE_BYTES = 6;
 
@@ -46,7 +49,9 @@ public record PageBudget(long pageBytes) {
   }
 
   long bytesOf(OkPayload.Conversation conversation) {
-    return ITEM_BYTES + conversation.last().map(last -> textBytes(last.text())).orElse(0L);
+    return ITEM_BYTES
+        + conversation.unreadSeqs().map(seqs -> (long) SEQ_BYTES * (seqs.size() + 2)).orElse(0L)
+        + conversation.last().map(last -> textBytes(last.text())).orElse(0L);
   }
 
   long bytesOf(OkPayload.RoomInfo room) {

@@ -189,7 +189,8 @@ public final class Queries {
         row.conversation().isRoom()
             ? options(row.conversation().roomId())
             : OkPayload.RoomOptionsInfo.NONE,
-        row.unreadSeqs());
+        row.unreadSeqs(),
+        row.unsearchedSeq());
   }
 
   private OkPayload.RoomOptionsInfo options(long room) {

@@ -261,7 +261,8 @@ public final class ConversationReads {
         peerRead,
         mentions,
         last,
-        tail.map(TimelineReads.Tail::unread));
+        tail.map(TimelineReads.Tail::unread),
+        tail.flatMap(TimelineReads.Tail::unsearched));
   }
 
   /// The index after `after`; 0 if the account has left it since, so that nothing is missed.
@@ -391,6 +392,7 @@ public final class ConversationReads {
   /// @param mentions unread messages of a room that mention the account, counted up to a limit
   /// @param last the newest message that the account has not hidden; with a filter, of the timeline
   /// @param unreadSeqs with a filter: the timeline's newest unread messages, ascending
+  /// @param unsearchedSeq up to which there may be others, if the search for them reached its limit
   public record ConversationRow(
       ConversationId conversation,
       long lastSeq,
@@ -398,7 +400,8 @@ public final class ConversationReads {
       Optional<Long> peerReadSeq,
       long mentions,
       Optional<Message> last,
-      Optional<List<Long>> unreadSeqs) {}
+      Optional<List<Long>> unreadSeqs,
+      Optional<Long> unsearchedSeq) {}
 
   /// The number of unread messages of an account, and of conversations with unread messages.
   public record Unread(long messages, long conversations) {}

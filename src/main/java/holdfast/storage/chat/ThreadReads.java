@@ -7,7 +7,6 @@ import holdfast.chat.model.MessageFlag;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.ReplyIndex;
-import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +170,7 @@ public final class ThreadReads {
                     : Optional.of(shown(List.of(root)).getFirst()),
                 replies(account, root, before, after, limit),
                 isMuted(account, root),
-                Schema.MAIN.isCurrent(main)));
+                ReplyIndex.hasBroadcasts(main)));
   }
 
   private Page<ShownMessage> replies(

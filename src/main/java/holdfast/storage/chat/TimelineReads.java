@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -21,6 +22,9 @@ public final class TimelineReads {
 
   /// The number of unread messages that are listed per conversation.
   static final int UNREAD_LISTED_MAX = 100;
+
+  /// After this many messages of ignored accounts, the search for the last message ends.
+  private static final int IGNORED_LAST_MAX = 100;
 
   /// The cost of reading a message's row.
   private static final int ROW_COST = 10;
@@ -46,7 +50,8 @@ public final class TimelineReads {
   ///
   /// @param last the seq of its newest message
   /// @param unread the seqs of its newest unread messages that are not deleted, ascending
-  record Tail(OptionalLong last, List<Long> unread) {}
+  /// @param unsearched the seq up to which there may be others, if the search reached its limit
+  record Tail(OptionalLong last, List<Long> unread, Optional<Long> unsearched) {}
 
   /// A part of a timeline.
   ///
@@ -76,7 +81,7 @@ public final class TimelineReads {
     long stop = cost + COST_MAX;
     List<Long> found = new ArrayList<>();
     long next = from;
-    long length = limit + 1;
+    long length = limit + 1L;
     while (found.size() <= limit && next >= 1 && next <= last && cost < stop) {
       long end = forward ? Math.min(last, next + length - 1) : Math.max(1, next - length + 1);
       found.addAll(
@@ -100,12 +105,16 @@ public final class TimelineReads {
     List<Long> unread = new ArrayList<>();
     long next = lastSeq;
     long length = Math.clamp(lastSeq - firstUnread + 1, RANGE_SEQS_MIN, UNREAD_LISTED_MAX);
+    int ignored = 0;
     while (next >= 1
         && cost < stop
-        && (last.isEmpty() || (next >= firstUnread && unread.size() < UNREAD_LISTED_MAX))) {
+        && unread.size() < UNREAD_LISTED_MAX
+        && (next >= firstUnread || (last.isEmpty() && ignored < IGNORED_LAST_MAX))) {
       long first = Math.max(1, next - length + 1);
       for (Row row : rows(conversation, between(conversation, first, next))) {
-        if (!filter.ignored.contains(row.sender)) {
+        if (filter.ignored.contains(row.sender)) {
+          ignored++;
+        } else {
           last = OptionalLong.of(last.orElse(row.seq));
           if (row.seq >= firstUnread && !row.deleted && unread.size() < UNREAD_LISTED_MAX) {
             unread.add(row.seq);
@@ -115,7 +124,8 @@ public final class TimelineReads {
       next = first - 1;
       length = Math.min(2 * length, RANGE_SEQS_MAX);
     }
-    return new Tail(last, unread.reversed());
+    boolean isComplete = next < firstUnread || unread.size() == UNREAD_LISTED_MAX;
+    return new Tail(last, unread.reversed(), isComplete ? Optional.empty() : Optional.of(next));
   }
 
   /// Returns the timeline's seqs from `first` to `last`, ascending.

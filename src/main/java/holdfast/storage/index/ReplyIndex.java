@@ -13,6 +13,8 @@ public final class ReplyIndex {
   /// The first version of the schema that has the table.
   static final int SCHEMA_VERSION = 2;
 
+  private static final int BROADCAST_SCHEMA_VERSION = 3;
+
   private static final String OF_THREAD =
       " FROM reply WHERE low = ?1 AND high = ?2 AND root_seq = ?3";
 
@@ -33,7 +35,12 @@ public final class ReplyIndex {
   /// Returns the SQL for the column `broadcast` of this table and of `message`, which both lack it
   /// before schema version 3.
   public static String broadcastColumn(Sqlite main) {
-    return Schema.MAIN.isCurrent(main) ? "broadcast" : "0";
+    return hasBroadcasts(main) ? "broadcast" : "0";
+  }
+
+  /// Whether the database can store broadcasts, which it can once all servers know them.
+  public static boolean hasBroadcasts(Sqlite main) {
+    return Schema.versionOf(main) >= BROADCAST_SCHEMA_VERSION;
   }
 
   /// Whether a message with this `reply_to_seq` has a row. Only damage makes it point forward.

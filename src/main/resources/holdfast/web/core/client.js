@@ -19,7 +19,7 @@ import { Sync } from './sync.js';
 import { Thread } from './thread.js';
 import { Timeline } from './timeline.js';
 import { Timers } from './timers.js';
-import { isTruncated, markedUnread, positionAfter, positionOf, unreadMentions, unreadOf } from './unread.js';
+import { markedUnread, positionAfter, positionOf, unreadMentions, unreadOf } from './unread.js';
 import { Writes } from './writes.js';
 
 const READ_PATIENCE_MS = 15_000;
@@ -577,8 +577,8 @@ class Client {
   #keepUnread(name) {
     const { preferences } = this.state;
     const unread = unreadOf(this.state, name);
-    if (unread.timeline.length === 0) return;
-    const from = isTruncated(unread)
+    if (unread.timeline.length === 0 && !unread.isTruncated) return;
+    const from = unread.isTruncated
       ? positionOf(conversationOf(this.state, name), preferences) + 1
       : unread.timeline[0];
     if (from !== markedUnread(preferences, name)) this.setPreference(`unread.${name}`, String(from)).catch(() => {});

@@ -175,6 +175,8 @@ export function fromConversation(item, draft) {
     readSeq: item.read_seq,
     /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
     recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
+    // Up to here, the server has not searched for unread messages.
+    unsearchedSeq: item.unsearched_seq ?? 0,
     // A server of version 1.1 only counts, so `recentSeqs` includes thread replies and ignored messages.
     isEstimated: item.unread_seqs === undefined,
     last: last && {
@@ -194,17 +196,17 @@ export function fromConversation(item, draft) {
 
 const seqsUpTo = (last, length) => Array.from({ length }, (_, i) => last - length + 1 + i);
 
-// Puts a page of conversations behind the known ones, or with `isFirst` in their place. What this page has marked as read,
+// Puts a page of conversations behind the known ones, or with `replacesAll` in their place. What this page has marked as read,
 // and no server has confirmed yet, stays read.
 /** @param {State} state */
-export function conversationsLoaded(state, items, more, isFirst, draftOf) {
+export function conversationsLoaded(state, items, more, replacesAll, draftOf) {
   const loaded = items.map(item => {
     const known = conversationOf(state, item.conversation);
     const fresh = fromConversation(item, draftOf(item.conversation));
     return known && known.readSeq > fresh.readSeq ? markedRead(fresh, known.readSeq) : fresh;
   });
   const names = new Set(loaded.map(each => each.name));
-  const before = isFirst ? [] : state.conversations.filter(each => !names.has(each.name));
+  const before = replacesAll ? [] : state.conversations.filter(each => !names.has(each.name));
   return { ...state, conversations: [...before, ...loaded], moreConversations: more };
 }
 

@@ -1,6 +1,6 @@
 import { own } from './messages.js';
 import { announced, conversationOf, conversationsLoaded, INITIAL, isAnother, onEvent } from './state.js';
-import { affectsUnread, isTruncated, unreadOf } from './unread.js';
+import { affectsUnread, unreadOf } from './unread.js';
 
 const CONVERSATIONS_PAGE = 50;
 const CONVERSATIONS_MAX = 200;
@@ -69,29 +69,36 @@ export class Sync {
   async loadMoreConversations() {
     const { conversations, moreConversations } = this.#store.state;
     const after = conversations.at(-1)?.name;
-    if (after && moreConversations) await this.#readConversations({ after, limit: CONVERSATIONS_PAGE }, false);
+    if (after && moreConversations) await this.#readConversations({ after, limit: CONVERSATIONS_PAGE });
   }
 
+  // A server may end a page early. The rows after it stay as they are until the following pages have been read.
   async #refreshConversations() {
+    const refresh = ++this.#refreshes;
     const known = this.#store.state.conversations.length;
-    await this.#readConversations({ limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) }, true);
+    let range = { after: undefined, limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) };
+    // A later refresh may be for other preferences.
+    const isOutdated = () => refresh !== this.#refreshes && this.#store.state.conversations.length > 0;
+    while (range.limit > 0 && !isOutdated()) {
+      const { conversations, more } = await this.#readConversations(range, isOutdated);
+      range = { after: conversations.at(-1)?.conversation, limit: more ? range.limit - conversations.length : 0 };
+    }
   }
 
   #refreshSoon() {
     this.#timers.once('conversations', REFRESH_PAUSE_MS, () => this.#refreshConversations());
   }
 
-  // The response to a refresh is dropped if a later refresh has begun: it may be for other preferences.
-  #readConversations(range, isFirst) {
-    const refresh = isFirst && ++this.#refreshes;
-    return this.read('CONVERSATIONS', { ...range, timeline: true }, (state, answer) =>
-      isFirst && refresh !== this.#refreshes && state.conversations.length > 0
-        ? state
-        : {
-            ...conversationsLoaded(state, answer.conversations, answer.more, isFirst, this.#draftOf),
-            invitedTo: isFirst ? (answer.invited ?? INITIAL.invitedTo) : state.invitedTo,
-          },
-    );
+  #readConversations(range, isOutdated = () => false) {
+    return this.read('CONVERSATIONS', { ...range, timeline: true }, (state, { conversations, more, invited }) => {
+      if (isOutdated()) return state;
+      const isFirst = range.after === undefined;
+      const replacesAll = isFirst && (!more || conversations.length === range.limit);
+      return {
+        ...conversationsLoaded(state, conversations, more, replacesAll, this.#draftOf),
+        invitedTo: isFirst ? (invited ?? INITIAL.invitedTo) : state.invitedTo,
+      };
+    });
   }
 
   // PRESENCE tells changes only, and only while there is a connection.
@@ -152,7 +159,7 @@ export class Sync {
   #isListStale(type, event, me) {
     const known = conversationOf(this.#store.state, event.conversation);
     if (type === 'MESSAGE') return !known || isAnother(known, event);
-    if (type === 'MESSAGE_DELETED') return isTruncated(unreadOf(this.#store.state, event.conversation));
+    if (type === 'MESSAGE_DELETED') return unreadOf(this.#store.state, event.conversation).isTruncated;
     if (type === 'PREFERENCE') return affectsUnread(event.name);
     return type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change);
   }

@@ -2,7 +2,7 @@
 /** @import { Store } from './store.js' */
 import { cut, fromServer, isInTimeline, merge, sentOnes } from './messages.js';
 import { conversationOf, inAllMessages, opened } from './state.js';
-import { isIgnored, isTruncated, markedUnread, unreadOf } from './unread.js';
+import { isIgnored, markedUnread, unreadOf } from './unread.js';
 
 const PAGE = 50;
 const AROUND = 30;
@@ -107,7 +107,7 @@ export class Timeline {
     const isMarked = marked !== null && marked <= readSeq;
     const unread = unreadOf(this.#store.state, name);
     // With many unread messages, reading begins at the first of them instead of at the end.
-    const middle = seq ?? (isTruncated(unread) ? (isMarked ? marked : readSeq + 1) : null);
+    const middle = seq ?? (unread.isTruncated ? (isMarked ? marked : readSeq + 1) : null);
     if (isMarked) this.#change(visit, { firstUnread: marked, unreadSince: null });
     this.#change(visit, { isLoading: true });
     try {
@@ -170,7 +170,8 @@ export class Timeline {
     const open = this.#open;
     if (open?.visit !== visit || open.firstUnread) return;
     const { state } = this.#store;
-    if (unreadOf(state, open.name).timeline.length === 0) return;
+    const unread = unreadOf(state, open.name);
+    if (unread.timeline.length === 0 && !unread.isTruncated) return;
     const { readSeq } = conversationOf(state, open.name);
     const first = open.messages.find(
       ({ seq, sender }) => seq > readSeq && sender !== state.me && !isIgnored(state.preferences, sender),

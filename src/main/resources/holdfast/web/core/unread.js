@@ -14,13 +14,14 @@ export const UNREAD_LISTED_MAX = 100;
 /**
  * @typedef {object} Unread The unread messages of one conversation.
  * @property {number[]} timeline The seqs after the read position, ascending.
+ * @property {boolean} isTruncated Whether older ones may be missing from `timeline`.
  * @property {Mention[]} mentions Those that notified this account, oldest first.
  * @property {number} count Messages in either list.
  * @property {number[]} alerts The seqs that deserve a notification, and count in the tab title.
  */
 
 /** @type {Unread} */
-const NOTHING = { timeline: [], mentions: [], count: 0, alerts: [] };
+const NOTHING = { timeline: [], isTruncated: false, mentions: [], count: 0, alerts: [] };
 
 export const isIgnored = (preferences, sender) => (preferences.ignore ?? '').split(' ').includes(sender);
 
@@ -39,9 +40,6 @@ export const affectsUnread = preference => preference === 'ignore' || preference
 /** @param {Conversation} conversation */
 export const positionOf = ({ name, readSeq }, preferences) =>
   Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
-
-/** @param {Unread} unread */
-export const isTruncated = ({ timeline }) => timeline.length >= UNREAD_LISTED_MAX;
 
 /** @param {State} state @returns {Unread} */
 export const unreadOf = (state, name) => byConversation(state).get(name) ?? NOTHING;
@@ -84,6 +82,9 @@ function compute({ conversations, mentions: { items }, preferences }) {
       (isUnseen || (isUntracked && timelines.get(conversation)?.includes(message.seq))) &&
       !isIgnored(preferences, message.sender),
   );
+  const unsearched = new Set(
+    conversations.filter(one => one.unsearchedSeq > positionOf(one, preferences)).map(one => one.name),
+  );
   const result = new Map();
   for (const name of new Set([...timelines.keys(), ...notified.map(item => item.conversation)])) {
     const timeline = timelines.get(name) ?? [];
@@ -91,7 +92,8 @@ function compute({ conversations, mentions: { items }, preferences }) {
     const mentioned = mentions.map(item => item.message.seq);
     const all = [...new Set([...timeline, ...mentioned])];
     const alerts = isMuted(preferences, name) ? [] : wantsAll(preferences, name) ? all : mentioned;
-    result.set(name, { timeline, mentions, count: all.length, alerts });
+    const isTruncated = timeline.length >= UNREAD_LISTED_MAX || unsearched.has(name);
+    result.set(name, { timeline, isTruncated, mentions, count: all.length, alerts });
   }
   return result;
 }
@@ -109,7 +111,7 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false 
   if (!conversation || open.status !== 'ready') return null;
   const unread = unreadOf(state, open.name);
   const before = next => (next ?? conversation.lastSeq + 1) - 1;
-  if (inThread) return isTruncated(unread) ? null : before(unread.timeline.find(seq => !shown.includes(seq)));
+  if (inThread) return unread.isTruncated ? null : before(unread.timeline.find(seq => !shown.includes(seq)));
 
   const drawn = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
   const last = shown.at(-1) ?? 0;
@@ -117,7 +119,7 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false 
     return before((conversation.isEstimated ? drawn : unread.timeline).find(seq => seq > last));
   if (shown.length === 0) return null;
   const above = drawn.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? shown[0] - 1 : 0);
-  const firstUnread = isTruncated(unread) ? positionOf(conversation, preferences) + 1 : unread.timeline[0];
+  const firstUnread = unread.isTruncated ? positionOf(conversation, preferences) + 1 : unread.timeline[0];
   if (firstUnread <= above) return null;
-  return isTruncated(unread) ? last : before(unread.timeline.find(seq => seq > last));
+  return unread.isTruncated ? last : before(unread.timeline.find(seq => seq > last));
 }

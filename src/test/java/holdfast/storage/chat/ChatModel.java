@@ -284,6 +284,7 @@ public final class ChatModel {
                       : Optional.of(state.readSeq(conversation.other(account), conversation)),
                   state.mentionsAfter(account, conversation, readSeq),
                   shown.isEmpty() ? Optional.empty() : Optional.of(shown.getLast()),
+                  Optional.empty(),
                   Optional.empty())));
     }
     placed.sort(Comparator.comparingLong(Placed::place).reversed());
