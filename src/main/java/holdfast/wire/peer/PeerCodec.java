@@ -76,9 +76,12 @@ public final class PeerCodec {
 
   /// Whether a line shows that its sender receives this server's frames. Reads only its type.
   public static boolean isResponse(byte[] line) {
-    return RESPONSES.stream()
-        .anyMatch(head ->
-            line.length > head.length && Arrays.equals(line, 0, head.length, head, 0, head.length));
+    for (byte[] head : RESPONSES) {
+      if (line.length > head.length && Arrays.equals(line, 0, head.length, head, 0, head.length)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Encodes SNAPSHOT_ROWS with the rows as bytes, not as base64; see `RawRows`.
