@@ -49,6 +49,8 @@ test('a link with thousands of signs at its end does not stop the page', () => {
 test('only web and mail addresses become links', () => {
   assert.deepEqual(links('javascript:alert(1) data:text/html,x file:///etc/passwd ftp://example.org'), []);
   assert.deepEqual(links('mailto:cat@example.org'), ['mailto:cat@example.org']);
+  assert.deepEqual(links('ask cat+b@example.org.'), ['mailto:cat+b@example.org']);
+  assert.deepEqual(links('git@example.org:a/b.git root@host preact@10.2.1'), []);
 });
 
 test('a mark of direction ends a link, so that none shows another address than it has', () => {
@@ -57,7 +59,7 @@ test('a mark of direction ends a link, so that none shows another address than i
 });
 
 test('rooms and people become links to their conversations, but not inside of words and code', () => {
-  assert.deepEqual(links('@ben. is in #town, mail x@ben.example, `#code`', { notifies: ['ben'] }), ['#/@ben', '#/town']);
+  assert.deepEqual(links('@ben. is in #town, mail x@ben.example, `#code`', { notifies: ['ben'] }), ['#/@ben', '#/town', 'mailto:x@ben.example']);
 });
 
 test('every legal name has an address and a link', () => {

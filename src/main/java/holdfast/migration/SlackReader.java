@@ -461,11 +461,11 @@ final class SlackReader {
   }
 
   /// Slack links what a user types as `example.org`, even in code, and keeps that as the label. It
-  /// also abbreviates long addresses. Here only a whole address is a link.
+  /// also abbreviates long addresses. Here a web address is a link only with its scheme.
   private static String link(String target, String label, boolean isCode) {
     String address = SCHEME.matcher(target).replaceFirst("");
     if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {
-      return isCode || target.startsWith("tel:") ? label : target;
+      return isCode || !target.startsWith("http") ? label : target;
     }
     int gap = label.indexOf("[…]");
     boolean isAbbreviated = gap > 0 && target.startsWith(label.substring(0, gap));

@@ -87,7 +87,7 @@ final class ReadersTest {
       textBlock =
           """
           'text':'<http://example.org|example.org>, ok'                       ^ http://example.org, ok
-          'text':'<mailto:a@example.org|a@example.org>'                       ^ mailto:a@example.org
+          'text':'<mailto:a@example.org|a@example.org>'                       ^ a@example.org
           'text':'`ping <http://example.org|example.org>`'                    ^ `ping example.org`
           'text':'<https://example.org/abcdef|https://example.org/a[…]f>'     ^ https://example.org/abcdef
           'text':'<https://example.org/a>を見て'                                ^ https://example.org/a を見て

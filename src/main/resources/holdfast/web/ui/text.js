@@ -23,7 +23,7 @@ const STYLED = new RegExp(
   'gu',
 );
 const WORD =
-  /\b(?:https?:\/\/|mailto:)[^\s<>"`\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]+|(?<![\w@#/.-])[@#][a-z0-9][a-z0-9_.-]{0,31}/gi;
+  /\b(?:https?:\/\/|mailto:)[^\s<>"`\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]+|(?<![\w@#/.-])[@#][a-z0-9][a-z0-9_.-]{0,31}|(?<![\w@#/:.+-])(?<mailbox>[a-z0-9][\w.+-]{0,63}@(?:[a-z0-9-]{1,63}\.){1,8}[a-z]{2,24})(?![\w@-]|[.:]\w)/gi;
 const ONLY_EMOJI =
   /^(?:\p{Extended_Pictographic}[\u{FE0F}\u{1F3FB}-\u{1F3FF}]?(?:\u200D\p{Extended_Pictographic}\uFE0F?)*\s*){1,4}$/u;
 const MAX_LINK_LABEL = 80; // Characters of a web address that are shown.
@@ -80,11 +80,12 @@ const withWords = mention => text =>
   split(
     text,
     WORD,
-    ({ 0: word, index }) => {
+    ({ 0: word, index, groups }) => {
       const bare = trimmed(word);
       const after = word.slice(bare.length);
       if (/^[@#]/.test(bare)) return mention(word, bare);
-      return [link(bare, text.charAt(index + word.length).search(DIRECTION_MARKS) === 0), after];
+      const address = groups.mailbox ? `mailto:${bare}` : bare;
+      return [link(address, text.charAt(index + word.length).search(DIRECTION_MARKS) === 0), after];
     },
     plain => plain,
   );
