@@ -32,11 +32,11 @@ final class WebPageThreadsIT {
       ServiceWorkerContainer.prototype.register = () => Promise.reject(new DOMException('', 'SecurityError'));
       """;
 
-  private static final String TOOLBAR_COVERS_LINK =
+  private static final String TOOLBAR_OVERLAP_PX =
       """
       () => {
         const [a, b] = ['.toolbar', '.replies'].map(name => document.querySelector(name).getBoundingClientRect());
-        return a.top < b.bottom && b.top < a.bottom;
+        return Math.max(0, Math.floor(Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top)));
       }\
       """;
 
@@ -95,7 +95,7 @@ final class WebPageThreadsIT {
           bob.log().locator(".message", new Locator.LocatorOptions().setHasText(text)).first();
       message.focus();
       message.locator(".toolbar").waitFor();
-      assertEquals(false, bob.page().evaluate(TOOLBAR_COVERS_LINK), text);
+      assertEquals(0, bob.page().evaluate(TOOLBAR_OVERLAP_PX), text);
     }
   }
 

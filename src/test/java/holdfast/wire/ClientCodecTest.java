@@ -411,26 +411,27 @@ class ClientCodecTest {
             List.of(new OkPayload.Mention("#r", broadcast(), false, true)), none(), false, 0),
         new OkPayload.History(List.of(), true, Optional.of(7L)),
         new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("bob", "disabled"))),
-        new OkPayload.Conversations(
-            List.of(
-                new OkPayload.Conversation(
-                    "#r",
-                    4,
-                    1,
-                    3,
-                    0,
-                    Optional.empty(),
-                    Optional.empty(),
-                    false,
-                    OkPayload.RoomOptionsInfo.NONE,
-                    Optional.of(List.of(2L, 4L)),
-                    Optional.of(1L))),
-            false),
+        new OkPayload.Conversations(List.of(timeline()), false),
         new OkPayload.Mentions(
             List.of(new OkPayload.Mention("#r", reply, true, false)),
             Optional.of("s1.7"),
             true,
             1));
+  }
+
+  private static OkPayload.Conversation timeline() {
+    return new OkPayload.Conversation(
+        "#r",
+        4,
+        1,
+        3,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        OkPayload.RoomOptionsInfo.NONE,
+        Optional.of(List.of(2L, 4L)),
+        Optional.of(1L));
   }
 
   private static OkPayload.HistoryMessage broadcast() {

@@ -110,8 +110,8 @@ function MessageRow({
       </div>
       ${message.thread && !root && html`<${Replies} conversation=${conversation} message=${message} />`}
       ${(isUnderMouse || hasFocus || hasPopup) && !isEditing && seq && text !== null && html`
-        <${Toolbar} message=${message} conversation=${conversation} role=${role} own=${own} me=${me} actions=${actions}
-          inThread=${Boolean(root)} onPopup=${setPopup} />`}
+        <div class="toolbar-track"><${Toolbar} message=${message} conversation=${conversation} role=${role} own=${own} me=${me}
+          actions=${actions} inThread=${Boolean(root)} onPopup=${setPopup} /></div>`}
     </article>`;
 }
 
