@@ -49,10 +49,7 @@ public final class ReplicaExecutor {
       NodeSettings settings, SqliteStore store, Peers peers, Clients clients, Host host) {
     this.sessions =
         new SessionRegistry(settings.self(), store, peers, clients, task -> tasks.add(task, 0));
-    // A lambda is a method of this class, which the launcher tells the JVM not to inline.
-    this.loop =
-        new ReplicaLoop(
-            settings, store, peers, sessions, host, deadlineNanos -> tasks.runUntil(deadlineNanos));
+    this.loop = new ReplicaLoop(settings, store, peers, sessions, host, tasks::runUntil);
     this.driver = loop.driver();
     this.thread = ProcessEnd.vitalThread("replica").unstarted(() -> runUntilDamage(store, host));
   }
