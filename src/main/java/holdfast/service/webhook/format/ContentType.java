@@ -36,7 +36,9 @@ record ContentType(Kind kind, Charset charset, String boundary) {
   static ContentType parse(String header) throws RequestRefused {
     Map<String, String> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     try {
-      String type = header.isEmpty() ? "" : HttpField.getValueParameters(header, parameters);
+      // Jetty returns null for a header without a media type, such as `;`.
+      String type =
+          Objects.requireNonNullElse(HttpField.getValueParameters(header, parameters), "");
       return new ContentType(
           kindOf(CaseMapping.lower(type.strip())),
           Charset.forName(Objects.requireNonNullElse(parameters.get("charset"), UTF_8.name())),

@@ -144,6 +144,12 @@ final class WebhookBodyTest {
   }
 
   @Test
+  void contentTypeWithoutMediaTypeCountsAsMissing() throws Exception {
+    assertEquals("down", text("payload={\"text\":\"down\"}", "Content-Type: ;"));
+    assertEquals("down", text(part("name=text\r\nContent-Type: ;", "down") + "--b--", MULTIPART));
+  }
+
+  @Test
   void formsAreDecoded() throws Exception {
     assertEquals("🔴 a & b\nstatus: failed", text("token=s&text=a+%26+b&status=failed", FORM));
     assertEquals("down", text("token=s&payload=%7B%22text%22:%22down%22%7D", FORM));
