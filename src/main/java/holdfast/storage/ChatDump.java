@@ -220,7 +220,7 @@ public final class ChatDump implements AutoCloseable {
         .query(
             "SELECT m.low, a.username, b.username, r.name, m.id, m.seq, s.username, m.time,"
                 + " m.reply_to_seq, m.text, m.request_id, "
-                + (Schema.MAIN.isCurrent(sqlite) ? "m.original_time" : "0")
+                + (Schema.isAtLeast(sqlite, Schema.VERSION_1_2) ? "m.original_time" : "0")
                 + " FROM message m LEFT JOIN account s ON s.id = m.sender"
                 + NAMES
                 + " WHERE m.id > ? ORDER BY m.id LIMIT "

@@ -113,7 +113,7 @@ public sealed class ChatRows permits AccountRelations {
   public Optional<Account> accountOf(Identity identity) {
     String select = "SELECT id FROM account INDEXED BY account_by_identity WHERE ";
     PreparedQuery query =
-        Schema.MAIN.isCurrent(main)
+        Schema.isAtLeast(main, Schema.VERSION_1_2)
             ? main.query(select + "identity = ? AND identity <> ''").set(1, identity.text())
             : main.query(select + "password_hash = ? AND password_hash GLOB 'oidc *'")
                 .set(1, identity.credential());

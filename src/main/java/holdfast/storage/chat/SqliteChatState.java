@@ -192,7 +192,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setIdentity(long account, Identity identity) {
-    if (Schema.MAIN.isCurrent(main)) {
+    if (Schema.isAtLeast(main, Schema.VERSION_1_2)) {
       setPassword(account, Account.SSO_PASSWORD_HASH);
       mustChange(updateAccount(account, "identity = ?2").set(2, identity.text()));
     } else {
@@ -237,7 +237,7 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
-    String noIdentity = Schema.MAIN.isCurrent(main) ? ", identity = ''" : "";
+    String noIdentity = Schema.isAtLeast(main, Schema.VERSION_1_2) ? ", identity = ''" : "";
     mustChange(
         updateAccount(account, "password_hash = ?2, deleted = ?3, reset = ?4" + noIdentity)
             .set(2, passwordHash)

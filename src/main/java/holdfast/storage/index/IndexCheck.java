@@ -1,5 +1,6 @@
 package holdfast.storage.index;
 
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
@@ -94,7 +95,7 @@ public final class IndexCheck {
   }
 
   private void readRows() {
-    boolean hasReplies = main.number("PRAGMA user_version") >= ReplyIndex.SCHEMA_VERSION;
+    boolean hasReplies = Schema.isAtLeast(main, Schema.VERSION_1_1);
     String broadcastColumn = ReplyIndex.broadcastColumn(main);
     main.query(
             "SELECT low, high, id, seq, sender, reply_to_seq, " + broadcastColumn + " FROM message")

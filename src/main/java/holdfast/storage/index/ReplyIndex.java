@@ -10,11 +10,6 @@ import java.util.Optional;
 /// `reply_to_seq` of its messages, so it is neither copied nor compared, and no rule may depend on
 /// it. Other messages have no row.
 public final class ReplyIndex {
-  /// The first version of the schema that has the table.
-  static final int SCHEMA_VERSION = 2;
-
-  private static final int BROADCAST_SCHEMA_VERSION = 3;
-
   private static final String OF_THREAD =
       " FROM reply WHERE low = ?1 AND high = ?2 AND root_seq = ?3";
 
@@ -40,7 +35,7 @@ public final class ReplyIndex {
 
   /// Whether the database can store broadcasts, which it can once all servers know them.
   public static boolean hasBroadcasts(Sqlite main) {
-    return Schema.versionOf(main) >= BROADCAST_SCHEMA_VERSION;
+    return Schema.isAtLeast(main, Schema.VERSION_1_2);
   }
 
   /// Whether a message with this `reply_to_seq` has a row. Only damage makes it point forward.

@@ -31,6 +31,13 @@ public final class Schema {
   /// Writes of a lost timeline. "HOLR".
   public static final Schema RESCUED = new Schema(0x484F4C52, SchemaSteps.RESCUED, List.of());
 
+  /// The version of [#MAIN] in release 1.1, which adds the table `reply`, among others.
+  public static final int VERSION_1_1 = 2;
+
+  /// The version of [#MAIN] in release 1.2, which adds the columns `original_time`, `broadcast` and
+  /// `identity`.
+  public static final int VERSION_1_2 = 3;
+
   /// The application id of builds before version 1. "HOLD".
   private static final int BEFORE_VERSION_1 = 0x484F4C44;
 
@@ -68,9 +75,9 @@ public final class Schema {
     return Math.toIntExact(sqlite.query("PRAGMA user_version").number());
   }
 
-  /// Whether a database has had all migrations. See [#versionOf].
-  public boolean isCurrent(Sqlite sqlite) {
-    return versionOf(sqlite) == version();
+  /// Returns whether the schema of a database has reached `version`. See [#versionOf].
+  public static boolean isAtLeast(Sqlite sqlite, int version) {
+    return versionOf(sqlite) >= version;
   }
 
   /// Creates the tables of the base version and sets the numbers in the header, in the open
