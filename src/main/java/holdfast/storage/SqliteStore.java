@@ -27,7 +27,6 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskCondition;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareRoom;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
@@ -164,9 +163,6 @@ public final class SqliteStore implements Store, AutoCloseable {
     // What is deleted is overwritten with zeros.
     main.run("PRAGMA secure_delete=ON");
     SnapshotInstall.dropCopiedLog(main);
-    // Does nothing unless a build before release 1.2 has raised the version without migrating.
-    int commandVersion = Math.toIntExact(main.number("SELECT command_version FROM state"));
-    main.inTransaction(() -> Schema.MAIN.migrate(main, commandVersion));
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     data.reserveLog(settings.walBytesReserved());
     writeAheadLog = closedLater(new SyncedFile(DataDirectory.besides(data.main(), "-wal")));
