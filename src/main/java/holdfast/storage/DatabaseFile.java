@@ -81,32 +81,88 @@ public final class DatabaseFile {
     throw DataDirectory.damaged(data.file(DataDirectory.LOG), "it is missing");
   }
 
-  /// Leaves a readable database of at least the base version, without a write-ahead log.
+  /// What to do about the files that the previous process has left behind.
+  private enum Recovery {
+    /// A crash interrupted the installation of a rebuilt database. Finish it.
+    INSTALL_REBUILT,
+    /// The database is missing. Create an empty one.
+    CREATE_EMPTY,
+    /// A running server marked the database as corrupt. Rebuild it, or else replace it.
+    REBUILD_OR_REPLACE,
+    /// A running server reported a corrupt index. Rebuild the database if possible, or else keep
+    /// it.
+    REBUILD_OR_KEEP,
+    NONE
+  }
+
+  /// Recovers the database if necessary. Afterwards it is readable, has at least the base schema
+  /// version, and has no write-ahead log.
   ///
-  /// @throws StoreException also if a single server has no room to rebuild its damaged database
+  /// @throws StoreException if the file belongs to another program or a newer version, or if a
+  ///   single server lacks the disk space to rebuild its corrupt database
   static void prepare(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
-    Path condemned = DataDirectory.besides(data.main(), CONDEMNED);
+    switch (chooseRecovery(data)) {
+      case INSTALL_REBUILT -> installRebuilt(data, "is damaged");
+      case CREATE_EMPTY -> replace(data, "is missing");
+      case REBUILD_OR_REPLACE -> rebuildOrReplace(data, memberships);
+      case REBUILD_OR_KEEP -> rebuildOrKeep(data);
+      case NONE -> {}
+    }
+    Files.deleteIfExists(corruptionMarker(data));
+    checkAndRepair(data, memberships);
+  }
+
+  private static Recovery chooseRecovery(DataDirectory data) {
     if (Files.exists(data.file(REBUILT))) {
-      installRebuilt(data, "is damaged");
-    } else if (!Files.exists(data.main())) {
-      replace(data, "is missing");
-    } else if (Files.exists(condemned) || new IndexDamage(data.main()).isSuspected()) {
-      Optional<String> fault = faultOf(data, true);
-      boolean isAtStake = Files.exists(condemned) && isAlone(data, memberships);
-      if (!(fault.isPresent() && rebuild(data, fault.get(), isAtStake))
-          && Files.exists(condemned)) {
-        replace(data, "is damaged (%s)".formatted(Files.readString(condemned)));
-      }
+      return Recovery.INSTALL_REBUILT;
     }
-    Files.deleteIfExists(condemned);
-    Optional<String> fault = faultOf(data, false);
+    if (!Files.exists(data.main())) {
+      return Recovery.CREATE_EMPTY;
+    }
+    if (Files.exists(corruptionMarker(data))) {
+      return Recovery.REBUILD_OR_REPLACE;
+    }
+    if (new IndexDamage(data.main()).isSuspected()) {
+      return Recovery.REBUILD_OR_KEEP;
+    }
+    return Recovery.NONE;
+  }
+
+  private static Path corruptionMarker(DataDirectory data) {
+    return DataDirectory.besides(data.main(), CONDEMNED);
+  }
+
+  /// Handles a database that is marked as corrupt. If all its pages are well-formed, the corruption
+  /// may be in the rows. A rebuild would preserve that, so the database is replaced.
+  private static void rebuildOrReplace(DataDirectory data, MembershipReader memberships)
+      throws IOException, StoreException {
+    Optional<String> fault = faultOf(data, true);
+    boolean isOnlyCopy = isAlone(data, memberships);
+    boolean isRebuilt = fault.isPresent() && rebuild(data, fault.get(), isOnlyCopy);
+    if (!isRebuilt) {
+      replace(data, "is damaged (%s)".formatted(Files.readString(corruptionMarker(data))));
+    }
+  }
+
+  private static void rebuildOrKeep(DataDirectory data) throws IOException, StoreException {
+    Optional<String> fault = faultOf(data, true);
     if (fault.isPresent()) {
-      if (!rebuild(data, fault.get(), isAlone(data, memberships))) {
-        replace(data, fault.get());
-      }
-      createOrCheck(data, false);
+      var _ = rebuild(data, fault.get(), false);
     }
+  }
+
+  /// Runs the check of every startup. A database that fails it is rebuilt, or else replaced.
+  private static void checkAndRepair(DataDirectory data, MembershipReader memberships)
+      throws IOException, StoreException {
+    Optional<String> fault = faultOf(data, false);
+    if (fault.isEmpty()) {
+      return;
+    }
+    if (!rebuild(data, fault.get(), isAlone(data, memberships))) {
+      replace(data, fault.get());
+    }
+    createOrCheck(data, false);
   }
 
   /// Whether the log names no other member, which could send a snapshot. The log is not repaired
@@ -171,7 +227,7 @@ public final class DatabaseFile {
     data.sync();
     putAside(data, reason);
     // After a crash the mark must not condemn the rebuilt database.
-    Files.deleteIfExists(DataDirectory.besides(data.main(), CONDEMNED));
+    Files.deleteIfExists(corruptionMarker(data));
     data.sync();
     Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
     data.sync();
@@ -261,32 +317,63 @@ public final class DatabaseFile {
     }
   }
 
-  /// Replaces a database that the log cannot bring up to date. The log's record of the cluster has
-  /// a checksum, so it overrides the database's.
+  /// How the database relates to the log.
+  private enum LogMatch {
+    /// The database has applied nothing, so it fits any log.
+    EMPTY,
+    OTHER_CLUSTER,
+    /// The entries that follow the applied index have been compacted away.
+    OLDER_THAN_LOG,
+    /// The cluster id or the key salt in the database is corrupt, and the log cannot correct it.
+    CORRUPT_CLUSTER_ID,
+    /// The log lacks the last applied entry, so it has lost entries.
+    AHEAD_OF_LOG,
+    CONSISTENT
+  }
+
+  /// Replaces the database if the log cannot bring it up to date. The log's record of the cluster
+  /// has a checksum, so it overrides the database's.
   ///
-  /// @throws StoreException if the database has more than the log, which has then lost entries
+  /// @throws StoreException if the log lacks an entry that the database has applied
   static void matchTo(LogFiles entries, DataDirectory data) throws IOException, StoreException {
     SnapshotState state;
     try (Sqlite main = Sqlite.openToRead(data.main(), CACHE_KIB)) {
       state = SnapshotState.of(main);
     }
+    switch (compare(entries, state)) {
+      case EMPTY -> {}
+      case OTHER_CLUSTER -> recreate(data, "belongs to another cluster");
+      case OLDER_THAN_LOG -> recreate(data, "is older than the log");
+      case CORRUPT_CLUSTER_ID ->
+          recreate(data, "is damaged (the id of its cluster and the salt of its keys differ)");
+      case AHEAD_OF_LOG ->
+          throw DataDirectory.damaged(
+              data.file(DataDirectory.LOG),
+              "it lacks entry %s, which the database has".formatted(state.position()));
+      case CONSISTENT -> correctSalt(entries.cluster(), state, data);
+    }
+  }
+
+  private static LogMatch compare(LogFiles entries, SnapshotState state) {
     if (state.position().index() == 0) {
-      return;
+      return LogMatch.EMPTY;
     }
     if (!List.of("", state.clusterId()).contains(entries.cluster().id())) {
-      replace(data, "belongs to another cluster");
-    } else if (state.position().index() < entries.start().index()) {
-      replace(data, "is older than the log");
-    } else if (hasWrongFounding(entries, state)) {
-      replace(data, "is damaged (the id of its cluster and the salt of its keys differ)");
-    } else if (!entries.has(state.position())) {
-      throw DataDirectory.damaged(
-          data.file(DataDirectory.LOG),
-          "it lacks entry %s, which the database has".formatted(state.position()));
-    } else {
-      correctSalt(entries.cluster(), state, data);
-      return;
+      return LogMatch.OTHER_CLUSTER;
     }
+    if (state.position().index() < entries.start().index()) {
+      return LogMatch.OLDER_THAN_LOG;
+    }
+    if (hasWrongFounding(entries, state)) {
+      return LogMatch.CORRUPT_CLUSTER_ID;
+    }
+    return entries.has(state.position()) ? LogMatch.CONSISTENT : LogMatch.AHEAD_OF_LOG;
+  }
+
+  /// Quarantines the database, and creates a new one with empty tables.
+  private static void recreate(DataDirectory data, String reason)
+      throws IOException, StoreException {
+    replace(data, reason);
     createOrCheck(data, false);
   }
 
