@@ -33,7 +33,7 @@ public sealed interface ClientRequest {
   int TEXT_CHARACTERS_MAX = 8_192;
 
   /// Messages that one DELETE or MARK_SEEN names.
-  int DELETED_MAX = 64;
+  int SEQS_MAX = 64;
 
   /// Accounts that one PROFILES names.
   int PROFILES_MAX = 200;
@@ -314,7 +314,7 @@ public sealed interface ClientRequest {
         throw new InvalidRequestException("give `name`, `face` or both");
       }
       name = name.map(ProfileRules::name);
-      face.ifPresent(ProfileRules::face);
+      face.ifPresent(ProfileRules::avatar);
     }
   }
 
@@ -729,7 +729,7 @@ public sealed interface ClientRequest {
       pattern = Rules.pattern(pattern, false);
       after = after.map(last -> Rules.account("after", last));
       Rules.page(limit);
-      name.ifPresent(ProfileRules::sought);
+      name.ifPresent(ProfileRules::nameQuery);
     }
 
     /// Accounts with any real name, or none.

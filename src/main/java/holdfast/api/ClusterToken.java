@@ -11,7 +11,7 @@ import java.util.Optional;
 ///
 /// @param tag names the cluster
 record ClusterToken(String tag, List<Long> numbers) {
-  private static final char FORM = '2';
+  private static final char FORMAT_VERSION = '2';
   private static final int TAG_DIGITS = 8;
 
   ClusterToken {
@@ -21,7 +21,7 @@ record ClusterToken(String tag, List<Long> numbers) {
   /// @param kind a letter that tells tokens of different uses apart
   /// @param clusterId 128 bits, hex
   static String text(char kind, String clusterId, long... numbers) {
-    StringBuilder text = new StringBuilder().append(kind).append(FORM).append('.');
+    StringBuilder text = new StringBuilder().append(kind).append(FORMAT_VERSION).append('.');
     text.append(tagOf(clusterId));
     for (long number : numbers) {
       text.append('.').append(Base36.text(number));
@@ -36,7 +36,9 @@ record ClusterToken(String tag, List<Long> numbers) {
   /// Reads a token with `count` numbers. Empty if no server gave out this text.
   static Optional<ClusterToken> read(char kind, String text, int count) {
     String[] fields = text.split("\\.", -1);
-    if (fields.length != 2 + count || !fields[0].equals("" + kind + FORM) || !isTag(fields[1])) {
+    if (fields.length != 2 + count
+        || !fields[0].equals("" + kind + FORMAT_VERSION)
+        || !isTag(fields[1])) {
       return Optional.empty();
     }
     List<Long> numbers = new ArrayList<>();
@@ -53,7 +55,7 @@ record ClusterToken(String tag, List<Long> numbers) {
         && text.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
   }
 
-  boolean isOf(String clusterId) {
+  boolean belongsTo(String clusterId) {
     return tag.equals(tagOf(clusterId));
   }
 

@@ -28,7 +28,7 @@ public final class EventCursor {
   /// The position that `text` was made of. Empty if the cursor is of another cluster than
   /// `clusterId`, or no cursor: the client cannot resume and must reload.
   public static Optional<Position> positionIn(String clusterId, String text) {
-    return read(text).filter(token -> token.isOf(clusterId)).map(_ -> position(text));
+    return read(text).filter(token -> token.belongsTo(clusterId)).map(_ -> position(text));
   }
 
   /// Whether the event of `cursor` comes after that of `other`, of the same cluster.
@@ -37,7 +37,7 @@ public final class EventCursor {
   }
 
   /// Whether the event of `cursor` was caused by the write with this `index`.
-  public static boolean isOf(String cursor, String index) {
+  public static boolean isCausedBy(String cursor, String index) {
     Optional<Long> command = read(cursor).map(token -> token.numbers().getFirst());
     return command.isPresent() && command.equals(IndexToken.id(index));
   }

@@ -93,11 +93,11 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
         throw new InvalidRequestException("`username` cannot be " + username);
       }
       name = ProfileRules.name(name);
-      face.ifPresent(ProfileRules::face);
+      face.ifPresent(ProfileRules::avatar);
     }
 
     /// Returns this request with another avatar.
-    public ImportAccount withFace(Optional<String> avatar) {
+    public ImportAccount withAvatar(Optional<String> avatar) {
       return new ImportAccount(header, source, item, username, name, disabled, existing, avatar);
     }
   }

@@ -17,7 +17,7 @@ public final class IndexToken {
   /// no token.
   public static Optional<Long> idIn(String clusterId, String text) {
     return ClusterToken.read(KIND, text, 1)
-        .filter(token -> token.isOf(clusterId))
+        .filter(token -> token.belongsTo(clusterId))
         .map(token -> token.numbers().getFirst());
   }
 

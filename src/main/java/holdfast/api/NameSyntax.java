@@ -13,7 +13,7 @@ public final class NameSyntax {
   public static final int LENGTH_MAX = 32;
 
   /// What the name of a guest who has left ends with.
-  private static final Pattern LEFT = Pattern.compile("^[^~]*~[0-9a-z]{1,13}$");
+  private static final Pattern FORMER_GUEST = Pattern.compile("^[^~]*~[0-9a-z]{1,13}$");
 
   private static final Pattern IRC_SERVICE =
       Pattern.compile("(auth|bot|chan|group|host|info|memo|nick|oper|sasl)serv");
@@ -65,7 +65,7 @@ public final class NameSyntax {
     if (!text.startsWith("@")) {
       return room(text);
     }
-    int end = LEFT.matcher(text).find() ? text.indexOf('~') : text.length();
+    int end = FORMER_GUEST.matcher(text).find() ? text.indexOf('~') : text.length();
     return prefixed(text.substring(0, end), '@').map(name -> name + text.substring(end));
   }
 
@@ -98,7 +98,7 @@ public final class NameSyntax {
   }
 
   /// What was typed to find a name, as names are written: Łuk finds lukasz.
-  public static String sought(String typed) {
+  public static String foldForSearch(String typed) {
     return SearchWords.folded(typed);
   }
 

@@ -124,7 +124,7 @@ public sealed interface OkPayload {
     }
 
     /// Returns this status with the fault `other`, unless it has one.
-    public Status orFault(String other) {
+    public Status withFaultIfAbsent(String other) {
       return new Status(
           servers,
           primary,
@@ -551,7 +551,7 @@ public sealed interface OkPayload {
   }
 
   /// `next` is to be given as `before` for the next page; null when there is none.
-  record Found(
+  record SearchResults(
       List<FoundMessage> messages,
       @JsonInclude(ALWAYS) Optional<String> next,
       boolean more,
@@ -588,12 +588,12 @@ public sealed interface OkPayload {
         return name + " (removed by an administrator)";
       }
       // Some IRC clients show a picture if its address ends like one.
-      String ending = type.startsWith("image/") ? "/file." + type.substring("image/".length()) : "";
+      String suffix = type.startsWith("image/") ? "/file." + type.substring("image/".length()) : "";
       return name
           + " ("
           + Math.ceilDiv(size, 1_000)
           + " KB)"
-          + link.map(to -> " " + to + ending).orElse("");
+          + link.map(to -> " " + to + suffix).orElse("");
     }
 
     private static FileInfo of(Attachment file) {

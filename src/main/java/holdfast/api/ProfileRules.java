@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 /// The rules for real names and faces in requests. See `Rules`.
 final class ProfileRules {
   private static final int NAME_CHARACTERS_MAX = 48;
-  private static final int FACE_PIXELS_MAX = 128;
-  private static final int FACE_BYTES_MAX = 8 * 1_024;
+  private static final int AVATAR_PIXELS_MAX = 128;
+  private static final int AVATAR_BYTES_MAX = 8 * 1_024;
 
   /// Accounts in one PROFILES request with faces. The answer must fit into a frame.
-  private static final int FACES_MAX = 20;
+  private static final int AVATARS_MAX = 20;
 
   /// Invisible, but some scripts and emoji need them: the zero-width joiner and non-joiner, and the
   /// emoji variation selector.
@@ -56,25 +56,25 @@ final class ProfileRules {
   }
 
   /// Checks a part of a name that is searched for.
-  static void sought(String text) {
+  static void nameQuery(String text) {
     TextRules.checkLine("name", text, 1, NAME_CHARACTERS_MAX);
   }
 
-  static List<String> usernames(List<String> usernames, boolean withFaces) {
+  static List<String> usernames(List<String> usernames, boolean withAvatars) {
     if (usernames.isEmpty()
-        || usernames.size() > (withFaces ? FACES_MAX : ClientRequest.PROFILES_MAX)) {
+        || usernames.size() > (withAvatars ? AVATARS_MAX : ClientRequest.PROFILES_MAX)) {
       throw new InvalidRequestException(
           "`usernames` must have 1 to %d names, with `faces` at most %d"
-              .formatted(ClientRequest.PROFILES_MAX, FACES_MAX));
+              .formatted(ClientRequest.PROFILES_MAX, AVATARS_MAX));
     }
     return usernames.stream().map(name -> Rules.account("usernames", name)).toList();
   }
 
-  static void face(String base64) {
+  static void avatar(String base64) {
     if (!base64.isEmpty() && !isSmallJpeg(base64)) {
       throw new InvalidRequestException(
           "`face` must be a baseline JPEG in base64, at most %d pixels wide and high and %d bytes long"
-              .formatted(FACE_PIXELS_MAX, FACE_BYTES_MAX));
+              .formatted(AVATAR_PIXELS_MAX, AVATAR_BYTES_MAX));
     }
   }
 
@@ -83,7 +83,7 @@ final class ProfileRules {
   static boolean isSmallJpeg(String base64) {
     try {
       ByteBuffer jpeg = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
-      if (jpeg.limit() > FACE_BYTES_MAX || jpeg.getChar() != START_OF_IMAGE) {
+      if (jpeg.limit() > AVATAR_BYTES_MAX || jpeg.getChar() != START_OF_IMAGE) {
         return false;
       }
       int marker = jpeg.getChar();
@@ -99,7 +99,7 @@ final class ProfileRules {
       int width = jpeg.getChar();
       return marker == BASELINE_FRAME
           && Math.min(width, height) > 0
-          && Math.max(width, height) <= FACE_PIXELS_MAX;
+          && Math.max(width, height) <= AVATAR_PIXELS_MAX;
     } catch (IllegalArgumentException | BufferUnderflowException e) {
       return false;
     }

@@ -28,10 +28,11 @@ public final class RoomTitles {
 
   /// Returns the rooms whose title contains the text's words, in any case, with or without accents.
   public static List<String> containing(String text, Map<String, String> titles) {
-    String wanted = " " + NameSyntax.sought(key(text)) + " ";
+    String wanted = " " + NameSyntax.foldForSearch(key(text)) + " ";
     return titles.keySet().stream()
         .filter(room -> !titles.get(room).isEmpty())
-        .filter(room -> (" " + NameSyntax.sought(key(titles.get(room))) + " ").contains(wanted))
+        .filter(
+            room -> (" " + NameSyntax.foldForSearch(key(titles.get(room))) + " ").contains(wanted))
         .sorted()
         .toList();
   }

@@ -25,7 +25,7 @@ final class Rules {
   private static final int ANNOUNCEMENT_CHARACTERS_MAX = 1_024;
 
   /// A week: older announcements are not shown at a login.
-  private static final long ANNOUNCED_SECONDS_MAX = 7 * 86_400;
+  private static final long ANNOUNCEMENT_SECONDS_MAX = 7 * 86_400;
 
   private static final int TITLE_CHARACTERS_MAX = 80;
   private static final int TOPIC_CHARACTERS_MAX = 512;
@@ -173,23 +173,23 @@ final class Rules {
   /// A pattern of names in which each `*` stands for any characters.
   static String pattern(String pattern, boolean ofRooms) {
     String bare = ofRooms && pattern.startsWith("#") ? pattern.substring(1) : pattern;
-    boolean fits =
+    boolean isValid =
         !pattern.isEmpty()
             && pattern.length() <= PATTERN_CHARACTERS_MAX
             && bare.chars().filter(c -> c == '*').count() <= PATTERN_STARS_MAX
             && bare.chars().allMatch(c -> NameSyntax.isNameCharacter((char) c) || c == '*');
-    if (!fits) {
+    if (!isValid) {
       throw invalid("`pattern` must be a name, with at most " + PATTERN_STARS_MAX + " `*` in it");
     }
     return NameSyntax.fold(pattern);
   }
 
   static void preferenceName(String name) {
-    boolean fits =
+    boolean isValid =
         !name.isEmpty()
             && name.length() <= PREFERENCE_NAME_CHARACTERS_MAX
-            && name.chars().allMatch(Rules::isOfPreference);
-    if (!fits) {
+            && name.chars().allMatch(Rules::isPreferenceNameCharacter);
+    if (!isValid) {
       throw invalid(
           "`name` must be 1 to "
               + PREFERENCE_NAME_CHARACTERS_MAX
@@ -197,9 +197,9 @@ final class Rules {
     }
   }
 
-  private static boolean isOfPreference(int c) {
-    boolean isLarge = c >= 'A' && c <= 'Z';
-    return (NameSyntax.isNameCharacter((char) c) && !isLarge) || c == '@' || c == '#';
+  private static boolean isPreferenceNameCharacter(int c) {
+    boolean isUpperCase = c >= 'A' && c <= 'Z';
+    return (NameSyntax.isNameCharacter((char) c) && !isUpperCase) || c == '@' || c == '#';
   }
 
   static void codeId(String field, Optional<String> id) {
@@ -212,11 +212,11 @@ final class Rules {
   /// repeated request is about the same one.
   static String inviteCode(String text) {
     String code = NameSyntax.fold(text.strip());
-    boolean fits =
+    boolean isValid =
         code.length() >= INVITE_CODE_CHARACTERS_MIN
             && code.length() <= INVITE_CODE_CHARACTERS_MAX
             && code.chars().allMatch(c -> NameSyntax.isNameCharacter((char) c));
-    if (!fits) {
+    if (!isValid) {
       throw invalid(
           "`invite_code` must have %d to %d letters a to z, digits, `_`, `.` or `-`"
               .formatted(INVITE_CODE_CHARACTERS_MIN, INVITE_CODE_CHARACTERS_MAX));
@@ -437,9 +437,9 @@ final class Rules {
 
   static void seqs(List<Long> seqs) {
     if (seqs.isEmpty()
-        || seqs.size() > ClientRequest.DELETED_MAX
+        || seqs.size() > ClientRequest.SEQS_MAX
         || seqs.stream().anyMatch(seq -> seq < 1 || seq > INTEGER_MAX)) {
-      throw invalid("`seqs` must be 1 to " + ClientRequest.DELETED_MAX + " seqs");
+      throw invalid("`seqs` must be 1 to " + ClientRequest.SEQS_MAX + " seqs");
     }
   }
 
@@ -460,8 +460,8 @@ final class Rules {
     integer("limit", limit, 1, SYNC_PAGE_MAX);
   }
 
-  static void announced(long seconds) {
-    integer("seconds", seconds, 0, ANNOUNCED_SECONDS_MAX);
+  static void announcementSeconds(long seconds) {
+    integer("seconds", seconds, 0, ANNOUNCEMENT_SECONDS_MAX);
   }
 
   static void invitation(long uses, long days) {

@@ -62,7 +62,7 @@ public record ServerStatus(
   }
 
   /// Returns a copy that holds the last known values of a server that does not answer.
-  public ServerStatus asNotUp() {
+  public ServerStatus asUnreachable() {
     return new ServerStatus(
         serverId,
         host,
@@ -84,7 +84,7 @@ public record ServerStatus(
   }
 
   /// Returns a copy with the measured distance.
-  public ServerStatus at(Optional<Distance> measured) {
+  public ServerStatus withDistance(Optional<Distance> measured) {
     return new ServerStatus(
         serverId,
         host,

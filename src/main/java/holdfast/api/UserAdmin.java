@@ -112,7 +112,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       implements Change, Delegated {
     public Announce {
       Rules.announcement(text);
-      Rules.announced(seconds);
+      Rules.announcementSeconds(seconds);
     }
   }
 
@@ -129,7 +129,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       pattern = Rules.pattern(pattern, false);
       after = after.map(last -> Rules.account("after", last));
       Rules.page(limit);
-      name.ifPresent(ProfileRules::sought);
+      name.ifPresent(ProfileRules::nameQuery);
     }
 
     /// Accounts with any real name, or none.

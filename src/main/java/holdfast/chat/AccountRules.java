@@ -6,8 +6,8 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
-import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RejectionCode;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -103,18 +103,19 @@ final class AccountRules {
   /// @param own the session that asks, which goes on; 0: an operator
   Outcome endSession(ChatChange change, long account, long id, long own) {
     if (state.loginSession(account, id).isEmpty()) {
-      return change.refused(
-          Refusal.BAD_REQUEST, "there is no such session; SESSIONS lists those that there are");
+      return change.reject(
+          RejectionCode.BAD_REQUEST,
+          "there is no such session; SESSIONS lists those that there are");
     }
     Set<Long> ending = new LinkedHashSet<>(List.of(id));
     if (id != own) {
-      addSignedInBy(ending, account, own);
+      addDescendants(ending, account, own);
     }
     List<LoginSession> valid =
         sessions(account, false).stream().filter(found -> ending.contains(found.id())).toList();
     if (!valid.isEmpty() && sessions(account, true).size() + valid.size() > ENDED_SESSIONS_MAX) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "%d sessions were ended one by one, which is the limit; end all with LOGOUT and `all`"
               .formatted(ENDED_SESSIONS_MAX));
     }
@@ -123,11 +124,11 @@ final class AccountRules {
   }
 
   /// Adds the sessions that began with a ticket of one in `ids`, directly or not, except by `own`.
-  private void addSignedInBy(Set<Long> ids, long account, long own) {
+  private void addDescendants(Set<Long> ids, long account, long own) {
     List<LoginSession> all = state.loginSessions(account);
-    boolean isMore = true;
-    while (isMore) {
-      isMore =
+    boolean hasGrown = true;
+    while (hasGrown) {
+      hasGrown =
           ids.addAll(
               all.stream()
                   .filter(session -> ids.contains(session.asker()) && session.id() != own)
@@ -145,8 +146,8 @@ final class AccountRules {
             && state.loginSession(account, use.session()).isEmpty()
             && !state.loginSession(account, use.asker()).map(LoginSession::ended).orElse(false);
     if (!isValid) {
-      return change.refused(
-          Refusal.BAD_CREDENTIALS, "this ticket was used, or is void: ask for a new one");
+      return change.reject(
+          RejectionCode.BAD_CREDENTIALS, "this ticket was used, or is void: ask for a new one");
     }
     seen(
         new Command.SeenSession(
@@ -162,8 +163,9 @@ final class AccountRules {
     Optional<LoginSession> session =
         state.loginSession(account, set.session()).filter(found -> !found.ended());
     if (session.isEmpty()) {
-      return change.refused(
-          Refusal.FORBIDDEN, "push notifications need a login session; sign in with a password");
+      return change.reject(
+          RejectionCode.FORBIDDEN,
+          "push notifications need a login session; sign in with a password");
     }
     state.putLoginSession(session.get().with(Optional.empty()));
     if (set.subscription().isPresent()) {
@@ -193,11 +195,11 @@ final class AccountRules {
             .account(register.guest())
             .filter(found -> found.isGuest() && found.username().equals(register.username()));
     long account = guest.map(Account::id).orElse(change.id());
-    Optional<Outcome> refused =
-        (guest.isPresent() ? Optional.<Outcome>empty() : takenRefusal(change, register.username()))
-            .or(() -> invites.registrationRefusal(change, account, register.inviteCode()));
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection =
+        (guest.isPresent() ? Optional.<Outcome>empty() : checkNameFree(change, register.username()))
+            .or(() -> invites.checkRegistration(change, account, register.inviteCode()));
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     boolean isFirst = register.general() && !state.hasPasswords();
     if (guest.isPresent()) {
@@ -216,8 +218,8 @@ final class AccountRules {
   Outcome addIdentity(ChatChange change, long account, Command.SsoWrite write) {
     Optional<Account> owner = state.accountOf(write.identity());
     if (owner.isPresent()) {
-      return change.refused(
-          Refusal.FORBIDDEN,
+      return change.reject(
+          RejectionCode.FORBIDDEN,
           "this single sign-on already belongs to the account " + owner.get().username());
     }
     return switch (write) {
@@ -227,7 +229,7 @@ final class AccountRules {
   }
 
   private Outcome registerIdentity(ChatChange change, Command.SsoRegister register) {
-    Optional<Outcome> taken = takenRefusal(change, register.username());
+    Optional<Outcome> taken = checkNameFree(change, register.username());
     if (taken.isPresent()) {
       return taken.get();
     }
@@ -246,28 +248,29 @@ final class AccountRules {
   private Outcome linkIdentity(ChatChange change, long account, Command.SsoLink link) {
     Account before = state.account(account).orElseThrow();
     if (before.isGuest() || before.isSso()) {
-      return change.refused(Refusal.FORBIDDEN, "only an account with a password can be linked");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "only an account with a password can be linked");
     }
     if (!matchesPassword(account, link.verified())) {
       return passwordChanged(change);
     }
     state.setIdentity(account, link.identity());
     state.setInvited(account);
-    invalidateTokens(change, account, change.id(), false);
+    revokeTokens(change, account, change.id(), false);
     return change.done();
   }
 
   Outcome enterAsGuest(ChatChange change, Command.EnterAsGuest enter) {
     if (invites.registration() != Registration.GUESTS) {
-      return change.refused(Refusal.FORBIDDEN, Registration.NO_GUESTS);
+      return change.reject(RejectionCode.FORBIDDEN, Registration.NO_GUESTS);
     }
-    Optional<Outcome> taken = takenRefusal(change, enter.username());
+    Optional<Outcome> taken = checkNameFree(change, enter.username());
     if (taken.isPresent()) {
       return taken.get();
     }
     if (state.guests().size() >= ChatLimits.GUESTS_MAX) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "%d guests are here, which is the limit; sign up, or come back later"
               .formatted(ChatLimits.GUESTS_MAX));
     }
@@ -278,9 +281,9 @@ final class AccountRules {
   /// Creates an account for an operator, also while registration is closed. Its user replaces the
   /// password.
   Outcome create(ChatChange change, Command.CreateAccount create) {
-    Optional<Outcome> refused = takenRefusal(change, create.username());
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection = checkNameFree(change, create.username());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     add(change, create.username(), create.passwordHash(), false);
     state.resetPassword(change.id(), create.passwordHash(), change.time());
@@ -288,10 +291,11 @@ final class AccountRules {
   }
 
   /// A username is never assigned again, not even that of a deleted account. Only a guest's is.
-  private Optional<Outcome> takenRefusal(ChatChange change, String username) {
+  private Optional<Outcome> checkNameFree(ChatChange change, String username) {
     return state.accountNamed(username).isPresent()
         ? Optional.of(
-            change.refused(Refusal.USERNAME_TAKEN, username + " is taken; choose another name"))
+            change.reject(
+                RejectionCode.USERNAME_TAKEN, username + " is taken; choose another name"))
         : Optional.empty();
   }
 
@@ -312,7 +316,7 @@ final class AccountRules {
   }
 
   Outcome logoutAll(ChatChange change, long account) {
-    invalidateTokens(change, account, state.account(account).orElseThrow().generation() + 1, false);
+    revokeTokens(change, account, state.account(account).orElseThrow().generation() + 1, false);
     return change.done();
   }
 
@@ -322,11 +326,11 @@ final class AccountRules {
     if (!matchesPassword(account, set.verified())) {
       return passwordChanged(change);
     }
-    if (state.account(account).orElseThrow().isResetOver(change.time())) {
-      return change.refused(Refusal.BAD_CREDENTIALS, Account.RESET_OVER);
+    if (state.account(account).orElseThrow().isResetExpired(change.time())) {
+      return change.reject(RejectionCode.BAD_CREDENTIALS, Account.RESET_EXPIRED);
     }
     state.setPassword(account, set.passwordHash());
-    invalidateTokens(change, account, change.id(), false);
+    revokeTokens(change, account, change.id(), false);
     return change.done();
   }
 
@@ -337,10 +341,10 @@ final class AccountRules {
       return noSuchUser(change);
     }
     if (account.get().isGuest()) {
-      return change.refused(Refusal.FORBIDDEN, Account.NO_PASSWORD);
+      return change.reject(RejectionCode.FORBIDDEN, Account.NO_PASSWORD);
     }
     state.resetPassword(reset.account(), reset.passwordHash(), change.time());
-    invalidateTokens(change, reset.account(), change.id(), false);
+    revokeTokens(change, reset.account(), change.id(), false);
     credentials.onPasswordReset(reset.account());
     return change.done();
   }
@@ -358,7 +362,7 @@ final class AccountRules {
       return isAdmitted ? change.done() : change.doneWithoutEffect();
     }
     state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
-    invalidateTokens(change, disable.account(), change.id(), false);
+    revokeTokens(change, disable.account(), change.id(), false);
     if (disable.disabled()) {
       rooms.addOwners(change, disable.account());
       credentials.onDisabled(disable.account());
@@ -380,7 +384,7 @@ final class AccountRules {
     if (before.isGuest()) {
       state.freeName(account, before.nameAfterLeaving());
     }
-    invalidateTokens(change, account, change.id(), true);
+    revokeTokens(change, account, change.id(), true);
     return change.done();
   }
 
@@ -389,30 +393,30 @@ final class AccountRules {
   }
 
   private static Outcome passwordChanged(ChatChange change) {
-    return change.refused(
-        Refusal.BAD_CREDENTIALS, "the password was changed meanwhile; give the present one");
+    return change.reject(
+        RejectionCode.BAD_CREDENTIALS, "the password was changed meanwhile; give the present one");
   }
 
-  private void invalidateTokens(ChatChange change, long account, long generation, boolean deleted) {
+  private void revokeTokens(ChatChange change, long account, long generation, boolean deleted) {
     state.setGeneration(account, generation);
     for (LoginSession session : state.loginSessions(account)) {
       state.removeLoginSession(account, session.id());
     }
     change.emit(
-        part -> new ChatEvent.TokensVoided(change.id(), part, account, generation, deleted));
+        part -> new ChatEvent.TokensRevoked(change.id(), part, account, generation, deleted));
   }
 
   Outcome setPreference(ChatChange change, long account, Command.SetPreference set) {
-    boolean isThere = state.preference(account, set.name()).isPresent();
+    boolean exists = state.preference(account, set.name()).isPresent();
     if (set.value().isEmpty()) {
-      if (isThere) {
+      if (exists) {
         state.removePreference(account, set.name());
       }
       return change.done();
     }
-    if (!isThere && state.preferenceCount(account) >= limits.preferencesMax()) {
-      return change.refused(
-          Refusal.LIMIT,
+    if (!exists && state.preferenceCount(account) >= limits.preferencesMax()) {
+      return change.reject(
+          RejectionCode.LIMIT,
           "you have "
               + limits.preferencesMax()
               + " preferences, which is the limit; remove one first");
@@ -424,15 +428,16 @@ final class AccountRules {
   /// Sets a name or a face. Removing one is not limited.
   Outcome setProfile(ChatChange change, long account, Command.SetProfile set) {
     if (state.account(account).orElseThrow().isGuest()) {
-      return change.refused(
-          Refusal.FORBIDDEN, "guests cannot set a real name or a picture; choose a password first");
+      return change.reject(
+          RejectionCode.FORBIDDEN,
+          "guests cannot set a real name or a picture; choose a password first");
     }
     Profile old = state.profile(account).orElse(Profile.empty(account));
     String name = set.name().orElse(old.name());
-    String face = set.face().orElse(old.face());
+    String avatar = set.face().orElse(old.face());
     boolean isNewName = !name.equals(old.name());
-    boolean isNewFace = !face.equals(old.face());
-    if (!isNewName && !isNewFace) {
+    boolean isNewAvatar = !avatar.equals(old.face());
+    if (!isNewName && !isNewAvatar) {
       return change.done();
     }
     Profile.Changes today =
@@ -440,28 +445,28 @@ final class AccountRules {
             ? old.changes()
             : new Profile.Changes(change.time(), 0, 0);
     int names = today.names() + (isNewName && !name.isEmpty() ? 1 : 0);
-    int faces = today.faces() + (isNewFace && !face.isEmpty() ? 1 : 0);
-    if (names > Profile.NAMES_PER_DAY || faces > Profile.FACES_PER_DAY) {
-      return change.refused(
-          Refusal.LIMIT,
+    int avatars = today.faces() + (isNewAvatar && !avatar.isEmpty() ? 1 : 0);
+    if (names > Profile.NAMES_PER_DAY || avatars > Profile.AVATARS_PER_DAY) {
+      return change.reject(
+          RejectionCode.LIMIT,
           "you can change your name %d times a day and your picture %d times; try again tomorrow"
-              .formatted(Profile.NAMES_PER_DAY, Profile.FACES_PER_DAY));
+              .formatted(Profile.NAMES_PER_DAY, Profile.AVATARS_PER_DAY));
     }
-    long faceId = isNewFace ? change.id() : old.faceId();
+    long avatarId = isNewAvatar ? change.id() : old.faceId();
     state.putProfile(
         new Profile(
             account,
             name,
             isNewName ? set.folded() : old.folded(),
-            face,
-            face.isEmpty() ? 0 : faceId,
-            new Profile.Changes(today.since(), names, faces)));
+            avatar,
+            avatar.isEmpty() ? 0 : avatarId,
+            new Profile.Changes(today.since(), names, avatars)));
     return change.done();
   }
 
   Outcome block(ChatChange change, long account, long blocked) {
     if (account == blocked) {
-      return change.refused(Refusal.BAD_REQUEST, "nobody can block themselves");
+      return change.reject(RejectionCode.BAD_REQUEST, "nobody can block themselves");
     }
     if (active(blocked).isEmpty()) {
       return noSuchUser(change);
@@ -470,8 +475,8 @@ final class AccountRules {
       return change.done();
     }
     if (state.blockCount(account) >= limits.blocksMax()) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "you block " + limits.blocksMax() + " accounts, which is the limit; unblock one first");
     }
     state.addBlock(account, blocked);
@@ -495,10 +500,11 @@ final class AccountRules {
   }
 
   static Outcome blocked(ChatChange change) {
-    return change.refused(Refusal.BLOCKED, "they have blocked you and take no messages from you");
+    return change.reject(
+        RejectionCode.BLOCKED, "they have blocked you and take no messages from you");
   }
 
   static Outcome noSuchUser(ChatChange change) {
-    return change.refused(Refusal.NO_SUCH_USER, "that account is gone; check the name");
+    return change.reject(RejectionCode.NO_SUCH_USER, "that account is gone; check the name");
   }
 }

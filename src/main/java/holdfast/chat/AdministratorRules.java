@@ -4,7 +4,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.AdminAction.Kind;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import java.util.Optional;
 
@@ -37,7 +37,7 @@ final class AdministratorRules {
       return AccountRules.noSuchUser(change);
     }
     if (account.get().isGuest()) {
-      return change.refused(Refusal.FORBIDDEN, "a guest cannot be an administrator");
+      return change.reject(RejectionCode.FORBIDDEN, "a guest cannot be an administrator");
     }
     if (state.isAdministrator(set.account()) != set.remove()) {
       return change.doneWithoutEffect();
@@ -50,22 +50,22 @@ final class AdministratorRules {
   }
 
   /// Returns why the account `actor` may not make this write, or empty.
-  Optional<Outcome> refusal(ChatChange change, long actor, Command.Write write) {
+  Optional<Outcome> checkPermission(ChatChange change, long actor, Command.Write write) {
     if (!isAdministrative(write)) {
       return Optional.empty();
     }
     if (!state.isAdministrator(actor)) {
-      return forbidden(change, Account.NO_ADMINISTRATOR);
+      return forbidden(change, Account.NOT_ADMINISTRATOR);
     }
     if (!(write instanceof Command.OperatorWrite delegated)) {
       return Optional.empty();
     }
     return switch (delegated) {
       case Command.ResetPassword reset ->
-          targetRefusal(change, reset.account()).or(() -> resetRefusal(change, reset.account()));
-      case Command.DisableAccount disable -> targetRefusal(change, disable.account());
-      case Command.EndAccountSession end -> targetRefusal(change, end.account());
-      case Command.GiveRoom give -> roomRefusal(change, actor, give.room());
+          checkTarget(change, reset.account()).or(() -> checkReset(change, reset.account()));
+      case Command.DisableAccount disable -> checkTarget(change, disable.account());
+      case Command.EndAccountSession end -> checkTarget(change, end.account());
+      case Command.GiveRoom give -> checkRoom(change, actor, give.room());
       case Command.CreateAccount _,
           Command.SetRegistration _,
           Command.RemoveFiles _,
@@ -83,13 +83,13 @@ final class AdministratorRules {
             && (set.room() == 0 || set.request().account() == 0));
   }
 
-  private Optional<Outcome> targetRefusal(ChatChange change, long account) {
+  private Optional<Outcome> checkTarget(ChatChange change, long account) {
     return state.isAdministrator(account)
         ? forbidden(change, Account.IS_ADMINISTRATOR)
         : Optional.empty();
   }
 
-  private Optional<Outcome> resetRefusal(ChatChange change, long account) {
+  private Optional<Outcome> checkReset(ChatChange change, long account) {
     // A password would let the administrator bypass the provider, and its second factor.
     if (state.account(account).filter(Account::isSso).isPresent()) {
       return forbidden(
@@ -102,23 +102,23 @@ final class AdministratorRules {
     return state.resetsByAdministrators(account) < RESETS_MAX
         ? Optional.empty()
         : Optional.of(
-            change.refused(
-                Refusal.LIMIT,
+            change.reject(
+                RejectionCode.LIMIT,
                 "administrators have reset this password %d times, which is the limit; ask an operator"
                     .formatted(RESETS_MAX)));
   }
 
   /// An administrator has no way into a private room.
-  private Optional<Outcome> roomRefusal(ChatChange change, long actor, long room) {
+  private Optional<Outcome> checkRoom(ChatChange change, long actor, long room) {
     return state
         .room(room)
         .filter(Room::isPrivate)
         .filter(_ -> state.member(room, actor).isEmpty())
-        .map(_ -> change.refused(Refusal.NO_SUCH_ROOM, "that room is private or closed"));
+        .map(_ -> change.reject(RejectionCode.NO_SUCH_ROOM, "that room is private or closed"));
   }
 
   private static Optional<Outcome> forbidden(ChatChange change, String why) {
-    return Optional.of(change.refused(Refusal.FORBIDDEN, why));
+    return Optional.of(change.reject(RejectionCode.FORBIDDEN, why));
   }
 
   /// Records a successful write of an operator or administrator, and ignores other writes. The

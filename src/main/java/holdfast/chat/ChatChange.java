@@ -1,7 +1,7 @@
 package holdfast.chat;
 
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -31,9 +31,9 @@ final class ChatChange {
     return events;
   }
 
-  /// Adds the event that `made` creates for the next part number.
-  <E extends ChatEvent> E emit(IntFunction<E> made) {
-    E event = made.apply(events.size());
+  /// Adds the event that `factory` creates for the next part number.
+  <E extends ChatEvent> E emit(IntFunction<E> factory) {
+    E event = factory.apply(events.size());
     events.add(event);
     return event;
   }
@@ -52,7 +52,7 @@ final class ChatChange {
     return hasEffect;
   }
 
-  Outcome refused(Refusal code, String message) {
-    return new Outcome.Refused(id, code, message);
+  Outcome reject(RejectionCode code, String message) {
+    return new Outcome.Rejected(id, code, message);
   }
 }

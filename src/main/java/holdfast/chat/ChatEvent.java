@@ -243,7 +243,7 @@ public sealed interface ChatEvent {
 
   /// Tokens of `account` with an earlier generation are no longer valid. Clients do not get this
   /// event; their connections are logged out.
-  record TokensVoided(long id, int part, long account, long generation, boolean deleted)
+  record TokensRevoked(long id, int part, long account, long generation, boolean deleted)
       implements ChatEvent {}
 
   /// An operator's text for everybody.

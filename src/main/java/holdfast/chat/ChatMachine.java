@@ -1,14 +1,14 @@
 package holdfast.chat;
 
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
-import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.dedup.RequestTable;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Timelines;
 import holdfast.util.Check;
@@ -43,7 +43,7 @@ public final class ChatMachine {
     this.timeline = state.timelines().latest();
     this.requests = new RequestTable(limits);
     requests.setFreeze(state.dedupFreeze());
-    long since = state.dedupFreeze().rememberedSince(state.time(), requestAgeMs);
+    long since = state.dedupFreeze().retentionStart(state.time(), requestAgeMs);
     requests.fill(into -> state.newestRequests(since, limits.requestsKept(), into));
   }
 
@@ -59,7 +59,7 @@ public final class ChatMachine {
       case Command.Found(long time, String clusterId, byte[] tokenKey, int version) -> {
         advanceTime(time);
         raiseCommandVersion(version);
-        state.setFounding(clusterId, tokenKey);
+        state.setClusterIdentity(clusterId, tokenKey);
         yield done(id);
       }
       case Command.Members(long time, boolean outside, int version) -> {
@@ -76,7 +76,7 @@ public final class ChatMachine {
         yield done(id);
       }
       case Command.Purge(long time, ConversationId conversation, List<Long> messages) -> {
-        long since = state.dedupFreeze().rememberedSince(advanceTime(time), requestAgeMs);
+        long since = state.dedupFreeze().retentionStart(advanceTime(time), requestAgeMs);
         // A member that is outside may return with writes that refer to them.
         if (!state.dedupFreeze().outside()) {
           rules.purge(id, conversation, messages, since);
@@ -90,28 +90,28 @@ public final class ChatMachine {
   /// Looks up an earlier request with this key, as of the last command's time. A server can answer
   /// a repeat from it without proposing. An empty result is no proof: the request may be in the log
   /// but not applied yet.
-  public Optional<Remembered> remembered(RequestKey key) {
+  public Optional<EarlierRequest> findEarlier(RequestKey key) {
     return requests
-        .find(RememberedRequest.keyOf(key), key.payload(), state.time())
-        .map(this::known);
+        .find(DedupEntry.keyOf(key), key.payload(), state.time())
+        .map(this::toEarlierRequest);
   }
 
   /// Whether a login session is known, ended or not.
-  public boolean knowsSession(long account, long session) {
+  public boolean hasLoginSession(long account, long session) {
     return state.loginSession(account, session).isPresent();
   }
 
   /// Returns the refusal of a request that is not remembered, but may have been applied before and
   /// forgotten. Empty if it certainly was not, or if the request does not say when it was first
   /// sent.
-  public Optional<String> forgotten(RequestKey key) {
+  public Optional<String> checkForgotten(RequestKey key) {
     return key.since()
-        .filter(since -> !requests.hasAllAfter(placeInHistory(since), state.time()))
+        .filter(since -> !requests.hasAllAfter(comparableId(since), state.time()))
         .map(_ -> TOO_OLD);
   }
 
   /// A command of a lost timeline cannot be compared with those of this history.
-  private long placeInHistory(long id) {
+  private long comparableId(long id) {
     Timelines timelines = state.timelines();
     return timelines.isLost(id) || timelines.isAhead(id) ? 0 : id;
   }
@@ -119,7 +119,7 @@ public final class ChatMachine {
   /// Returns whether the table is nearly full while a member without a vote may still return with
   /// writes of its own. From then on requests are forgotten again, and its writes are refused if
   /// one of them may be a repeat.
-  public boolean isMemoryFull() {
+  public boolean isDedupTableFull() {
     return requests.isFullWhileFrozen();
   }
 
@@ -143,31 +143,31 @@ public final class ChatMachine {
   private void updateFreeze(long id, long now, boolean outside) {
     DedupFreeze before = state.dedupFreeze();
     DedupFreeze freeze =
-        outside ? before.outsideSince(id, now) : before.allInSince(now, requestAgeMs);
+        outside ? before.onMemberOutside(id, now) : before.onAllInside(now, requestAgeMs);
     if (!freeze.equals(before)) {
       state.setDedupFreeze(freeze);
       requests.setFreeze(freeze);
     }
   }
 
-  private Remembered known(RequestTable.Hit hit) {
+  private EarlierRequest toEarlierRequest(RequestTable.Hit hit) {
     return hit.samePayload()
-        ? new Remembered.First(firstOutcome(hit.id()))
-        : new Remembered.OtherContent();
+        ? new EarlierRequest.Duplicate(firstOutcome(hit.id()))
+        : new EarlierRequest.Conflict();
   }
 
   private ApplyResult applyWrite(long id, long time, Command.Write write) {
-    RememberedRequest request = RememberedRequest.of(id, time, write.request());
-    Optional<Remembered> before =
-        requests.find(request.key(), request.payload(), time).map(this::known);
+    DedupEntry request = DedupEntry.of(id, time, write.request());
+    Optional<EarlierRequest> before =
+        requests.find(request.key(), request.payload(), time).map(this::toEarlierRequest);
     if (before.isPresent()) {
       return switch (before.get()) {
-        case Remembered.First(Outcome first) -> new ApplyResult(first, true, List.of());
-        case Remembered.OtherContent() ->
+        case EarlierRequest.Duplicate(Outcome first) -> new ApplyResult(first, true, List.of());
+        case EarlierRequest.Conflict() ->
             new ApplyResult(
-                new Outcome.Refused(
+                new Outcome.Rejected(
                     id,
-                    Refusal.BAD_REQUEST,
+                    RejectionCode.BAD_REQUEST,
                     "this request_id was used for a request with other content; take a new one"),
                 false,
                 List.of());
@@ -175,8 +175,8 @@ public final class ChatMachine {
     }
     ChatChange change = new ChatChange(id, time);
     Outcome outcome =
-        forgotten(write.request())
-            .<Outcome>map(why -> new Outcome.Refused(id, Refusal.FORGOTTEN, why))
+        checkForgotten(write.request())
+            .<Outcome>map(why -> new Outcome.Rejected(id, RejectionCode.FORGOTTEN, why))
             .orElseGet(() -> rules.write(change, write));
     // A stored message needs no request row: its own row has the request id and the digests.
     if (!(outcome instanceof Outcome.Sent)) {
@@ -213,20 +213,20 @@ public final class ChatMachine {
   }
 
   /// The result of looking up an earlier request.
-  public sealed interface Remembered {
+  public sealed interface EarlierRequest {
     /// The request was applied before, with this outcome.
-    record First(Outcome outcome) implements Remembered {}
+    record Duplicate(Outcome outcome) implements EarlierRequest {}
 
     /// The request_id was used for a request with other content.
-    record OtherContent() implements Remembered {}
+    record Conflict() implements EarlierRequest {}
   }
 
   /// The result of applying one command.
   ///
-  /// @param repeat this request was applied before; `outcome` is the first one, and there are no
+  /// @param duplicate this request was applied before; `outcome` is the first one, and there are no
   ///   events
   /// @param events in the order of their parts
-  public record ApplyResult(Outcome outcome, boolean repeat, List<ChatEvent> events) {
+  public record ApplyResult(Outcome outcome, boolean duplicate, List<ChatEvent> events) {
     public ApplyResult {
       events = List.copyOf(events);
     }

@@ -6,7 +6,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ final class ChatRules {
   /// The maximum number of messages that one account saves.
   static final int SAVED_MAX = 200;
 
-  private static final long MS_A_SECOND = 1_000;
+  private static final long MS_PER_SECOND = 1_000;
 
   private static final String READ_ONLY =
       "not done: the operator has stopped all writes to move or upgrade the chat; you can still read";
@@ -63,26 +63,25 @@ final class ChatRules {
   /// Applies a write that is not a repeat.
   Outcome write(ChatChange change, Command.Write write) {
     if (isReadOnly && !isAllowedWhileReadOnly(write)) {
-      return change.refused(Refusal.FORBIDDEN, READ_ONLY);
+      return change.reject(RejectionCode.FORBIDDEN, READ_ONLY);
     }
     // An imported message names its sender, who need not be able to act.
     long actor = write instanceof Command.ImportWrite ? 0 : write.request().account();
     // Nobody acts in a registration, and an operator in a write of theirs.
     if (actor != 0) {
       if (!isActive(actor)) {
-        return change.refused(
-            Refusal.NOT_LOGGED_IN, "this account is gone; sign in as another, or sign up");
+        return change.reject(
+            RejectionCode.NOT_LOGGED_IN, "this account is gone; sign in as another, or sign up");
       }
       if (state.account(actor).orElseThrow().isDisabled()) {
-        return change.refused(Refusal.FORBIDDEN, Account.DISABLED);
+        return change.reject(RejectionCode.FORBIDDEN, Account.DISABLED);
       }
-      Optional<Outcome> refused = administrators.refusal(change, actor, write);
-      if (refused.isPresent()) {
-        return refused.get();
+      Optional<Outcome> rejection = administrators.checkPermission(change, actor, write);
+      if (rejection.isPresent()) {
+        return rejection.get();
       }
     }
-    Outcome outcome =
-        imports.lockRefusal(change, write).orElseGet(() -> apply(change, actor, write));
+    Outcome outcome = imports.checkLock(change, write).orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
       administrators.record(change, write);
     }
@@ -172,12 +171,12 @@ final class ChatRules {
     state.addAnnouncement(
         change.emit(
             part -> new ChatEvent.Announced(change.id(), part, change.time(), announce.text())),
-        announce.seconds() == 0 ? 0 : change.time() + MS_A_SECOND * announce.seconds());
+        announce.seconds() == 0 ? 0 : change.time() + MS_PER_SECOND * announce.seconds());
     return change.done();
   }
 
   /// The other party is shown the reason for a deletion, so a block refuses it.
-  private Optional<Outcome> reasonRefusal(ChatChange change, long actor, Command.Delete delete) {
+  private Optional<Outcome> checkReason(ChatChange change, long actor, Command.Delete delete) {
     return delete.reason().isPresent()
             && !delete.forMe()
             && !delete.conversation().isRoom()
@@ -203,9 +202,9 @@ final class ChatRules {
 
   private Outcome send(ChatChange change, long sender, Command.Send send) {
     ConversationId conversation = send.conversation();
-    Optional<Outcome> barred = sendRefusal(change, sender, conversation);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkSend(change, sender, conversation);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     Optional<Long> replyToSeq = Optional.empty();
     if (send.replyTo().isPresent()) {
@@ -215,7 +214,7 @@ final class ChatRules {
       }
     }
     if (!send.files().isEmpty() && isAnySent(send.files())) {
-      return change.refused(Refusal.BAD_REQUEST, Attachment.SENT_ALREADY);
+      return change.reject(RejectionCode.BAD_REQUEST, Attachment.SENT_ALREADY);
     }
     long seq = state.lastSeq(conversation) + 1;
     Message message =
@@ -240,49 +239,49 @@ final class ChatRules {
   }
 
   private Outcome edit(ChatChange change, long actor, Command.Edit edit) {
-    return sendRefusal(change, actor, edit.conversation())
+    return checkSend(change, actor, edit.conversation())
         .orElseGet(() -> messages.edit(change, actor, edit));
   }
 
   private Outcome delete(ChatChange change, long actor, Command.Delete delete) {
-    return accessRefusal(change, actor, delete.conversation())
-        .or(() -> reasonRefusal(change, actor, delete))
+    return checkAccess(change, actor, delete.conversation())
+        .or(() -> checkReason(change, actor, delete))
         .orElseGet(() -> messages.delete(change, actor, delete));
   }
 
   private Outcome react(ChatChange change, long actor, Command.React react) {
     return (react.remove()
-            ? accessRefusal(change, actor, react.conversation())
-            : reactionRefusal(change, actor, react.conversation()))
+            ? checkAccess(change, actor, react.conversation())
+            : checkReaction(change, actor, react.conversation()))
         .orElseGet(() -> messages.react(change, actor, react));
   }
 
   /// Members may react in a read-only room.
-  private Optional<Outcome> reactionRefusal(
+  private Optional<Outcome> checkReaction(
       ChatChange change, long actor, ConversationId conversation) {
     return conversation.isRoom()
         ? rooms
-            .accessRefusal(change, actor, conversation.roomId())
-            .or(() -> rooms.archiveRefusal(change, conversation.roomId()))
-        : sendRefusal(change, actor, conversation);
+            .checkAccess(change, actor, conversation.roomId())
+            .or(() -> rooms.checkNotArchived(change, conversation.roomId()))
+        : checkSend(change, actor, conversation);
   }
 
   private Outcome markSeen(ChatChange change, long actor, Command.MarkSeen mark) {
-    return accessRefusal(change, actor, mark.conversation())
+    return checkAccess(change, actor, mark.conversation())
         .orElseGet(() -> mentions.markSeen(change, actor, mark));
   }
 
   private Outcome muteThread(ChatChange change, long actor, Command.MuteThread mute) {
-    return accessRefusal(change, actor, mute.conversation())
+    return checkAccess(change, actor, mute.conversation())
         .orElseGet(() -> mentions.muteThread(change, actor, mute));
   }
 
   /// At the limit, saved messages that the account can no longer read make room: it cannot name
   /// them.
   private Outcome save(ChatChange change, long account, Command.Save save) {
-    Optional<Outcome> barred = accessRefusal(change, account, save.conversation());
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, account, save.conversation());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (seqOf(save.message(), save.conversation()).isEmpty()
         || (!save.remove() && !isReadable(account, save.message()))) {
@@ -293,13 +292,14 @@ final class ChatRules {
       return change.done();
     }
     if (!save.remove() && saved.size() >= SAVED_MAX) {
-      List<Long> gone = saved.stream().filter(message -> !isReadable(account, message)).toList();
-      if (gone.isEmpty()) {
-        return change.refused(
-            Refusal.LIMIT,
+      List<Long> unreadable =
+          saved.stream().filter(message -> !isReadable(account, message)).toList();
+      if (unreadable.isEmpty()) {
+        return change.reject(
+            RejectionCode.LIMIT,
             "you have saved " + SAVED_MAX + " messages, which is the limit; remove one first");
       }
-      gone.forEach(message -> state.setSaved(account, message, false));
+      unreadable.forEach(message -> state.setSaved(account, message, false));
     }
     state.setSaved(account, save.message(), !save.remove());
     return change.done();
@@ -321,9 +321,9 @@ final class ChatRules {
 
   private Outcome markRead(ChatChange change, long reader, Command.MarkRead mark) {
     ConversationId conversation = mark.conversation();
-    Optional<Outcome> barred = accessRefusal(change, reader, conversation);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, reader, conversation);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (mark.message() == 0) {
       return change.done();
@@ -341,13 +341,12 @@ final class ChatRules {
   }
 
   /// Returns why `sender` may not write to `conversation`, or empty. Called for every message.
-  private Optional<Outcome> sendRefusal(
-      ChatChange change, long sender, ConversationId conversation) {
+  private Optional<Outcome> checkSend(ChatChange change, long sender, ConversationId conversation) {
     if (conversation.isRoom()) {
-      return rooms.postingRefusal(change, sender, conversation.roomId());
+      return rooms.checkPosting(change, sender, conversation.roomId());
     }
     if (!conversation.isDirectOf(sender)) {
-      return Optional.of(betweenTwoOthers(change));
+      return Optional.of(notAParticipant(change));
     }
     long receiver = conversation.other(sender);
     if (!isActive(receiver)) {
@@ -364,13 +363,13 @@ final class ChatRules {
   }
 
   /// Returns why `account` may neither read nor write `conversation`, or empty.
-  private Optional<Outcome> accessRefusal(
+  private Optional<Outcome> checkAccess(
       ChatChange change, long account, ConversationId conversation) {
     if (conversation.isRoom()) {
-      return rooms.accessRefusal(change, account, conversation.roomId());
+      return rooms.checkAccess(change, account, conversation.roomId());
     }
     if (!conversation.isDirectOf(account)) {
-      return Optional.of(betweenTwoOthers(change));
+      return Optional.of(notAParticipant(change));
     }
     // A conversation with a deleted account can still be read.
     return state.account(conversation.other(account)).isPresent()
@@ -380,8 +379,8 @@ final class ChatRules {
 
   /// Servers derive a direct conversation from the logged-in account, so a client's mistake cannot
   /// lead here.
-  private static Outcome betweenTwoOthers(ChatChange change) {
-    return change.refused(Refusal.BAD_REQUEST, "that conversation is between two others");
+  private static Outcome notAParticipant(ChatChange change) {
+    return change.reject(RejectionCode.BAD_REQUEST, "that conversation is between two others");
   }
 
   private Optional<Long> seqOf(long message, ConversationId conversation) {

@@ -1,7 +1,7 @@
 package holdfast.chat;
 
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
-import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
@@ -42,7 +42,7 @@ public interface ChatState {
 
   void setTime(long time);
 
-  void setFounding(String clusterId, byte[] tokenKey);
+  void setClusterIdentity(String clusterId, byte[] tokenKey);
 
   /// The timelines of the commands applied.
   Timelines timelines();
@@ -370,12 +370,12 @@ public interface ChatState {
   void addRoomEvent(ChatEvent.RoomChanged event);
 
   /// Records a request other than a stored message, with its outcome.
-  void addRequest(RememberedRequest request, Outcome outcome);
+  void addRequest(DedupEntry request, Outcome outcome);
 
   /// The outcome that `addRequest` recorded for the command `id`.
   Optional<Outcome> requestOutcome(long id);
 
   /// Passes the newest `limit` requests with a time of at least `since` to `into`, oldest first.
   /// Stored messages are included. Returns the id of the request before them; 0 if there is none.
-  long newestRequests(long since, int limit, Consumer<RememberedRequest> into);
+  long newestRequests(long since, int limit, Consumer<DedupEntry> into);
 }

@@ -26,7 +26,7 @@ final class CredentialRules {
 
   /// Revokes what the rules of older command versions have left in force.
   void onVersionRaised() {
-    if (!isInForce()) {
+    if (!isActive()) {
       return;
     }
     onAdministratorLost();
@@ -41,18 +41,18 @@ final class CredentialRules {
 
   /// Revokes what `account` has issued for the room, unless its present role may issue that.
   void onRoleLost(long room, long account) {
-    if (isInForce()) {
+    if (isActive()) {
       revokeInRoom(room, issuer -> issuer == account);
     }
   }
 
   /// @param isChecked selects the issuers whose roles are looked up
   private void revokeInRoom(long room, LongPredicate isChecked) {
-    LongPredicate isNoOwner =
+    LongPredicate isNotOwner =
         issuer -> isChecked.test(issuer) && !hasRole(issuer, room, RoomRole.OWNER);
-    revokeInviteCodes(room, isNoOwner);
+    revokeInviteCodes(room, isNotOwner);
     for (Webhook webhook : state.webhooks(room)) {
-      if (!webhook.isRevoked() && isNoOwner.test(webhook.by())) {
+      if (!webhook.isRevoked() && isNotOwner.test(webhook.by())) {
         state.removeWebhook(webhook.secret());
         state.putWebhook(webhook.revoked());
       }
@@ -68,7 +68,7 @@ final class CredentialRules {
 
   /// Revokes the invite codes and one-time passwords of former and disabled administrators.
   void onAdministratorLost() {
-    if (!isInForce()) {
+    if (!isActive()) {
       return;
     }
     revokeInviteCodes(NO_ROOM, issuer -> !isAdministrator(issuer));
@@ -84,7 +84,7 @@ final class CredentialRules {
 
   /// Revokes what a disabled account has issued, and its own one-time password or claim link.
   void onDisabled(long account) {
-    if (!isInForce()) {
+    if (!isActive()) {
       return;
     }
     revokeOneTimePassword(account);
@@ -100,12 +100,12 @@ final class CredentialRules {
 
   /// Revokes the account's invite codes: an intruder may have made one to get back in.
   void onPasswordReset(long account) {
-    if (isInForce()) {
+    if (isActive()) {
       state.removeInviteCodesOf(account);
     }
   }
 
-  private boolean isInForce() {
+  private boolean isActive() {
     return state.commandVersion() >= Command.VERSION_1_2;
   }
 

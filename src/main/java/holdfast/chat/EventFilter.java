@@ -30,7 +30,7 @@ public record EventFilter(long account, Map<Long, Long> joined) {
               : r.conversation().isDirectOf(account);
       case ChatEvent.RoomChanged c -> c.account() == account || isMember(c.room(), c.id());
       case ChatEvent.Announced _ -> true;
-      case ChatEvent.TokensVoided t -> t.account() == account;
+      case ChatEvent.TokensRevoked t -> t.account() == account;
     };
   }
 

@@ -66,9 +66,9 @@ public final class IdTranslation {
       case Command.SetPush c -> Optional.of(setPush(c, key));
       case Command.EndPush c -> Optional.of(new Command.EndPush(c.time(), key, c.endpoint()));
       case Command.Block c ->
-          ids.apply(c.blocked()).map(whom -> new Command.Block(c.time(), key, whom));
+          ids.apply(c.blocked()).map(target -> new Command.Block(c.time(), key, target));
       case Command.Unblock c ->
-          ids.apply(c.blocked()).map(whom -> new Command.Unblock(c.time(), key, whom));
+          ids.apply(c.blocked()).map(target -> new Command.Unblock(c.time(), key, target));
       case Command.Send c -> send(c, key);
       case Command.Edit c ->
           messageRef(c.conversation(), c.message())
@@ -144,20 +144,21 @@ public final class IdTranslation {
                   c.options()));
       case Command.ImportDirect c ->
           conversation(c.conversation())
-              .map(there -> new Command.ImportDirect(c.time(), key, c.source(), c.item(), there));
+              .map(translated ->
+                  new Command.ImportDirect(c.time(), key, c.source(), c.item(), translated));
       case Command.ImportMessage c ->
-          conversation(c.conversation()).map(there -> importMessage(c, key, there));
+          conversation(c.conversation()).map(translated -> importMessage(c, key, translated));
       case Command.ImportMember c ->
           conversation(c.conversation())
-              .flatMap(there ->
+              .flatMap(translated ->
                   ids.apply(c.account())
-                      .map(
-                          whom -> new Command.ImportMember(c.time(), key, there, whom, c.owner())));
+                      .map(target ->
+                          new Command.ImportMember(c.time(), key, translated, target, c.owner())));
       case Command.EndImport c ->
           Optional.of(new Command.EndImport(c.time(), key, c.item(), c.pins(), c.abandon()));
       case Command.IssueClaim c ->
           ids.apply(c.account())
-              .map(whom -> new Command.IssueClaim(c.time(), key, whom, c.passwordHash()));
+              .map(target -> new Command.IssueClaim(c.time(), key, target, c.passwordHash()));
     };
   }
 
@@ -193,13 +194,14 @@ public final class IdTranslation {
   private Optional<Command.Write> operatorWrite(Command.OperatorWrite command, RequestKey key) {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->
-          ids.apply(c.account()).map(whom -> new Command.DisableAccount(c.time(), key, whom, true));
+          ids.apply(c.account())
+              .map(target -> new Command.DisableAccount(c.time(), key, target, true));
       case Command.SetAdministrator c when c.remove() ->
           ids.apply(c.account())
-              .map(whom -> new Command.SetAdministrator(c.time(), key, whom, true));
+              .map(target -> new Command.SetAdministrator(c.time(), key, target, true));
       case Command.EndAccountSession c ->
           ids.apply(c.account())
-              .map(whom -> new Command.EndAccountSession(c.time(), key, whom, c.session()));
+              .map(target -> new Command.EndAccountSession(c.time(), key, target, c.session()));
       case Command.RemoveFiles c -> Optional.of(new Command.RemoveFiles(c.time(), key, c.files()));
       case Command.CreateAccount c ->
           Optional.of(new Command.CreateAccount(c.time(), key, c.username(), c.passwordHash()));
@@ -283,7 +285,8 @@ public final class IdTranslation {
 
   private Optional<Command.Write> markSeen(Command.MarkSeen mark, RequestKey key) {
     return conversation(mark.conversation())
-        .map(there -> new Command.MarkSeen(mark.time(), key, there, existing(mark.messages())));
+        .map(translated ->
+            new Command.MarkSeen(mark.time(), key, translated, existing(mark.messages())));
   }
 
   private Optional<Command.Write> muteThread(Command.MuteThread mute, RequestKey key) {
@@ -363,7 +366,7 @@ public final class IdTranslation {
 
   private Optional<MessageRef> messageRef(ConversationId conversation, long message) {
     return conversation(conversation)
-        .flatMap(there -> ids.apply(message).map(id -> new MessageRef(there, id)));
+        .flatMap(translated -> ids.apply(message).map(id -> new MessageRef(translated, id)));
   }
 
   private Optional<ConversationId> conversation(ConversationId conversation) {

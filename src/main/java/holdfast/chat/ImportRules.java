@@ -7,7 +7,7 @@ import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
@@ -35,12 +35,12 @@ final class ImportRules {
   }
 
   /// Refuses a write that would change a conversation while it is being imported.
-  Optional<Outcome> lockRefusal(ChatChange change, Command.Write write) {
+  Optional<Outcome> checkLock(ChatChange change, Command.Write write) {
     return locked.isEmpty() || target(write).filter(locked::contains).isEmpty()
         ? Optional.empty()
         : Optional.of(
-            change.refused(
-                Refusal.FORBIDDEN, "this conversation is being imported; try again later"));
+            change.reject(
+                RejectionCode.FORBIDDEN, "this conversation is being imported; try again later"));
   }
 
   /// Rooms get their members last, so other writes to a room cannot affect its import.
@@ -84,11 +84,12 @@ final class ImportRules {
     Optional<Account> named = state.accountNamed(username);
     boolean isBot = username.endsWith(Webhook.SUFFIX);
     if (command.existing() && named.filter(Account::isPerson).isEmpty()) {
-      return change.refused(Refusal.NO_SUCH_USER, "no account is named " + username);
+      return change.reject(RejectionCode.NO_SUCH_USER, "no account is named " + username);
     }
     // Bots with the same name share an account, as webhooks do.
     if (named.isPresent() && !command.existing() && !isBot) {
-      return change.refused(Refusal.USERNAME_TAKEN, username + " is taken; choose another name");
+      return change.reject(
+          RejectionCode.USERNAME_TAKEN, username + " is taken; choose another name");
     }
     if (named.isEmpty()) {
       String hash = isBot ? Webhook.NO_PASSWORD : Account.UNCLAIMED;
@@ -96,16 +97,16 @@ final class ImportRules {
       if (command.disabled()) {
         state.setDisabled(change.id(), change.time());
       }
-      String face = command.face().orElse("");
-      if (!command.name().isEmpty() || !face.isEmpty()) {
+      String avatar = command.face().orElse("");
+      if (!command.name().isEmpty() || !avatar.isEmpty()) {
         Profile.Changes none = Profile.empty(change.id()).changes();
         state.putProfile(
             new Profile(
                 change.id(),
                 command.name(),
                 command.folded(),
-                face,
-                face.isEmpty() ? 0 : change.id(),
+                avatar,
+                avatar.isEmpty() ? 0 : change.id(),
                 none));
       }
     }
@@ -117,7 +118,8 @@ final class ImportRules {
   /// A room is closed only when its last member leaves, so one that never gets a member is kept.
   private Outcome room(ChatChange change, Command.ImportRoom command) {
     if (state.roomNamed(command.room()).isPresent()) {
-      return change.refused(Refusal.ROOM_EXISTS, command.room() + " exists; choose another name");
+      return change.reject(
+          RejectionCode.ROOM_EXISTS, command.room() + " exists; choose another name");
     }
     long room = change.id();
     state.addRoom(new Room(room, command.room(), command.topic(), command.isPrivate(), false));
@@ -128,7 +130,7 @@ final class ImportRules {
   private Outcome direct(ChatChange change, Command.ImportDirect command) {
     ConversationId conversation = command.conversation();
     if (conversation.isRoom() || locked.contains(conversation) || state.lastSeq(conversation) > 0) {
-      return change.refused(Refusal.ROOM_EXISTS, "that direct conversation exists");
+      return change.reject(RejectionCode.ROOM_EXISTS, "that direct conversation exists");
     }
     return lock(change, ImportItem.of(command.item(), command.source(), conversation));
   }
@@ -149,15 +151,16 @@ final class ImportRules {
       return notLocked(change);
     }
     if (command.seq() > next) {
-      return change.refused(
-          Refusal.BAD_REQUEST, "message " + next + " must be imported before " + command.seq());
+      return change.reject(
+          RejectionCode.BAD_REQUEST,
+          "message " + next + " must be imported before " + command.seq());
     }
     Optional<Message> parent = command.replyTo().flatMap(seq -> state.messageAt(conversation, seq));
     if (parent.isPresent() != command.replyTo().isPresent()) {
       return MessageRules.noSuchMessage(change);
     }
     if (Attachment.stored(command.files()).stream().anyMatch(file -> state.isFileSent(file.id()))) {
-      return change.refused(Refusal.BAD_REQUEST, Attachment.SENT_ALREADY);
+      return change.reject(RejectionCode.BAD_REQUEST, Attachment.SENT_ALREADY);
     }
     state.addMessage(
         new Message(
@@ -247,15 +250,15 @@ final class ImportRules {
   /// Sets a claim code as the account's one-time password, in place of an earlier code.
   private Outcome issueClaim(ChatChange change, Command.IssueClaim command) {
     if (state.account(command.account()).filter(Account::isUnclaimed).isEmpty()) {
-      return change.refused(
-          Refusal.FORBIDDEN, "that account was not imported, or has been claimed already");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "that account was not imported, or has been claimed already");
     }
     state.resetPassword(command.account(), command.passwordHash(), change.time());
     return change.done();
   }
 
   private static Outcome notLocked(ChatChange change) {
-    return change.refused(
-        Refusal.FORBIDDEN, "the import of that conversation has ended or was abandoned");
+    return change.reject(
+        RejectionCode.FORBIDDEN, "the import of that conversation has ended or was abandoned");
   }
 }

@@ -5,8 +5,8 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomRole;
 import java.util.Optional;
@@ -42,22 +42,23 @@ final class InviteRules {
     // Before version 3, an administrator's code was stored as an operator's.
     long actor =
         set.room() == 0 && state.commandVersion() < Command.VERSION_1_2 ? CLUSTER : requester;
-    Optional<Outcome> refused = makerRefusal(change, actor, set.room());
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection = checkCreator(change, actor, set.room());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     state.removeInviteCodesUntil(change.time());
     if (set.uses() == 0) {
-      return end(change, actor, set);
+      return revoke(change, actor, set);
     }
     Optional<InviteCode> existing = state.inviteCode(set.code());
     if (existing.isPresent()
         && (existing.get().by() != actor || existing.get().room() != set.room())) {
-      return change.refused(Refusal.BAD_REQUEST, "that invite code is in use; make another one");
+      return change.reject(
+          RejectionCode.BAD_REQUEST, "that invite code is in use; make another one");
     }
     if (existing.isEmpty() && state.inviteCodeCount(set.room()) >= CODES_MAX) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "there are %d valid invite codes, which is the limit; withdraw some"
               .formatted(CODES_MAX));
     }
@@ -75,62 +76,65 @@ final class InviteRules {
 
   /// Removes an invite code. Owners may remove any code of their room, administrators any code for
   /// no room, and operators any code at all.
-  private Outcome end(ChatChange change, long actor, Command.SetInviteCode set) {
+  private Outcome revoke(ChatChange change, long actor, Command.SetInviteCode set) {
     // A digest that is an id has no second half.
     boolean isId = set.code().low() == 0;
-    Optional<InviteCode> ended =
+    Optional<InviteCode> revoked =
         (isId ? state.inviteCodeWithId(set.code().high()) : state.inviteCode(set.code()))
             .filter(code -> actor == CLUSTER || code.room() == set.room());
-    if (ended.isEmpty()) {
-      return change.refused(Refusal.BAD_REQUEST, "there is no such invite code; it may have ended");
+    if (revoked.isEmpty()) {
+      return change.reject(
+          RejectionCode.BAD_REQUEST, "there is no such invite code; it may have ended");
     }
-    state.removeInviteCode(ended.get().code());
+    state.removeInviteCode(revoked.get().code());
     return change.done();
   }
 
-  private Optional<Outcome> makerRefusal(ChatChange change, long actor, long room) {
+  private Optional<Outcome> checkCreator(ChatChange change, long actor, long room) {
     // AdministratorRules has checked who sets a code for no room.
     if (actor == CLUSTER || room == 0) {
       return room == 0 || isOpen(room)
           ? Optional.empty()
-          : Optional.of(change.refused(Refusal.NO_SUCH_ROOM, "that room is closed"));
+          : Optional.of(change.reject(RejectionCode.NO_SUCH_ROOM, "that room is closed"));
     }
     return rooms
-        .accessRefusal(change, actor, room)
+        .checkAccess(change, actor, room)
         .or(() ->
             state.account(actor).filter(Account::isGuest).isPresent()
                 ? Optional.of(
-                    change.refused(
-                        Refusal.FORBIDDEN,
+                    change.reject(
+                        RejectionCode.FORBIDDEN,
                         "guests cannot make invite codes; choose a password first"))
                 : Optional.empty())
         .or(() ->
             isOwner(room, actor)
                 ? Optional.empty()
                 : Optional.of(
-                    change.refused(
-                        Refusal.FORBIDDEN, "only an owner of the room can make invite codes")));
+                    change.reject(
+                        RejectionCode.FORBIDDEN,
+                        "only an owner of the room can make invite codes")));
   }
 
   /// An account uses a code to enter its room.
   Outcome use(ChatChange change, long account, Command.UseInviteCode use) {
     Optional<InviteCode> code = valid(change, use.code());
     if (code.isEmpty()) {
-      return change.refused(Refusal.INVITE_CODE_NEEDED, InviteCode.NOT_VALID);
+      return change.reject(RejectionCode.INVITE_CODE_NEEDED, InviteCode.NOT_VALID);
     }
     if (code.get().room() == 0) {
-      return change.refused(
-          Refusal.BAD_REQUEST, "that invite code is for signing up only, and you have an account");
+      return change.reject(
+          RejectionCode.BAD_REQUEST,
+          "that invite code is for signing up only, and you have an account");
     }
     if (state.member(code.get().room(), account).isPresent()) {
       return change.done();
     }
-    Optional<Outcome> refused = kickedRefusal(change, account, code.get());
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection = checkNotKicked(change, account, code.get());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     Outcome entered = rooms.enter(change, account, code.get().room());
-    if (!(entered instanceof Outcome.Refused)) {
+    if (!(entered instanceof Outcome.Rejected)) {
       onUsed(account, code.get());
     }
     return entered;
@@ -138,38 +142,38 @@ final class InviteRules {
 
   /// Returns why `account`, which this command would make or give a password, may not register, or
   /// empty.
-  Optional<Outcome> registrationRefusal(ChatChange change, long account, Optional<Digest> word) {
+  Optional<Outcome> checkRegistration(ChatChange change, long account, Optional<Digest> digest) {
     Registration registration = registration();
     if (registration == Registration.CLOSED) {
-      return Optional.of(change.refused(Refusal.FORBIDDEN, Registration.IS_CLOSED));
+      return Optional.of(change.reject(RejectionCode.FORBIDDEN, Registration.IS_CLOSED));
     }
-    if (word.isEmpty()) {
+    if (digest.isEmpty()) {
       return registration == Registration.INVITE
-          ? Optional.of(change.refused(Refusal.INVITE_CODE_NEEDED, Registration.NEEDS_CODE))
+          ? Optional.of(change.reject(RejectionCode.INVITE_CODE_NEEDED, Registration.NEEDS_CODE))
           : Optional.empty();
     }
-    Optional<InviteCode> code = valid(change, word.get());
+    Optional<InviteCode> code = valid(change, digest.get());
     if (code.isEmpty()) {
-      return Optional.of(change.refused(Refusal.INVITE_CODE_NEEDED, InviteCode.NOT_VALID));
+      return Optional.of(change.reject(RejectionCode.INVITE_CODE_NEEDED, InviteCode.NOT_VALID));
     }
     return code.get().room() == 0 || state.member(code.get().room(), account).isPresent()
         ? Optional.empty()
-        : kickedRefusal(change, account, code.get())
-            .or(() -> rooms.entryRefusal(change, account, code.get().room()));
+        : checkNotKicked(change, account, code.get())
+            .or(() -> rooms.checkEntry(change, account, code.get().room()));
   }
 
-  private Optional<Outcome> kickedRefusal(ChatChange change, long account, InviteCode code) {
+  private Optional<Outcome> checkNotKicked(ChatChange change, long account, InviteCode code) {
     return state.wasKickedSince(code.made(), code.room(), account)
         ? Optional.of(
-            change.refused(
-                Refusal.FORBIDDEN,
+            change.reject(
+                RejectionCode.FORBIDDEN,
                 "you were removed from the room after this code was made; ask to be invited"))
         : Optional.empty();
   }
 
   /// The account that has just registered uses its code, which is valid.
-  void onRegistered(ChatChange change, long account, Digest word) {
-    InviteCode code = state.inviteCode(word).orElseThrow();
+  void onRegistered(ChatChange change, long account, Digest digest) {
+    InviteCode code = state.inviteCode(digest).orElseThrow();
     if (code.room() != 0 && state.member(code.room(), account).isEmpty()) {
       rooms.enter(change, account, code.room());
     }
@@ -177,18 +181,18 @@ final class InviteRules {
   }
 
   /// Returns the code unless it has expired, its room is closed, or its maker has lost the right.
-  private Optional<InviteCode> valid(ChatChange change, Digest word) {
+  private Optional<InviteCode> valid(ChatChange change, Digest digest) {
     return state
-        .inviteCode(word)
+        .inviteCode(digest)
         .filter(code -> code.until() > change.time())
         .filter(code -> code.room() == 0 || isOpen(code.room()))
-        .filter(this::isMakerAuthorized);
+        .filter(this::isCreatorAuthorized);
   }
 
   /// From version 3 on, `CredentialRules` removes the codes that fail this check. A restored
   /// cluster begins with version 1 again, and must then reject administrators' codes as release 1.1
   /// does.
-  private boolean isMakerAuthorized(InviteCode code) {
+  private boolean isCreatorAuthorized(InviteCode code) {
     return code.by() == CLUSTER
         || isOwner(code.room(), code.by())
         || (code.room() == 0 && state.commandVersion() >= Command.VERSION_1_2);

@@ -17,7 +17,7 @@ import java.util.Set;
 /// of both versions apply them during an upgrade.
 final class MentionRules {
   /// All members of a room are mentioned at most once in this time.
-  private static final long ALL_PAUSE_MS = 60_000;
+  private static final long MENTION_ALL_INTERVAL_MS = 60_000;
 
   /// The words for all members in a command without an audience, unless an account has that name.
   private static final Set<String> ALL_IN_VERSION_1 = Set.of("all", "here");
@@ -57,7 +57,7 @@ final class MentionRules {
     return state
         .lastMentionOfAll(room)
         .flatMap(state::message)
-        .filter(last -> change.time() - last.time() < ALL_PAUSE_MS)
+        .filter(last -> change.time() - last.time() < MENTION_ALL_INTERVAL_MS)
         .isEmpty();
   }
 

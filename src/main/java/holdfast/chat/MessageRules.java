@@ -7,7 +7,7 @@ import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageChange.Kind;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ final class MessageRules {
     }
     Message message = found.get();
     if (message.sender() != actor) {
-      return change.refused(Refusal.FORBIDDEN, "only its sender can edit a message");
+      return change.reject(RejectionCode.FORBIDDEN, "only its sender can edit a message");
     }
     state.editMessage(message.id(), edit.text(), change.time());
     state.addChange(changeOf(change.id(), 0, Kind.EDITED, message, actor, ""));
@@ -83,8 +83,8 @@ final class MessageRules {
                 .filter(member -> member.role().compareTo(RoomRole.MODERATOR) >= 0)
                 .isPresent();
     if (!moderates && messages.stream().anyMatch(message -> message.sender() != actor)) {
-      return change.refused(
-          Refusal.FORBIDDEN,
+      return change.reject(
+          RejectionCode.FORBIDDEN,
           "only its sender, or a moderator of the room, can delete a message for everyone");
     }
     messages.removeIf(Message::deleted);
@@ -108,8 +108,8 @@ final class MessageRules {
     messages.removeIf(message -> state.isHidden(actor, conversation, message.seq()));
     if (!messages.isEmpty()
         && state.hiddenCount(actor, conversation) + messages.size() > HIDDEN_MAX) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "you have hidden " + HIDDEN_MAX + " messages of this conversation, which is the limit");
     }
     recordDeletion(change, actor, conversation, messages, Kind.HIDDEN, "");
@@ -195,8 +195,8 @@ final class MessageRules {
       state.removeReaction(own.get());
     } else {
       if (isFull(reactions, react.emoji())) {
-        return change.refused(
-            Refusal.LIMIT,
+        return change.reject(
+            RejectionCode.LIMIT,
             "a message has at most %d reactions, of %d kinds".formatted(REACTIONS_MAX, EMOJI_MAX));
       }
       state.addReaction(new Reaction(change.id(), message.id(), react.emoji(), actor));
@@ -265,7 +265,7 @@ final class MessageRules {
   }
 
   static Outcome noSuchMessage(ChatChange change) {
-    return change.refused(
-        Refusal.NO_SUCH_MESSAGE, "that message is not in this conversation, or is deleted");
+    return change.reject(
+        RejectionCode.NO_SUCH_MESSAGE, "that message is not in this conversation, or is deleted");
   }
 }

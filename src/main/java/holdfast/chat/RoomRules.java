@@ -6,7 +6,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
@@ -39,13 +39,13 @@ final class RoomRules {
 
   Outcome create(ChatChange change, long creator, Command.CreateRoom create) {
     if (state.roomNamed(create.room()).isPresent()) {
-      return change.refused(
-          Refusal.ROOM_EXISTS, create.room() + " exists; join it or choose another name");
+      return change.reject(
+          RejectionCode.ROOM_EXISTS, create.room() + " exists; join it or choose another name");
     }
     if (create.isPrivate() && isGuest(creator)) {
       return noGuests(change);
     }
-    if (isInTooMany(creator)) {
+    if (isAtRoomLimit(creator)) {
       return tooManyRooms(change, creator);
     }
     open(change, creator, create.room(), create.topic(), create.isPrivate());
@@ -63,12 +63,12 @@ final class RoomRules {
       }
       String name = state.account(account).orElseThrow().username();
       if (state.isBlocked(account, creator)) {
-        return change.refused(Refusal.BLOCKED, name + " has blocked you");
+        return change.reject(RejectionCode.BLOCKED, name + " has blocked you");
       }
       // Without a reserve, strangers could keep an account out of every room that it chooses.
       if (state.roomsOf(account).size() >= Math.ceilDiv(roomsMax(account), 2)) {
-        return change.refused(
-            Refusal.LIMIT, name + " is in too many rooms to be added; invite them to a room");
+        return change.reject(
+            RejectionCode.LIMIT, name + " is in too many rooms to be added; invite them to a room");
       }
     }
     Outcome created =
@@ -97,7 +97,7 @@ final class RoomRules {
     long room = change.id();
     state.addRoom(new Room(room, name, topic, isPrivate, false));
     state.addMember(new RoomMember(room, creator, RoomRole.OWNER, change.id()));
-    changed(change, room, RoomChange.CREATED, creator, creator);
+    emitChange(change, room, RoomChange.CREATED, creator, creator);
   }
 
   /// Adds a new account to the public room `#general`. The cluster's first account creates it.
@@ -139,17 +139,17 @@ final class RoomRules {
       return banned(change, room.get());
     }
     if (room.get().isPrivate() && !state.isInvited(roomId, account)) {
-      return change.refused(
-          Refusal.FORBIDDEN, room.get().name() + " is private; ask to be invited");
+      return change.reject(
+          RejectionCode.FORBIDDEN, room.get().name() + " is private; ask to be invited");
     }
     return enter(change, account, roomId);
   }
 
   /// Adds an account that has a right to enter, perhaps by an invite code.
   Outcome enter(ChatChange change, long account, long roomId) {
-    Optional<Outcome> refused = entryRefusal(change, account, roomId);
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection = checkEntry(change, account, roomId);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     add(change, account, roomId, true);
     return change.done();
@@ -166,7 +166,7 @@ final class RoomRules {
     if (isRead && last > state.readSeq(account, conversation)) {
       state.addMark(change.id(), account, conversation, last);
     }
-    changed(change, roomId, RoomChange.JOINED, account, account);
+    emitChange(change, roomId, RoomChange.JOINED, account, account);
   }
 
   /// Makes an account an owner of a room at an operator's request. A ban does not keep it out.
@@ -180,9 +180,9 @@ final class RoomRules {
       return noSuchRoom(change);
     }
     if (state.member(room, account).isEmpty()) {
-      Optional<Outcome> refused = limitRefusal(change, account, room);
-      if (refused.isPresent()) {
-        return refused.get();
+      Optional<Outcome> rejection = checkLimits(change, account, room);
+      if (rejection.isPresent()) {
+        return rejection.get();
       }
       if (state.isBanned(room, account)) {
         state.removeBan(room, account);
@@ -206,7 +206,7 @@ final class RoomRules {
   }
 
   /// Returns why an account, perhaps a new one, cannot enter even with an invitation, or empty.
-  Optional<Outcome> entryRefusal(ChatChange change, long account, long roomId) {
+  Optional<Outcome> checkEntry(ChatChange change, long account, long roomId) {
     Optional<Room> room = openRoom(roomId);
     if (room.isEmpty()) {
       return Optional.of(noSuchRoom(change));
@@ -214,17 +214,17 @@ final class RoomRules {
     if (state.isBanned(roomId, account)) {
       return Optional.of(banned(change, room.get()));
     }
-    return limitRefusal(change, account, roomId);
+    return checkLimits(change, account, roomId);
   }
 
-  private Optional<Outcome> limitRefusal(ChatChange change, long account, long roomId) {
+  private Optional<Outcome> checkLimits(ChatChange change, long account, long roomId) {
     if (state.memberCount(roomId) >= limits.roomMembersMax()) {
       return Optional.of(
-          change.refused(
-              Refusal.LIMIT,
+          change.reject(
+              RejectionCode.LIMIT,
               openRoom(roomId).orElseThrow().name() + " is full; wait until somebody leaves"));
     }
-    return isInTooMany(account) ? Optional.of(tooManyRooms(change, account)) : Optional.empty();
+    return isAtRoomLimit(account) ? Optional.of(tooManyRooms(change, account)) : Optional.empty();
   }
 
   private boolean isGuest(long account) {
@@ -263,7 +263,7 @@ final class RoomRules {
     long account = leaver.account();
     Optional<RoomMember> successor = successorOf(leaver);
     removeMember(leaver);
-    changed(change, room, RoomChange.LEFT, account, account, detail);
+    emitChange(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
     if (state.memberCount(room) == 0
         && !state.roomOptions(room).isArchived()
@@ -290,7 +290,7 @@ final class RoomRules {
   /// @param last the member that left last; 0: it never had one
   void close(ChatChange change, long room, long last) {
     state.closeRoom(room, change.time());
-    changed(change, room, RoomChange.CLOSED, last, last);
+    emitChange(change, room, RoomChange.CLOSED, last, last);
   }
 
   /// The next owner if `member` stops being one. Empty while there is another owner.
@@ -308,35 +308,35 @@ final class RoomRules {
   Outcome invite(ChatChange change, long actor, Command.Invite invite) {
     long room = invite.room();
     long account = invite.account();
-    Optional<Outcome> barred = accessRefusal(change, actor, room, account);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, room, account);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (state.isBlocked(account, actor)) {
       return AccountRules.blocked(change);
     }
     if (isGuest(actor)) {
-      return change.refused(
-          Refusal.FORBIDDEN, "guests cannot invite others; choose a password first");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "guests cannot invite others; choose a password first");
     }
     if (!hasRole(actor, room, RoomRole.MODERATOR)) {
       return moderatorsOnly(change);
     }
     if (state.isBanned(room, account)) {
-      return change.refused(
-          Refusal.FORBIDDEN, "that account is banned from the room; lift the ban first");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "that account is banned from the room; lift the ban first");
     }
     if (state.member(room, account).isPresent() || state.isInvited(room, account)) {
       return change.done();
     }
     if (state.invitationCount(room) >= limits.invitationsMax()) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "%d people are invited to that room and have not joined, which is the limit"
               .formatted(limits.invitationsMax()));
     }
     state.addInvitation(room, account);
-    changed(change, room, RoomChange.INVITED, account, actor);
+    emitChange(change, room, RoomChange.INVITED, account, actor);
     return change.done();
   }
 
@@ -354,38 +354,38 @@ final class RoomRules {
   Outcome kick(ChatChange change, long actor, Command.Kick kick) {
     long room = kick.room();
     long account = kick.account();
-    Optional<Outcome> barred = accessRefusal(change, actor, room, account);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, room, account);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     Optional<RoomMember> target = state.member(room, account);
     boolean invited = state.isInvited(room, account);
     if (target.isEmpty() && !invited) {
       return targetNotAMember(change);
     }
-    Optional<Outcome> refused = removalRefusal(change, actor, room, account);
-    if (refused.isPresent()) {
-      return refused.get();
+    rejection = checkRemoval(change, actor, room, account);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (invited) {
       state.removeInvitation(room, account);
       return change.done();
     }
     removeMember(target.orElseThrow());
-    changed(change, room, RoomChange.KICKED, account, actor, detail(kick.reason()));
+    emitChange(change, room, RoomChange.KICKED, account, actor, detail(kick.reason()));
     return change.done();
   }
 
   /// Returns why `actor`, a member, may not put `account` out of the room, or empty.
-  private Optional<Outcome> removalRefusal(ChatChange change, long actor, long room, long account) {
+  private Optional<Outcome> checkRemoval(ChatChange change, long actor, long room, long account) {
     RoomRole own = state.member(room, actor).orElseThrow().role();
     if (own.compareTo(RoomRole.MODERATOR) < 0) {
       return Optional.of(moderatorsOnly(change));
     }
     if (account == actor) {
       return Optional.of(
-          change.refused(
-              Refusal.FORBIDDEN, "nobody kicks or bans themselves; leave the room instead"));
+          change.reject(
+              RejectionCode.FORBIDDEN, "nobody kicks or bans themselves; leave the room instead"));
     }
     boolean outranks =
         own == RoomRole.OWNER
@@ -393,8 +393,8 @@ final class RoomRules {
     return outranks
         ? Optional.empty()
         : Optional.of(
-            change.refused(
-                Refusal.FORBIDDEN,
+            change.reject(
+                RejectionCode.FORBIDDEN,
                 "a moderator cannot kick or ban moderators and owners; ask an owner"));
   }
 
@@ -403,18 +403,18 @@ final class RoomRules {
   Outcome ban(ChatChange change, long actor, Command.Ban ban) {
     long room = ban.room();
     long account = ban.account();
-    Optional<Outcome> refused =
-        accessRefusal(change, actor, room, account)
-            .or(() -> removalRefusal(change, actor, room, account));
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection =
+        checkAccess(change, actor, room, account)
+            .or(() -> checkRemoval(change, actor, room, account));
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (state.isBanned(room, account)) {
       return change.done();
     }
     if (state.banCount(room) >= limits.bansMax()) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "%d accounts are banned from that room, which is the limit".formatted(limits.bansMax()));
     }
     state.addBan(new RoomBan(room, account, actor, change.time()));
@@ -424,15 +424,15 @@ final class RoomRules {
     Optional<RoomMember> member = state.member(room, account);
     if (member.isPresent()) {
       removeMember(member.get());
-      changed(change, room, RoomChange.KICKED, account, actor, ChatEvent.RoomChanged.BANNED);
+      emitChange(change, room, RoomChange.KICKED, account, actor, ChatEvent.RoomChanged.BANNED);
     }
     return change.done();
   }
 
   Outcome unban(ChatChange change, long actor, Command.Unban unban) {
-    Optional<Outcome> barred = accessRefusal(change, actor, unban.room(), unban.account());
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, unban.room(), unban.account());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (!hasRole(actor, unban.room(), RoomRole.MODERATOR)) {
       return moderatorsOnly(change);
@@ -446,9 +446,9 @@ final class RoomRules {
   /// A room always has an owner: the last one can step down only if another member can follow.
   Outcome setRole(ChatChange change, long actor, Command.SetRole set) {
     long room = set.room();
-    Optional<Outcome> barred = accessRefusal(change, actor, room, set.account());
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, room, set.account());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     Optional<RoomMember> target = state.member(room, set.account());
     if (target.isEmpty()) {
@@ -462,8 +462,8 @@ final class RoomRules {
     }
     Optional<RoomMember> successor = successorOf(target.get());
     if (isLastOwner(target.get()) && successor.isEmpty()) {
-      return change.refused(
-          Refusal.FORBIDDEN, "a room has an owner, and nobody else is here to follow you");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "a room has an owner, and nobody else is here to follow you");
     }
     giveRole(change, target.get(), set.role(), actor);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, actor));
@@ -483,16 +483,16 @@ final class RoomRules {
     }
     if (!room.get().topic().equals(set.topic())) {
       state.setTopic(set.room(), set.topic());
-      changed(change, set.room(), RoomChange.TOPIC, actor, actor, set.topic());
+      emitChange(change, set.room(), RoomChange.TOPIC, actor, actor, set.topic());
     }
     return change.done();
   }
 
   Outcome setPrivate(ChatChange change, long actor, Command.SetPrivate set) {
     long room = set.room();
-    Optional<Outcome> barred = accessRefusal(change, actor, room);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, room);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (!hasRole(actor, room, RoomRole.OWNER)) {
       return ownersOnly(change);
@@ -503,16 +503,16 @@ final class RoomRules {
     if (state.room(room).orElseThrow().isPrivate() != set.isPrivate()) {
       state.setPrivate(room, set.isPrivate());
       RoomChange what = set.isPrivate() ? RoomChange.PRIVATE : RoomChange.PUBLIC;
-      changed(change, room, what, actor, actor);
+      emitChange(change, room, what, actor, actor);
     }
     return change.done();
   }
 
   Outcome setOptions(ChatChange change, long actor, Command.SetRoom set) {
     long room = set.room();
-    Optional<Outcome> barred = accessRefusal(change, actor, room);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, room);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (!hasRole(actor, room, RoomRole.OWNER)) {
       return ownersOnly(change);
@@ -522,8 +522,8 @@ final class RoomRules {
         new RoomOptions(set.title().orElse(old.title()), set.posting().orElse(old.posting()));
     // An archived room would outlive the guest, and keep its name for ever.
     if (wanted.isArchived() && isGuest(actor)) {
-      return change.refused(
-          Refusal.FORBIDDEN, "guests cannot archive rooms; choose a password first");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "guests cannot archive rooms; choose a password first");
     }
     setOptions(change, actor, room, wanted);
     return change.done();
@@ -533,18 +533,18 @@ final class RoomRules {
     RoomOptions old = state.roomOptions(room);
     state.setRoomOptions(room, wanted);
     if (!wanted.title().equals(old.title())) {
-      changed(change, room, RoomChange.TITLE, actor, actor, wanted.title());
+      emitChange(change, room, RoomChange.TITLE, actor, actor, wanted.title());
     }
     if (wanted.posting() != old.posting()) {
-      changed(change, room, RoomChange.POSTING, actor, actor, wanted.posting().text());
+      emitChange(change, room, RoomChange.POSTING, actor, actor, wanted.posting().text());
     }
   }
 
   /// Returns why `actor` may not send or edit messages in `room`, or empty.
-  Optional<Outcome> postingRefusal(ChatChange change, long actor, long room) {
-    Optional<Outcome> barred = accessRefusal(change, actor, room);
-    if (barred.isPresent()) {
-      return barred;
+  Optional<Outcome> checkPosting(ChatChange change, long actor, long room) {
+    Optional<Outcome> rejection = checkAccess(change, actor, room);
+    if (rejection.isPresent()) {
+      return rejection;
     }
     return switch (state.roomOptions(room).posting()) {
       case MEMBERS -> Optional.empty();
@@ -552,25 +552,25 @@ final class RoomRules {
           hasRole(actor, room, RoomRole.MODERATOR)
               ? Optional.empty()
               : Optional.of(
-                  change.refused(
-                      Refusal.FORBIDDEN, "this room is read-only: only moderators can post"));
-      case NOBODY -> archiveRefusal(change, room);
+                  change.reject(
+                      RejectionCode.FORBIDDEN, "this room is read-only: only moderators can post"));
+      case NOBODY -> checkNotArchived(change, room);
     };
   }
 
   /// Returns a refusal if the room is archived.
-  Optional<Outcome> archiveRefusal(ChatChange change, long room) {
+  Optional<Outcome> checkNotArchived(ChatChange change, long room) {
     return state.roomOptions(room).isArchived()
         ? Optional.of(
-            change.refused(Refusal.FORBIDDEN, "this room is archived; an owner can reopen it"))
+            change.reject(RejectionCode.FORBIDDEN, "this room is archived; an owner can reopen it"))
         : Optional.empty();
   }
 
   Outcome pin(ChatChange change, long actor, Command.Pin pin) {
     long room = pin.room();
-    Optional<Outcome> barred = accessRefusal(change, actor, room);
-    if (barred.isPresent()) {
-      return barred.get();
+    Optional<Outcome> rejection = checkAccess(change, actor, room);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     Optional<Message> message =
         state
@@ -593,25 +593,26 @@ final class RoomRules {
     } else if (pins.size() < PINS_MAX) {
       pins.add(seq);
     } else {
-      return change.refused(
-          Refusal.LIMIT, "a room has at most " + PINS_MAX + " pinned messages; unpin one first");
+      return change.reject(
+          RejectionCode.LIMIT,
+          "a room has at most " + PINS_MAX + " pinned messages; unpin one first");
     }
     state.setPins(room, pins);
     RoomChange what = pin.remove() ? RoomChange.UNPINNED : RoomChange.PINNED;
-    changed(change, room, what, actor, actor, Long.toString(seq));
+    emitChange(change, room, what, actor, actor, Long.toString(seq));
     return change.done();
   }
 
   /// Returns why `actor` may do nothing in `room` that concerns `account`, or empty.
-  private Optional<Outcome> accessRefusal(ChatChange change, long actor, long room, long account) {
+  private Optional<Outcome> checkAccess(ChatChange change, long actor, long room, long account) {
     if (state.account(account).filter(found -> !found.isDeleted()).isEmpty()) {
       return Optional.of(AccountRules.noSuchUser(change));
     }
-    return accessRefusal(change, actor, room);
+    return checkAccess(change, actor, room);
   }
 
   /// Returns why `actor` may neither read nor write in `room`, or empty.
-  Optional<Outcome> accessRefusal(ChatChange change, long actor, long room) {
+  Optional<Outcome> checkAccess(ChatChange change, long actor, long room) {
     if (openRoom(room).isEmpty()) {
       return Optional.of(noSuchRoom(change));
     }
@@ -628,7 +629,7 @@ final class RoomRules {
     return state.member(room, actor).filter(m -> m.role().compareTo(least) >= 0).isPresent();
   }
 
-  private boolean isInTooMany(long account) {
+  private boolean isAtRoomLimit(long account) {
     return state.roomsOf(account).size() >= roomsMax(account);
   }
 
@@ -643,18 +644,18 @@ final class RoomRules {
     if (role.compareTo(member.role()) < 0) {
       credentials.onRoleLost(member.room(), member.account());
     }
-    changed(change, member.room(), RoomChange.ROLE, member.account(), by, role.name());
+    emitChange(change, member.room(), RoomChange.ROLE, member.account(), by, role.name());
   }
 
   private static String detail(Optional<String> reason) {
     return reason.map(ChatEvent.RoomChanged.REASON::concat).orElse("");
   }
 
-  private void changed(ChatChange change, long room, RoomChange what, long account, long by) {
-    changed(change, room, what, account, by, "");
+  private void emitChange(ChatChange change, long room, RoomChange what, long account, long by) {
+    emitChange(change, room, what, account, by, "");
   }
 
-  private void changed(
+  private void emitChange(
       ChatChange change, long room, RoomChange what, long account, long by, String detail) {
     state.addRoomEvent(
         change.emit(part ->
@@ -663,39 +664,40 @@ final class RoomRules {
   }
 
   private Outcome tooManyRooms(ChatChange change, long account) {
-    return change.refused(
-        Refusal.LIMIT,
+    return change.reject(
+        RejectionCode.LIMIT,
         "you are in " + roomsMax(account) + " rooms, which is the limit; leave one first");
   }
 
   private static Outcome banned(ChatChange change, Room room) {
-    return change.refused(
-        Refusal.FORBIDDEN, "you are banned from " + room.name() + "; ask its moderators");
+    return change.reject(
+        RejectionCode.FORBIDDEN, "you are banned from " + room.name() + "; ask its moderators");
   }
 
   private static Outcome noSuchRoom(ChatChange change) {
-    return change.refused(Refusal.NO_SUCH_ROOM, "that room is closed; check the name");
+    return change.reject(RejectionCode.NO_SUCH_ROOM, "that room is closed; check the name");
   }
 
   private static Outcome notAMember(ChatChange change) {
-    return change.refused(Refusal.NOT_A_MEMBER, "you are not a member of that room; join it first");
+    return change.reject(
+        RejectionCode.NOT_A_MEMBER, "you are not a member of that room; join it first");
   }
 
   private static Outcome targetNotAMember(ChatChange change) {
-    return change.refused(Refusal.NOT_A_MEMBER, "that account is not a member of the room");
+    return change.reject(RejectionCode.NOT_A_MEMBER, "that account is not a member of the room");
   }
 
   private static Outcome noGuests(ChatChange change) {
-    return change.refused(
-        Refusal.FORBIDDEN, "guests cannot have private rooms; choose a password first");
+    return change.reject(
+        RejectionCode.FORBIDDEN, "guests cannot have private rooms; choose a password first");
   }
 
   private static Outcome ownersOnly(ChatChange change) {
-    return change.refused(Refusal.FORBIDDEN, "only an owner of the room can do that");
+    return change.reject(RejectionCode.FORBIDDEN, "only an owner of the room can do that");
   }
 
   private static Outcome moderatorsOnly(ChatChange change) {
-    return change.refused(
-        Refusal.FORBIDDEN, "only a moderator or an owner of the room can do that");
+    return change.reject(
+        RejectionCode.FORBIDDEN, "only a moderator or an owner of the room can do that");
   }
 }

@@ -4,7 +4,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.DigestInput;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.util.Check;
 import java.security.MessageDigest;
 
@@ -42,7 +42,7 @@ public final class RunningDigest {
         all.put(seq).put(time);
       }
       // The message is text for people that a newer version may reword, so it does not count.
-      case Outcome.Refused(long id, Refusal code, String _) ->
+      case Outcome.Rejected(long id, RejectionCode code, String _) ->
           all.put(3).put(id).put(Digest.bytesOf(code.name()));
     }
     value = all.digest(sha);

@@ -61,7 +61,7 @@ public final class SearchWords {
           next += Character.charCount(plain.codePointAt(next));
         }
         words.add(plain.substring(at, next));
-      } else if (isOfWord(c) || (begin >= 0 && isMark(c))) {
+      } else if (isWordCharacter(c) || (begin >= 0 && isMark(c))) {
         begin = begin < 0 ? at : begin;
       } else {
         add(plain, begin, at, words);
@@ -80,7 +80,7 @@ public final class SearchWords {
       return word;
     }
     StringBuilder letters = new StringBuilder();
-    Normalizer.normalize(withFewMarks(word), Form.NFKD)
+    Normalizer.normalize(limitMarks(word), Form.NFKD)
         .codePoints()
         .filter(c -> !isMark(c))
         .forEach(letters::appendCodePoint);
@@ -88,7 +88,7 @@ public final class SearchWords {
   }
 
   /// The first `characters` characters of a word, or all of it.
-  public static String beginning(String word, int characters) {
+  public static String prefix(String word, int characters) {
     return word.codePointCount(0, word.length()) <= characters
         ? word
         : word.substring(0, word.offsetByCodePoints(0, characters));
@@ -119,7 +119,7 @@ public final class SearchWords {
       return lower;
     }
     StringBuilder plain = new StringBuilder();
-    Normalizer.normalize(withFewMarks(lower), Form.NFKD)
+    Normalizer.normalize(limitMarks(lower), Form.NFKD)
         .codePoints()
         .forEach(c -> {
           if (isMark(c)) {
@@ -166,7 +166,7 @@ public final class SearchWords {
     }
   }
 
-  private static String withFewMarks(String text) {
+  private static String limitMarks(String text) {
     int inARow = 0;
     int at = 0;
     while (at < text.length() && inARow <= MARKS_MAX) {
@@ -177,15 +177,15 @@ public final class SearchWords {
     if (inARow <= MARKS_MAX) {
       return text;
     }
-    StringBuilder few = new StringBuilder();
+    StringBuilder limited = new StringBuilder();
     int marks = 0;
     for (int c : text.codePoints().toArray()) {
       marks = isAnyMark(c) ? marks + 1 : 0;
       if (marks <= MARKS_MAX) {
-        few.appendCodePoint(c);
+        limited.appendCodePoint(c);
       }
     }
-    return few.toString();
+    return limited.toString();
   }
 
   /// Adds a mark to the last letter of `plain`, unless readers of its script ignore it.
@@ -232,7 +232,7 @@ public final class SearchWords {
             || c == HALFWIDTH_SEMI_VOICED);
   }
 
-  private static boolean isOfWord(int c) {
+  private static boolean isWordCharacter(int c) {
     return Character.isLetterOrDigit(c) || Character.getType(c) == Character.COMBINING_SPACING_MARK;
   }
 

@@ -4,7 +4,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import java.util.List;
@@ -35,20 +35,20 @@ final class WebhookRules {
   }
 
   private Outcome create(ChatChange change, long actor, Command.CreateWebhook create) {
-    Optional<Outcome> refused = ownerRefusal(change, actor, create.room());
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection = checkOwner(change, actor, create.room());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     if (state.account(actor).orElseThrow().isGuest()) {
-      return change.refused(
-          Refusal.FORBIDDEN, "guests cannot make webhooks; choose a password first");
+      return change.reject(
+          RejectionCode.FORBIDDEN, "guests cannot make webhooks; choose a password first");
     }
     if (state.webhook(create.secret()).isPresent()) {
-      return change.refused(Refusal.BAD_REQUEST, "that secret is in use; make another one");
+      return change.reject(RejectionCode.BAD_REQUEST, "that secret is in use; make another one");
     }
     if (state.webhooks(create.room()).size() >= WEBHOOKS_MAX) {
-      return change.refused(
-          Refusal.LIMIT,
+      return change.reject(
+          RejectionCode.LIMIT,
           "the room has %d webhooks, which is the limit; end one first".formatted(WEBHOOKS_MAX));
     }
     String username = create.name() + Webhook.SUFFIX;
@@ -63,9 +63,9 @@ final class WebhookRules {
 
   /// Removes a webhook, whichever owner made it.
   private Outcome end(ChatChange change, long actor, Command.EndWebhook end) {
-    Optional<Outcome> refused = ownerRefusal(change, actor, end.room());
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Outcome> rejection = checkOwner(change, actor, end.room());
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     state.webhooks(end.room()).stream()
         .filter(webhook -> webhook.id().equals(end.webhook()))
@@ -73,16 +73,17 @@ final class WebhookRules {
     return change.done();
   }
 
-  private Optional<Outcome> ownerRefusal(ChatChange change, long actor, long room) {
+  private Optional<Outcome> checkOwner(ChatChange change, long actor, long room) {
     return rooms
-        .accessRefusal(change, actor, room)
+        .checkAccess(change, actor, room)
         .or(() ->
             state
                 .member(room, actor)
                 .filter(member -> member.role() != RoomRole.OWNER)
                 .map(_ ->
-                    change.refused(
-                        Refusal.FORBIDDEN, "only an owner of the room can make or end webhooks")));
+                    change.reject(
+                        RejectionCode.FORBIDDEN,
+                        "only an owner of the room can make or end webhooks")));
   }
 
   private Outcome post(ChatChange change, long sender, Command.PostWebhook post) {
@@ -91,11 +92,12 @@ final class WebhookRules {
             .webhook(post.secret())
             .filter(found -> found.account() == sender)
             .filter(found ->
-                Webhook.work(state.account(found.by()), state.member(found.room(), found.by())));
+                Webhook.isActive(
+                    state.account(found.by()), state.member(found.room(), found.by())));
     if (webhook.isEmpty()) {
-      return change.refused(Refusal.BAD_CREDENTIALS, Webhook.NOT_VALID);
+      return change.reject(RejectionCode.BAD_CREDENTIALS, Webhook.NOT_VALID);
     }
-    Optional<Outcome> archived = rooms.archiveRefusal(change, webhook.get().room());
+    Optional<Outcome> archived = rooms.checkNotArchived(change, webhook.get().room());
     if (archived.isPresent()) {
       return archived.get();
     }

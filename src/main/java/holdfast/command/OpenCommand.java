@@ -217,7 +217,7 @@ final class OpenCommand extends ConfiguredCommand {
           .ask(hello, OkPayload.Hello.class, REQUEST_MAX)
           .registration()
           .flatMap(Registration::of)
-          .map(Registration::sentence);
+          .map(Registration::description);
     }
   }
 

@@ -171,7 +171,7 @@ final class RehearseCommand implements Callable<Integer> {
             writer.ask(
                 new ClientRequest.Search(
                     RequestHeader.PLAIN, "line", Optional.empty(), Optional.empty(), PAGE),
-                OkPayload.Found.class));
+                OkPayload.SearchResults.class));
       }
       for (int i = 0; i < HAND_OVERS; i++) {
         ServerId primary = awaitAllUp(cluster);

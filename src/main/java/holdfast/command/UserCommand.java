@@ -497,7 +497,7 @@ final class UserCommand extends ConfiguredCommand {
       ask(
           new UserAdmin.SetRegistration(OperatorClient.repeatable(), registration),
           OkPayload.Written.class);
-      say(Registration.of(registration).orElseThrow().sentence());
+      say(Registration.of(registration).orElseThrow().description());
       return 0;
     }
   }

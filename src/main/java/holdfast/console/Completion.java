@@ -42,7 +42,7 @@ record Completion(
 
   /// @param first the first word, or all of the line before the current word
   List<Candidate> offered(String first, boolean isFirst, String word) {
-    String sought = NameSyntax.sought(word);
+    String sought = NameSyntax.foldForSearch(word);
     if (isFirst && word.startsWith("/")) {
       return commands(word.toLowerCase(Locale.ROOT));
     }
@@ -94,10 +94,10 @@ record Completion(
     return switch (entry.map(Commands.Entry::name).orElse("")) {
       case "help" -> choices(Commands.ALL.stream().map(Commands.Entry::name), word);
       case "dnd", "private" -> choices(Stream.of("on", "off"), word);
-      case "room", "join" -> rooms(NameSyntax.sought(word));
+      case "room", "join" -> rooms(NameSyntax.foldForSearch(word));
       default ->
           entry.filter(Commands.Entry::takesAccount).isPresent()
-              ? accounts("", NameSyntax.sought(word))
+              ? accounts("", NameSyntax.foldForSearch(word))
               : List.of();
     };
   }
@@ -107,7 +107,8 @@ record Completion(
     return rooms.stream()
         .filter(room ->
             room.startsWith("#" + sought)
-                || NameSyntax.sought(" " + titles.getOrDefault(room, "")).contains(" " + sought))
+                || NameSyntax.foldForSearch(" " + titles.getOrDefault(room, ""))
+                    .contains(" " + sought))
         .sorted()
         .limit(OFFERED_MAX)
         .map(room ->
@@ -124,7 +125,8 @@ record Completion(
     }
     return choices(
         realNames.entrySet().stream()
-            .filter(entry -> NameSyntax.sought(" " + entry.getValue()).contains(" " + sought))
+            .filter(
+                entry -> NameSyntax.foldForSearch(" " + entry.getValue()).contains(" " + sought))
             .map(entry -> prefix + entry.getKey()),
         "");
   }

@@ -134,7 +134,7 @@ final class NameLookups {
   }
 
   private static List<String> words(String text) {
-    return WORD.matcher(NameSyntax.sought(text)).results().map(MatchResult::group).toList();
+    return WORD.matcher(NameSyntax.foldForSearch(text)).results().map(MatchResult::group).toList();
   }
 
   /// Runs an action that opens the room with this name or title. No conversation is open until a

@@ -64,10 +64,10 @@ final class ProfileCommands {
         OkPayload.Users.class,
         found -> {
           chat.learn(found);
-          Optional<String> sought = Optional.of(NameSyntax.sought(name));
+          Optional<String> sought = Optional.of(NameSyntax.foldForSearch(name));
           List<OkPayload.User> exact =
               found.users().stream()
-                  .filter(user -> user.name().map(NameSyntax::sought).equals(sought))
+                  .filter(user -> user.name().map(NameSyntax::foldForSearch).equals(sought))
                   .toList();
           if (exact.size() == 1 && !found.more() && chat.present().isEmpty()) {
             chat.enter("@" + exact.getFirst().username());

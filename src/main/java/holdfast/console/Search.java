@@ -45,7 +45,7 @@ final class Search {
     Optional<String> from = next;
     chat.ask(
         header -> new ClientRequest.Search(header, query, conversation, from, wanted),
-        OkPayload.Found.class,
+        OkPayload.SearchResults.class,
         page -> {
           chat.out.answer("SEARCH", page);
           rows(page.messages());
@@ -72,7 +72,7 @@ final class Search {
   /// @param none what to say if there is no message
   void list(Function<Optional<String>, ClientRequest> request, Optional<String> from, String none) {
     chat.ask(
-        chat.client.ask(request.apply(from), OkPayload.Found.class),
+        chat.client.ask(request.apply(from), OkPayload.SearchResults.class),
         page -> {
           rows(page.messages());
           if (page.next().isPresent()) {

@@ -322,7 +322,7 @@ public final class Importer implements Closeable {
   public Result write(LongConsumer onSent) throws IOException, InterruptedException {
     for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
       if (!before.items().containsKey(account.getValue().item())) {
-        cluster.write(account.getValue().withFace(avatar(account.getKey())));
+        cluster.write(account.getValue().withAvatar(avatar(account.getKey())));
       }
     }
     for (Conversation conversation : plan.conversations.values()) {

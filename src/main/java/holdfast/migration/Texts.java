@@ -167,7 +167,7 @@ final class Texts {
 
   /// Returns a name in the letters of usernames and rooms, which may be empty or too long.
   static String slug(String name) {
-    String folded = NameSyntax.sought(name);
+    String folded = NameSyntax.foldForSearch(name);
     return NameSyntax.account(name)
         .orElseGet(
             () -> folded.replaceAll("[^a-z0-9_.-]+", "-").replaceAll("^[_.-]+|(?<!-)-++$", ""));

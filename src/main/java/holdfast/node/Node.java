@@ -1,6 +1,6 @@
 package holdfast.node;
 
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.EntryId;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
@@ -173,7 +173,7 @@ public final class Node {
       try {
         consistency.awaitIndex(committed, ReadConsistency.CATCH_UP);
         return;
-      } catch (RequestRefused e) {
+      } catch (RequestRejectedException e) {
         log.info("applying the log: at entry {} of {}", EntryId.indexOf(applied), committed);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -3,7 +3,7 @@ package holdfast.node;
 import holdfast.api.ErrorCode;
 import holdfast.api.IndexToken;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
 import java.time.Duration;
@@ -32,16 +32,16 @@ public final class ReadConsistency {
 
   /// Reads this server's copy.
   public interface Query<T> {
-    T answer() throws RequestRefused, InterruptedException;
+    T answer() throws RequestRejectedException, InterruptedException;
   }
 
   /// Runs `query`. If it is refused because something is absent, confirms a read index and runs it
   /// again.
-  public <T> T confirmed(Query<T> query) throws RequestRefused, InterruptedException {
+  public <T> T confirmed(Query<T> query) throws RequestRejectedException, InterruptedException {
     try {
       return query.answer();
-    } catch (RequestRefused e) {
-      if (!e.restsOnAbsence()) {
+    } catch (RequestRejectedException e) {
+      if (!e.mayBeCausedByLag()) {
         throw e;
       }
       confirmAbsence();
@@ -52,7 +52,7 @@ public final class ReadConsistency {
   /// Looks something up. If `isDoubtful` holds for the result, confirms a read index and looks
   /// again.
   public <T> T confirmed(Supplier<T> lookup, Predicate<T> isDoubtful)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     T found = lookup.get();
     if (!isDoubtful.test(found)) {
       return found;
@@ -64,7 +64,7 @@ public final class ReadConsistency {
   /// Waits until everything acknowledged anywhere before this call is applied here (thesis §6.4).
   /// Fails with NO_PRIMARY if no primary confirms the read index within `within`, or with BEHIND if
   /// this server does not catch up by then.
-  public void confirm(Duration within) throws RequestRefused, InterruptedException {
+  public void confirm(Duration within) throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
     replicaExecutor.run((driver, _) -> driver.readIndexes().confirm(done, deadline));
@@ -73,11 +73,11 @@ public final class ReadConsistency {
 
   /// Called before a refusal due to something being absent: ensures that no acknowledged write is
   /// missing here. Fails with BEHIND if no primary confirms that.
-  public void confirmAbsence() throws RequestRefused, InterruptedException {
+  public void confirmAbsence() throws RequestRejectedException, InterruptedException {
     try {
       confirm(CATCH_UP);
-    } catch (RequestRefused e) {
-      throw new RequestRefused(
+    } catch (RequestRejectedException e) {
+      throw new RequestRejectedException(
           ErrorCode.BEHIND,
           "not found on this server, and no primary confirmed that; repeat the request, or use another server");
     }
@@ -85,7 +85,7 @@ public final class ReadConsistency {
 
   /// Waits until the write with this `index` is applied here, as `awaitApplied` does. Returns at
   /// once if it was made in another cluster: a restore has replaced its history by this one.
-  public void awaitMinIndex(String index) throws RequestRefused, InterruptedException {
+  public void awaitMinIndex(String index) throws RequestRejectedException, InterruptedException {
     Optional<Long> id = idOf(index);
     if (id.isPresent()) {
       awaitApplied(id.get(), CATCH_UP);
@@ -96,11 +96,12 @@ public final class ReadConsistency {
   /// the timeline that replaced it. Fails with BEHIND after `within`. Also returns if the command's
   /// timeline does not arrive in that time and a primary confirms that this server is up to date:
   /// the servers of that timeline may be gone for good.
-  public void awaitApplied(long id, Duration within) throws RequestRefused, InterruptedException {
+  public void awaitApplied(long id, Duration within)
+      throws RequestRejectedException, InterruptedException {
     try {
       // A new timeline is committed at once, so readers know all of them.
       awaitIndex(() -> reads.timelines().indexOf(id), within);
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BEHIND || !reads.timelines().isAhead(id)) {
         throw e;
       }
@@ -135,12 +136,13 @@ public final class ReadConsistency {
   }
 
   /// Waits until the log is applied here up to `index`. Fails with BEHIND after `within`.
-  public void awaitIndex(long index, Duration within) throws RequestRefused, InterruptedException {
+  public void awaitIndex(long index, Duration within)
+      throws RequestRejectedException, InterruptedException {
     awaitIndex(() -> index, within);
   }
 
   private void awaitIndex(LongSupplier index, Duration within)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     long deadline = System.nanoTime() + within.toNanos();
     replicaExecutor.run(

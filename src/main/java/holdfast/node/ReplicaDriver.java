@@ -162,7 +162,7 @@ public final class ReplicaDriver {
             // Without a database neither is known, and keeping requests is the safe side.
             () -> !store.hasState() || store.chat().dedupFreeze().outside(),
             () -> !store.hasState() || mayRescue(),
-            () -> survives() && !snapshots.logIsFull() && !applier.machine().isMemoryFull());
+            () -> survives() && !snapshots.logIsFull() && !applier.machine().isDedupTableFull());
     CommandVersions versions =
         new CommandVersions(
             self,
@@ -362,7 +362,7 @@ public final class ReplicaDriver {
       case Command.Write write ->
           requests
               .writes()
-              .onApplied(write.request(), entry.applied().outcome(), entry.applied().repeat());
+              .onApplied(write.request(), entry.applied().outcome(), entry.applied().duplicate());
       case Command.Found found -> views.onFounded(found.clusterId(), found.tokenKey());
       case Command.Noop noop -> {}
       case Command.Members members -> {}

@@ -1,7 +1,7 @@
 package holdfast.node;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
@@ -57,14 +57,14 @@ public final class ReplicaExecutor {
   // ---- tasks
 
   /// Queues the task of a request. Refuses if the server is stopping or the queue is full.
-  public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRefused {
+  public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRejectedException {
     tasks.offer(() -> task.accept(driver, sessions), 0);
   }
 
   /// Runs the task of a request and returns its result. If this throws, the task has not run and
   /// never will.
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return tasks.call(() -> task.apply(driver, sessions), RESPONSE_MAX);
   }
 
@@ -83,11 +83,11 @@ public final class ReplicaExecutor {
 
   /// Waits for a result that the replica thread provides `within` the given time.
   public static <T> T await(CompletableFuture<T> future, Duration within)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     try {
       return future.get(within.plus(RESPONSE_MAX).toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRefused refused) {
+      if (e.getCause() instanceof RequestRejectedException refused) {
         throw refused;
       }
       throw new IllegalStateException("task of the replica thread failed", e.getCause());
@@ -96,8 +96,8 @@ public final class ReplicaExecutor {
     }
   }
 
-  static RequestRefused timedOut() {
-    return new RequestRefused(
+  static RequestRejectedException timedOut() {
+    return new RequestRejectedException(
         ErrorCode.BUSY,
         "timed out: this server is overloaded; repeat the request, or use another server");
   }
@@ -108,7 +108,7 @@ public final class ReplicaExecutor {
   public void submit(WriteSession session, PendingWrite write) {
     try {
       tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length);
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       failEarly(session, write.repeatableId(), write.reply, e);
     }
   }
@@ -116,9 +116,12 @@ public final class ReplicaExecutor {
   /// Fails a write that was not submitted, in its place among the connection's writes. The
   /// connection's request window bounds the number of these tasks.
   public void failEarly(
-      WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
+      WriteSession session,
+      Optional<String> requestId,
+      WriteReply reply,
+      RequestRejectedException refusal) {
     if (!post((_, _) -> driver.pendingWrites().failEarly(session, requestId, reply, refusal))) {
-      reply.failed(RequestRefused.shuttingDown());
+      reply.failed(RequestRejectedException.shuttingDown());
     }
   }
 
@@ -136,7 +139,7 @@ public final class ReplicaExecutor {
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     try {
       run((_, _) -> request.accept(driver, result));
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       result.complete(new ChangeResult.Refused(e.getMessage()));
     }
     return result;

@@ -1,7 +1,7 @@
 package holdfast.node;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -71,11 +71,11 @@ final class TaskQueue {
   }
 
   /// Like `tryOffer`, but throws the refusal for a client.
-  void offer(Runnable task, int bytes) throws RequestRefused {
+  void offer(Runnable task, int bytes) throws RequestRejectedException {
     if (!tryOffer(task, bytes)) {
       throw closed
-          ? RequestRefused.shuttingDown()
-          : new RequestRefused(
+          ? RequestRejectedException.shuttingDown()
+          : new RequestRejectedException(
               ErrorCode.BUSY,
               "not done: this server is overloaded; repeat the request, or use another server");
     }
@@ -83,7 +83,8 @@ final class TaskQueue {
 
   /// Runs `task` and returns its result. Withdraws it if it has not begun `within` the given time.
   /// One that has begun is awaited: it may have answered its request.
-  <T> T call(Supplier<T> task, Duration within) throws RequestRefused, InterruptedException {
+  <T> T call(Supplier<T> task, Duration within)
+      throws RequestRejectedException, InterruptedException {
     AtomicBoolean claimed = new AtomicBoolean();
     CompletableFuture<T> result = new CompletableFuture<>();
     offer(

@@ -1,8 +1,8 @@
 package holdfast.server;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ClientChannel;
+import holdfast.api.service.Response;
 import holdfast.config.ServerConfig;
 import holdfast.gateway.http.HttpServer;
 import holdfast.session.ClientConnections;
@@ -63,7 +63,7 @@ final class ClientPorts implements AutoCloseable {
   record Protocol(
       int lineBytesMax,
       Function<ClientChannel, LineHandler> open,
-      Function<Answer.Refused, byte[]> refusal) {}
+      Function<Response.Rejected, byte[]> refusal) {}
 
   /// @param certificates empty: connections are not encrypted
   ClientPorts(
@@ -133,7 +133,7 @@ final class ClientPorts implements AutoCloseable {
   }
 
   /// Logs and counts a connection beyond the limit, and returns its refusal.
-  Answer.Refused reject() {
+  Response.Rejected reject() {
     rejectedLog
         .next(System.nanoTime())
         .ifPresent(more ->
@@ -142,7 +142,7 @@ final class ClientPorts implements AutoCloseable {
                 connections.size(),
                 more));
     connections.answers().error(ErrorCode.BUSY);
-    return new Answer.Refused(
+    return new Response.Rejected(
         ErrorCode.BUSY, "this server has reached its limit of connections; use another server");
   }
 

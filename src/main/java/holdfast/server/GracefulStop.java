@@ -1,7 +1,7 @@
 package holdfast.server;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.Node;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterView;
@@ -80,7 +80,7 @@ final class GracefulStop {
     try {
       return replicaExecutor.call((driver, _) -> driver.pendingWrites().isEmpty())
           && connections.allMatch(ClientConnection::isAnswered);
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       return true;
     }
   }

@@ -351,7 +351,7 @@ public final class Server implements AutoCloseable {
 
   private OkPayload.Status status() {
     OkPayload.Status status = views().shown().status(warnings());
-    return gateways.webFault().map(status::orFault).orElse(status);
+    return gateways.webFault().map(status::withFaultIfAbsent).orElse(status);
   }
 
   /// Whether it knows a primary and has everything that the cluster has committed.

@@ -7,12 +7,12 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
+import holdfast.api.service.Response;
 import holdfast.chat.model.ConversationId;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
@@ -275,7 +275,7 @@ final class RequestDispatcher implements ChatService {
               writeHandler.submit(
                   responder, plain, login, key -> commands.command(plain, login, key));
         }
-      } catch (RequestRefused e) {
+      } catch (RequestRejectedException e) {
         if (!e.code().retry()) {
           throw e;
         }
@@ -287,7 +287,7 @@ final class RequestDispatcher implements ChatService {
   }
 
   private void checkLimits(ClientConnection connection, ClientRequest.Write write, Login login)
-      throws RequestRefused {
+      throws RequestRejectedException {
     switch (write) {
       case ClientRequest.Register register -> checkNewName(connection, register.username());
       case ClientRequest.CreateRoom _ -> limits.checkNames(connection.allowance());
@@ -302,15 +302,16 @@ final class RequestDispatcher implements ChatService {
     }
   }
 
-  private void checkNewName(ClientConnection connection, String username) throws RequestRefused {
+  private void checkNewName(ClientConnection connection, String username)
+      throws RequestRejectedException {
     checkNotClusterName(username);
     limits.checkNames(connection.allowance());
   }
 
   /// Rejects the name under which servers speak to IRC clients.
-  private void checkNotClusterName(String username) throws RequestRefused {
+  private void checkNotClusterName(String username) throws RequestRejectedException {
     if (username.equals(NameSyntax.fold(info.clusterName()))) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.USERNAME_TAKEN, username + " is the name of this chat; choose another name");
     }
   }
@@ -324,12 +325,12 @@ final class RequestDispatcher implements ChatService {
     }
 
     @Override
-    public void submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder) {
+    public void submit(ClientRequest request, int bytes, Function<Response, byte[]> encoder) {
       dispatch(connection.beginRequest(bytes, encoder), request);
     }
 
     @Override
-    public void submitAfterEvents(int bytes, Function<Answer, byte[]> encoder) {
+    public void submitAfterEvents(int bytes, Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
       connection.run(() ->
           responder.answer(
@@ -338,7 +339,7 @@ final class RequestDispatcher implements ChatService {
 
     @Override
     public void submitPost(
-        RequestHeader header, String secret, PostText text, Function<Answer, byte[]> encoder) {
+        RequestHeader header, String secret, PostText text, Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(secret.length(), encoder);
       connection.runInBackground(() -> post(responder, header, secret, text));
     }
@@ -349,13 +350,16 @@ final class RequestDispatcher implements ChatService {
     }
 
     @Override
-    public void refuse(
-        Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder) {
+    public void reject(
+        Response.Rejected refusal,
+        boolean needsLogin,
+        int bytes,
+        Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
       connection.run(() ->
           responder.refuse(
               needsLogin && connection.login().isEmpty()
-                  ? RequestGate.loginFirst().answer()
+                  ? RequestGate.loginFirst().response()
                   : refusal));
     }
 
@@ -378,7 +382,7 @@ final class RequestDispatcher implements ChatService {
     }
 
     @Override
-    public void endWith(Answer.Refused last, Function<Answer, byte[]> encoder) {
+    public void endWithError(Response.Rejected last, Function<Response, byte[]> encoder) {
       connection.awaitReplies(0);
       connection.closeWith(last, encoder);
     }

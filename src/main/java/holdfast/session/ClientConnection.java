@@ -2,9 +2,9 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.session.limits.RateLimits;
 import java.time.Duration;
@@ -173,9 +173,9 @@ public final class ClientConnection {
     client = name;
   }
 
-  /// See `ClientChannel.closeAfterSilence`.
+  /// See `ClientChannel.setIdleTimeout`.
   public void setSilenceMax(Duration most) {
-    channel.closeAfterSilence(most);
+    channel.setIdleTimeout(most);
   }
 
   public Optional<Login> login() {
@@ -193,13 +193,13 @@ public final class ClientConnection {
     position = from;
     eventsFrom = from;
     session.blockedBy = Optional.empty();
-    channel.memory().trust(newLogin.account());
+    channel.memory().markAuthenticated(newLogin.account());
   }
 
   /// The client has proved to be an operator's: its connection is not closed in favour of
   /// strangers.
   public void trustOperator() {
-    channel.memory().trust(0);
+    channel.memory().markAuthenticated(0);
   }
 
   /// Replica thread: the login continues after a change of the password at `time`, as long as the
@@ -234,7 +234,7 @@ public final class ClientConnection {
   ///
   /// @param bytes its length as it was received
   /// @param encoder encodes the answer
-  public Responder beginRequest(int bytes, Function<Answer, byte[]> encoder) {
+  public Responder beginRequest(int bytes, Function<Response, byte[]> encoder) {
     window.beginRequest(bytes);
     return new Responder(this, encoder);
   }
@@ -318,16 +318,16 @@ public final class ClientConnection {
   // ---- answers
 
   /// Answers an open request.
-  void answer(Answer answer, Function<Answer, byte[]> encoder) {
+  void answer(Response answer, Function<Response, byte[]> encoder) {
     push(encode(answer, encoder));
     // After queuing the frame: once no request is open, the connection may close its queue.
     window.end(1);
   }
 
-  private <A extends Answer> byte[] encode(A answer, Function<? super A, byte[]> encoder) {
+  private <A extends Response> byte[] encode(A answer, Function<? super A, byte[]> encoder) {
     switch (answer) {
-      case Answer.Ok _ -> answers.ok();
-      case Answer.Refused refused -> answers.error(refused.code());
+      case Response.Ok _ -> answers.ok();
+      case Response.Rejected refused -> answers.error(refused.code());
     }
     return encodeSafely(answer, encoder);
   }
@@ -490,22 +490,23 @@ public final class ClientConnection {
 
   /// Sends the queued frames and a last ERROR, then closes.
   public void closeWith(ErrorCode code, String message) {
-    closeWith(new Answer.Refused(code, message), protocol::notice);
+    closeWith(new Response.Rejected(code, message), protocol::notice);
   }
 
   /// Sends the queued frames and a last refusal, then closes.
-  public void closeWith(Answer.Refused last, Function<? super Answer.Refused, byte[]> encoder) {
+  public void closeWith(
+      Response.Rejected last, Function<? super Response.Rejected, byte[]> encoder) {
     channel.closeAfterFlush(encode(last, encoder), DRAIN);
   }
 
   /// Discards the queue of a client that reads too slowly, sends SLOW_CONSUMER and closes.
   private void closeSlow(String message) {
-    channel.closeInsteadOfFlush(notice(ErrorCode.SLOW_CONSUMER, message), SLOW_DRAIN);
+    channel.discardAndClose(notice(ErrorCode.SLOW_CONSUMER, message), SLOW_DRAIN);
   }
 
   /// Encodes an error that belongs to no request.
   public byte[] notice(ErrorCode code, String message) {
-    return encode(new Answer.Refused(code, message), protocol::notice);
+    return encode(new Response.Rejected(code, message), protocol::notice);
   }
 
   /// Asks the client to connect to another server, while this one still answers its requests. A

@@ -94,7 +94,7 @@ public final class EventEncoder {
               new ServerEvent.MessageDeleted(
                   conversationName(d.conversation(), receiver),
                   d.seqs(),
-                  Account.nameInUse(accountName.apply(d.account())),
+                  Account.originalName(accountName.apply(d.account())),
                   Optional.of(d.reason()).filter(reason -> !reason.isEmpty()),
                   cursor));
       case ChatEvent.Reacted r ->
@@ -116,7 +116,7 @@ public final class EventEncoder {
       case ChatEvent.RoomChanged c -> shared(room(c, cursor));
       case ChatEvent.Announced a ->
           shared(new ServerEvent.Announcement(a.text(), a.time(), cursor));
-      case ChatEvent.TokensVoided t -> Optional.empty();
+      case ChatEvent.TokensRevoked t -> Optional.empty();
     };
   }
 
@@ -128,8 +128,8 @@ public final class EventEncoder {
     return new ServerEvent.Room(
         roomName.apply(c.room()),
         c.change().name().toLowerCase(Locale.ROOT),
-        Account.nameInUse(accountName.apply(c.account())),
-        Account.nameInUse(accountName.apply(c.by())),
+        Account.originalName(accountName.apply(c.account())),
+        Account.originalName(accountName.apply(c.by())),
         detail(c, RoomChange.ROLE).map(role -> role.toLowerCase(Locale.ROOT)),
         detail(c, RoomChange.TOPIC),
         detail(c, RoomChange.TITLE),

@@ -96,7 +96,7 @@ final class EventIndex {
               : parties(r.conversation());
       case ChatEvent.RoomChanged c -> List.of(Party.room(c.room()), Party.account(c.account()));
       case ChatEvent.Announced a -> List.of(Party.EVERYBODY);
-      case ChatEvent.TokensVoided t -> List.of(Party.account(t.account()));
+      case ChatEvent.TokensRevoked t -> List.of(Party.account(t.account()));
     };
   }
 

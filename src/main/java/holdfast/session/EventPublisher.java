@@ -214,7 +214,7 @@ final class EventPublisher {
         }
         case ChatEvent.RoomChanged c -> onRoomChanged(c);
         case ChatEvent.Announced a -> toEverybody(a);
-        case ChatEvent.TokensVoided t -> {
+        case ChatEvent.TokensRevoked t -> {
           if (t.deleted()) {
             nameCache.markDeleted(t.account());
             nameCache.removeGuest(t.account());

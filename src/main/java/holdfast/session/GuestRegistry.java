@@ -4,8 +4,8 @@ import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RejectionCode;
 import holdfast.wire.CommandCodec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,8 +82,8 @@ final class GuestRegistry {
   void onApplied(AppliedEntry entry) {
     if (isPrimary
         && entry.command() instanceof Command.EnterAsGuest enter
-        && entry.applied().outcome() instanceof Outcome.Refused refused
-        && refused.code() == Refusal.USERNAME_TAKEN) {
+        && entry.applied().outcome() instanceof Outcome.Rejected refused
+        && refused.code() == RejectionCode.USERNAME_TAKEN) {
       state
           .accountNamed(enter.username())
           .filter(Account::isGuest)

@@ -123,7 +123,7 @@ final class PresenceNotifier {
     try {
       for (Map.Entry<Long, Boolean> change : due.entrySet()) {
         long account = change.getKey();
-        String username = Account.nameInUse(nameCache.accountName(account));
+        String username = Account.originalName(nameCache.accountName(account));
         if (!change.getValue() && isOnline(username)) {
           // Another guest has come under the name of one who left.
           continue;

@@ -1,7 +1,7 @@
 package holdfast.session;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -35,28 +35,28 @@ public final class RequestGate {
     hanging = now;
   }
 
-  public void refuseWhenStopping() throws RequestRefused {
+  public void refuseWhenStopping() throws RequestRejectedException {
     if (stopping) {
-      throw RequestRefused.shuttingDown();
+      throw RequestRejectedException.shuttingDown();
     }
     if (hanging) {
       throw diskHangs();
     }
     if (!hasDatabase) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.SHUTTING_DOWN,
           "request not processed: this server waits for a copy of the database; use another server");
     }
   }
 
-  public static RequestRefused diskHangs() {
-    return new RequestRefused(
+  public static RequestRejectedException diskHangs() {
+    return new RequestRejectedException(
         ErrorCode.SHUTTING_DOWN,
         "request not processed: the disk of this server does not respond; use another server");
   }
 
   /// Returns the login of `connection`, or refuses with NOT_LOGGED_IN.
-  public static Login requireLogin(ClientConnection connection) throws RequestRefused {
+  public static Login requireLogin(ClientConnection connection) throws RequestRejectedException {
     Optional<Login> login = connection.login();
     if (login.isEmpty()) {
       throw loginFirst();
@@ -65,16 +65,16 @@ public final class RequestGate {
   }
 
   /// Refuses with SIGN_IN_AGAIN unless the login's sign-in is recent at the cluster's time `now`.
-  public static void requireRecent(Login login, long now) throws RequestRefused {
+  public static void requireRecent(Login login, long now) throws RequestRejectedException {
     if (now - login.begin() > Login.RECENT_MS) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.SIGN_IN_AGAIN,
           "not done: this needs a sign-in from the last %d minutes; sign in again, not with a token"
               .formatted(TimeUnit.MILLISECONDS.toMinutes(Login.RECENT_MS)));
     }
   }
 
-  public static RequestRefused loginFirst() {
-    return new RequestRefused(ErrorCode.NOT_LOGGED_IN, "LOGIN first");
+  public static RequestRejectedException loginFirst() {
+    return new RequestRejectedException(ErrorCode.NOT_LOGGED_IN, "LOGIN first");
   }
 }

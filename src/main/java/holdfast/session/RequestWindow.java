@@ -101,7 +101,7 @@ final class RequestWindow {
 
   /// Whether another request fits.
   synchronized boolean hasRoom() {
-    long max = memory.isTrusted() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
+    long max = memory.isAuthenticated() ? BYTES_MAX : ConnectionBudget.SHARE_BYTES;
     return open < REQUESTS_MAX && bytes <= max && memory.allows(bytes);
   }
 

@@ -2,8 +2,8 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.Answer;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
+import holdfast.api.service.Response;
 import holdfast.storage.RejectedReadException;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -15,9 +15,9 @@ public final class Responder {
   private static final Logger log = LoggerFactory.getLogger(Responder.class);
 
   private final ClientConnection connection;
-  private final Function<Answer, byte[]> encoder;
+  private final Function<Response, byte[]> encoder;
 
-  Responder(ClientConnection connection, Function<Answer, byte[]> encoder) {
+  Responder(ClientConnection connection, Function<Response, byte[]> encoder) {
     this.connection = connection;
     this.encoder = encoder;
   }
@@ -27,14 +27,14 @@ public final class Responder {
   }
 
   public void ok(OkPayload payload) {
-    connection.answer(new Answer.Ok(payload), encoder);
+    connection.answer(new Response.Ok(payload), encoder);
   }
 
-  public void refuse(RequestRefused refusal) {
-    refuse(refusal.answer());
+  public void refuse(RequestRejectedException refusal) {
+    refuse(refusal.response());
   }
 
-  public void refuse(Answer.Refused refusal) {
+  public void refuse(Response.Rejected refusal) {
     if (refusal.code() == ErrorCode.USERNAME_TAKEN || refusal.code() == ErrorCode.ROOM_EXISTS) {
       connection.allowance().onNameTold();
     }
@@ -43,30 +43,32 @@ public final class Responder {
 
   /// The handling of one request: it either answers or throws.
   public interface Action {
-    void run() throws RequestRefused, InterruptedException;
+    void run() throws RequestRejectedException, InterruptedException;
   }
 
   /// The error for a request whose read was rejected.
-  public static RequestRefused refusalOf(RejectedReadException e) {
+  public static RequestRejectedException refusalOf(RejectedReadException e) {
     return e.isBehind()
-        ? new RequestRefused(ErrorCode.BEHIND, e.getMessage() + "; ask another server")
-        : new RequestRefused(ErrorCode.BUSY, "too many reads at once; repeat in a moment");
+        ? new RequestRejectedException(ErrorCode.BEHIND, e.getMessage() + "; ask another server")
+        : new RequestRejectedException(
+            ErrorCode.BUSY, "too many reads at once; repeat in a moment");
   }
 
   /// Runs `action`, and refuses the request if it throws.
   public void answer(Action action) {
     try {
       action.run();
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       refuse(e);
     } catch (RejectedReadException e) {
       refuse(refusalOf(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      refuse(RequestRefused.shuttingDown());
+      refuse(RequestRejectedException.shuttingDown());
     } catch (RuntimeException | Error e) {
       log.error("client {}: request failed", connection.number(), e);
-      refuse(new RequestRefused(ErrorCode.INTERNAL, "internal error; see the server log"));
+      refuse(
+          new RequestRejectedException(ErrorCode.INTERNAL, "internal error; see the server log"));
     }
   }
 }

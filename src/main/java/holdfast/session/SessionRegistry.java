@@ -150,7 +150,7 @@ public final class SessionRegistry implements LocalClients {
     boolean isDue =
         state
             .loginSession(login.account(), login.session())
-            .map(session -> session.isSeenAgainAt(state.time()))
+            .map(session -> session.isLastSeenStaleAt(state.time()))
             .orElse(true);
     if (isDue) {
       sessionSeen(connection, login);
@@ -216,7 +216,7 @@ public final class SessionRegistry implements LocalClients {
   public void onApplied(AppliedEntry entry) {
     publisher.deliver(entry.applied().events());
     for (ChatEvent event : entry.applied().events()) {
-      if (event instanceof ChatEvent.TokensVoided voided
+      if (event instanceof ChatEvent.TokensRevoked voided
           && entry.command() instanceof Command.Write cause) {
         onTokensVoided(voided, cause);
       }
@@ -298,7 +298,7 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  private void onTokensVoided(ChatEvent.TokensVoided voided, Command.Write cause) {
+  private void onTokensVoided(ChatEvent.TokensRevoked voided, Command.Write cause) {
     for (ClientConnection connection : publisher.connectionsOf(voided.account())) {
       if (connection.pendingTokenVoids().remove(cause.request().requestId())) {
         onOwnTokensVoided(connection, voided, cause);
@@ -309,7 +309,7 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  private String reason(ChatEvent.TokensVoided voided, Command.Write cause) {
+  private String reason(ChatEvent.TokensRevoked voided, Command.Write cause) {
     if (voided.deleted()) {
       return state.account(voided.account()).filter(Account::isFormerGuest).isPresent()
           ? "your visit as a guest has ended; enter again, or sign up"
@@ -329,7 +329,7 @@ public final class SessionRegistry implements LocalClients {
   /// The connection that requested it. After a change of password it stays logged in, with the
   /// token in the reply.
   private void onOwnTokensVoided(
-      ClientConnection connection, ChatEvent.TokensVoided voided, Command.Write cause) {
+      ClientConnection connection, ChatEvent.TokensRevoked voided, Command.Write cause) {
     if (cause instanceof Command.SetPassword) {
       connection.renewLogin(voided.generation(), state.time());
       sessionSeen(connection, connection.login().orElseThrow());

@@ -1,6 +1,6 @@
 package holdfast.session;
 
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Outcome;
 import java.util.OptionalInt;
 
@@ -26,5 +26,5 @@ public interface WriteReply {
   }
 
   /// The write is refused, or its outcome is unknown (TIMEOUT).
-  void failed(RequestRefused refusal);
+  void failed(RequestRejectedException refusal);
 }

@@ -541,7 +541,7 @@ public final class Reads {
   /// See `Webhook.work`.
   public boolean works(Webhook webhook) {
     return !webhook.isRevoked()
-        && Webhook.work(account(webhook.by()), member(webhook.room(), webhook.by()));
+        && Webhook.isActive(account(webhook.by()), member(webhook.room(), webhook.by()));
   }
 
   public boolean isBanned(long room, long account) {

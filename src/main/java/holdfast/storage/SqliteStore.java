@@ -86,7 +86,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   private boolean commitFailed;
 
   /// The freeze for which `heldBytesBefore` was measured: the size of the log up to its index.
-  private DedupFreeze heldMeasured = DedupFreeze.NOTHING;
+  private DedupFreeze heldMeasured = DedupFreeze.NONE;
 
   private long heldBytesBefore;
 
@@ -261,14 +261,14 @@ public final class SqliteStore implements Store, AutoCloseable {
     if (!hasState) {
       return Optional.empty();
     }
-    if (!state.held().outside()) {
+    if (!state.dedupFreeze().outside()) {
       return logFiles.compact(upToIndex, keepBytes, writeAheadLog::sync);
     }
     OptionalLong damaged = damagedUpTo();
     if (damaged.isEmpty()) {
       return Optional.empty();
     }
-    heldMeasured = DedupFreeze.NOTHING;
+    heldMeasured = DedupFreeze.NONE;
     return logFiles.compact(
         Math.min(upToIndex, damaged.getAsLong()), keepBytes, writeAheadLog::sync);
   }
@@ -338,7 +338,7 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   @Override
   public long logBytesSinceHeld() {
-    DedupFreeze freeze = state.held();
+    DedupFreeze freeze = state.dedupFreeze();
     if (!freeze.outside()) {
       return 0;
     }

@@ -103,7 +103,7 @@ final class LineChannel implements ClientChannel {
       long begunNanos = System.nanoTime();
       handler.onLine(line);
       pace.onWork(System.nanoTime() - begunNanos);
-      pace.onLine(line.length, reservation.isTrusted());
+      pace.onLine(line.length, reservation.isAuthenticated());
       if (isClosed()) {
         return;
       }
@@ -144,7 +144,7 @@ final class LineChannel implements ClientChannel {
   }
 
   @Override
-  public void closeAfterSilence(Duration most) {
+  public void setIdleTimeout(Duration most) {
     input.setSilenceMax(most);
   }
 
@@ -183,7 +183,7 @@ final class LineChannel implements ClientChannel {
   }
 
   @Override
-  public void closeInsteadOfFlush(byte[] last, Duration limit) {
+  public void discardAndClose(byte[] last, Duration limit) {
     finish(last, true, limit);
   }
 
@@ -209,8 +209,8 @@ final class LineChannel implements ClientChannel {
   }
 
   private void evict(LineHandler handler) {
-    closeInsteadOfFlush(handler.onEvicted(), EVICTED_DRAIN);
-    if (!reservation.isTrusted()) {
+    discardAndClose(handler.onEvicted(), EVICTED_DRAIN);
+    if (!reservation.isAuthenticated()) {
       try {
         writer.awaitBelow(0, EVICTED_STRANGER_DRAIN);
       } catch (InterruptedException e) {

@@ -95,7 +95,7 @@ final class MeteredInput {
   }
 
   private int readMetered(byte[] bytes, int offset, int length) throws IOException {
-    if (!owesLine && (!hasLine || (lines.restBytes() > 0 && !reservation.isTrusted()))) {
+    if (!owesLine && (!hasLine || (lines.restBytes() > 0 && !reservation.isAuthenticated()))) {
       owesSinceNanos = System.nanoTime();
       owesLine = true;
     }

@@ -2,7 +2,7 @@ package holdfast.wire;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
-import holdfast.api.service.Answer;
+import holdfast.api.service.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ public final class ErrorSentences {
   }
 
   /// The sentence for a refused request.
-  public static String of(Answer.Refused refused) {
+  public static String of(Response.Rejected refused) {
     return of(
         refused.code(), refused.message(), Duration.ofMillis(refused.retryAfterMs().orElse(0)));
   }

@@ -12,7 +12,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
@@ -42,7 +42,7 @@ final class AccountRulesTest {
   void aNewPasswordInvalidatesAllTokens() {
     ApplyResult applied = chat.setPassword(alice, "hash of alice", "new hash");
     assertEquals(new Outcome.Done(3), applied.outcome());
-    assertEquals(List.of(new ChatEvent.TokensVoided(3, 0, alice, 3, false)), applied.events());
+    assertEquals(List.of(new ChatEvent.TokensRevoked(3, 0, alice, 3, false)), applied.events());
     assertEquals("new hash", row(alice).passwordHash());
     assertEquals(3, row(alice).generation());
     assertEquals(0, row(bob).generation());
@@ -68,12 +68,12 @@ final class AccountRulesTest {
   void aPasswordThatWasChangedInTheMeantimeIsRefused() {
     chat.setPassword(alice, "hash of alice", "b");
     ApplyResult late = chat.setPassword(alice, "hash of alice", "c");
-    assertEquals(Refusal.BAD_CREDENTIALS, ChatBench.refusal(late));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(late));
     assertEquals("b", row(alice).passwordHash());
     Digest old = ChatBench.payload("hash of alice");
     RequestKey request = ChatBench.request(alice, "d", "");
     assertEquals(
-        Refusal.BAD_CREDENTIALS,
+        RejectionCode.BAD_CREDENTIALS,
         ChatBench.refusal(chat.apply(new Command.DeleteAccount(chat.now(), request, old))));
     assertFalse(row(alice).isDeleted());
   }
@@ -83,13 +83,13 @@ final class AccountRulesTest {
     chat.send(alice, direct, "hi");
     chat.pass(5);
     ApplyResult applied = chat.delete(alice);
-    assertEquals(List.of(new ChatEvent.TokensVoided(4, 0, alice, 4, true)), applied.events());
+    assertEquals(List.of(new ChatEvent.TokensRevoked(4, 0, alice, 4, true)), applied.events());
     Account gone = chat.state.accountNamed("alice").orElseThrow();
     assertEquals(chat.now(), gone.deleted());
     assertEquals("", gone.passwordHash());
     assertEquals("hi", chat.state.message(3).orElseThrow().text());
     assertEquals(
-        Refusal.USERNAME_TAKEN,
+        RejectionCode.USERNAME_TAKEN,
         ChatBench.refusal(
             chat.apply(
                 new Command.Register(
@@ -130,18 +130,18 @@ final class AccountRulesTest {
     chat.send(alice, direct, "hi");
     chat.createPrivate(bob, "#den");
     chat.delete(alice);
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.send(bob, direct, "?")));
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.invite(bob, 4, alice)));
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.block(bob, alice)));
-    assertFalse(chat.markRead(bob, direct, 3).outcome() instanceof Outcome.Refused);
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.send(bob, direct, "?")));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.invite(bob, 4, alice)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.block(bob, alice)));
+    assertFalse(chat.markRead(bob, direct, 3).outcome() instanceof Outcome.Rejected);
     assertEquals(1, chat.state.readSeq(bob, direct));
   }
 
   @Test
   void writesFromADeletedAccountAreRefused() {
     chat.delete(alice);
-    assertEquals(Refusal.NOT_LOGGED_IN, ChatBench.refusal(chat.send(alice, direct, "boo")));
-    assertEquals(Refusal.NOT_LOGGED_IN, ChatBench.refusal(chat.create(alice, "#den")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.send(alice, direct, "boo")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.create(alice, "#den")));
     long seen = row(alice).lastSeen();
     chat.pass(50);
     chat.apply(new Command.Seen(chat.now(), List.of(alice, bob)));
@@ -184,7 +184,7 @@ final class AccountRulesTest {
     assertFalse(chat.state.isInvited(3, alice));
     assertEquals(0, chat.state.preferenceCount(alice));
     assertEquals(0, chat.state.blockCount(alice));
-    assertFalse(chat.unblock(bob, alice).outcome() instanceof Outcome.Refused);
+    assertFalse(chat.unblock(bob, alice).outcome() instanceof Outcome.Rejected);
     assertEquals(0, chat.state.blockCount(bob));
   }
 
@@ -195,9 +195,9 @@ final class AccountRulesTest {
     chat.invite(alice, den, bob);
     chat.block(bob, alice);
     assertFalse(chat.state.isInvited(den, bob));
-    assertEquals(Refusal.BLOCKED, ChatBench.refusal(chat.invite(alice, den, bob)));
+    assertEquals(RejectionCode.BLOCKED, ChatBench.refusal(chat.invite(alice, den, bob)));
     assertEquals(
-        Refusal.BLOCKED, ChatBench.refusal(delete(direct, sent, Optional.of("read this"))));
+        RejectionCode.BLOCKED, ChatBench.refusal(delete(direct, sent, Optional.of("read this"))));
     assertTrue(delete(direct, sent, Optional.empty()).outcome() instanceof Outcome.Done);
   }
 
@@ -210,11 +210,11 @@ final class AccountRulesTest {
   @Test
   void aBlockedAccountCannotSendButTheOtherCan() {
     assertEquals(done(3), chat.block(bob, alice));
-    assertEquals(Refusal.BLOCKED, ChatBench.refusal(chat.send(alice, direct, "?")));
+    assertEquals(RejectionCode.BLOCKED, ChatBench.refusal(chat.send(alice, direct, "?")));
     assertEquals(0, chat.state.lastSeq(direct));
-    assertFalse(chat.send(bob, direct, "!").outcome() instanceof Outcome.Refused);
+    assertFalse(chat.send(bob, direct, "!").outcome() instanceof Outcome.Rejected);
     chat.unblock(bob, alice);
-    assertFalse(chat.send(alice, direct, "?").outcome() instanceof Outcome.Refused);
+    assertFalse(chat.send(alice, direct, "?").outcome() instanceof Outcome.Rejected);
   }
 
   @Test
@@ -223,7 +223,7 @@ final class AccountRulesTest {
     chat.join(alice, 3);
     chat.block(bob, alice);
     assertFalse(
-        chat.send(alice, ConversationId.room(3), "hi").outcome() instanceof Outcome.Refused);
+        chat.send(alice, ConversationId.room(3), "hi").outcome() instanceof Outcome.Rejected);
   }
 
   @Test
@@ -231,9 +231,9 @@ final class AccountRulesTest {
     chat.block(bob, alice);
     assertEquals(done(4), chat.block(bob, alice));
     assertEquals(done(5), chat.unblock(alice, bob));
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.block(bob, 77)));
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.unblock(bob, 77)));
-    assertEquals(Refusal.BAD_REQUEST, ChatBench.refusal(chat.block(bob, bob)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.block(bob, 77)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.unblock(bob, 77)));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(chat.block(bob, bob)));
   }
 
   @Test
@@ -243,11 +243,11 @@ final class AccountRulesTest {
     long two = small.account("two");
     long three = small.account("three");
     small.block(one, two);
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.block(one, three)));
-    assertFalse(small.block(one, two).outcome() instanceof Outcome.Refused);
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.block(one, three)));
+    assertFalse(small.block(one, two).outcome() instanceof Outcome.Rejected);
     small.prefer(one, "a", Optional.of("1"));
     small.prefer(one, "b", Optional.of("1"));
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.prefer(one, "c", Optional.of("1"))));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.prefer(one, "c", Optional.of("1"))));
     small.prefer(one, "b", Optional.of("2"));
     assertEquals(Optional.of("2"), small.state.preference(one, "b"));
     small.prefer(one, "a", Optional.empty());
@@ -270,7 +270,7 @@ final class AccountRulesTest {
     assertEquals(
         List.of(RoomChange.LEFT, RoomChange.CLOSED), ChatBench.changes(chat.leave(alice, 3)));
     assertFalse(chat.state.isInvited(3, bob));
-    assertEquals(Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.join(bob, 3)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.join(bob, 3)));
   }
 
   private ApplyResult byOperator(String requestId, Function<RequestKey, Command> command) {
@@ -287,7 +287,7 @@ final class AccountRulesTest {
               "reset-" + account,
               key -> new Command.ResetPassword(chat.now(), key, account, "one-time"));
       assertEquals(
-          List.of(new ChatEvent.TokensVoided(chat.lastId(), 0, account, chat.lastId(), false)),
+          List.of(new ChatEvent.TokensRevoked(chat.lastId(), 0, account, chat.lastId(), false)),
           reset.events());
       assertTrue(chat.state.account(account).orElseThrow().isReset());
     }
@@ -302,7 +302,7 @@ final class AccountRulesTest {
                 ChatBench.request(late, "s", "x"),
                 "own",
                 oneTime));
-    assertEquals(Refusal.BAD_CREDENTIALS, ChatBench.refusal(tooLate));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(tooLate));
   }
 
   @Test
@@ -310,7 +310,7 @@ final class AccountRulesTest {
     long alice = chat.account("alice");
     long bob = chat.account("bob");
     byOperator("d", key -> new Command.DisableAccount(chat.now(), key, alice, true));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.create(alice, "#den")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.create(alice, "#den")));
     assertTrue(chat.create(bob, "#den").outcome() instanceof Outcome.Done);
     ApplyResult again =
         byOperator("d2", key -> new Command.DisableAccount(chat.now(), key, alice, true));
@@ -318,7 +318,7 @@ final class AccountRulesTest {
     byOperator("e", key -> new Command.DisableAccount(chat.now(), key, alice, false));
     assertTrue(chat.create(alice, "#other").outcome() instanceof Outcome.Done);
     assertEquals(
-        Refusal.NO_SUCH_USER,
+        RejectionCode.NO_SUCH_USER,
         ChatBench.refusal(
             byOperator("n", key -> new Command.DisableAccount(chat.now(), key, 999, true))));
   }
@@ -359,14 +359,14 @@ final class AccountRulesTest {
     return chat.apply(new Command.EndSession(chat.now(), key, session, own));
   }
 
-  private Optional<Refusal> useTicket(
+  private Optional<RejectionCode> useTicket(
       String requestId, long generation, long session, long asker, long until) {
     RequestKey key = ChatBench.request(alice, requestId, "ticket " + session);
     Outcome outcome =
         chat.apply(
                 new Command.UseTicket(chat.now(), key, generation, session, asker, until, "phone"))
             .outcome();
-    return outcome instanceof Outcome.Refused refused
+    return outcome instanceof Outcome.Rejected refused
         ? Optional.of(refused.code())
         : Optional.empty();
   }
@@ -377,9 +377,11 @@ final class AccountRulesTest {
     assertEquals(Optional.empty(), useTicket("of the phone", 0, 7, 6, until));
     assertEquals("phone", chat.state.loginSession(alice, 7).orElseThrow().client());
     assertEquals(Optional.empty(), useTicket("of the phone", 0, 7, 6, until));
-    assertEquals(Optional.of(Refusal.BAD_CREDENTIALS), useTicket("of a thief", 0, 7, 6, until));
+    assertEquals(
+        Optional.of(RejectionCode.BAD_CREDENTIALS), useTicket("of a thief", 0, 7, 6, until));
     endSession(alice, 7);
-    assertEquals(Optional.of(Refusal.BAD_CREDENTIALS), useTicket("of a thief", 0, 7, 6, until));
+    assertEquals(
+        Optional.of(RejectionCode.BAD_CREDENTIALS), useTicket("of a thief", 0, 7, 6, until));
   }
 
   @Test
@@ -406,7 +408,7 @@ final class AccountRulesTest {
 
   @Test
   void aTicketIsVoidAfterAMinuteAndWithTheSessionsItComesFrom() {
-    Optional<Refusal> refused = Optional.of(Refusal.BAD_CREDENTIALS);
+    Optional<RejectionCode> refused = Optional.of(RejectionCode.BAD_CREDENTIALS);
     long until = chat.now() + 60_000;
     seen(alice, 0, 6);
     endSession(alice, 6);
@@ -422,7 +424,7 @@ final class AccountRulesTest {
   void anEndedSessionStaysEndedUntilAllAreVoid() {
     long alice = chat.account("alice");
     seen(alice, 0, 7);
-    assertEquals(Refusal.BAD_REQUEST, ChatBench.refusal(endSession(alice, 8)));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(endSession(alice, 8)));
     assertTrue(endSession(alice, 7).outcome() instanceof Outcome.Done);
     seen(alice, 0, 7);
     assertTrue(chat.state.loginSession(alice, 7).orElseThrow().ended());
@@ -439,7 +441,7 @@ final class AccountRulesTest {
       assertTrue(endSession(alice, other).outcome() instanceof Outcome.Done);
     }
     seen(alice, 0, 3_000);
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(endSession(alice, 3_000)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(endSession(alice, 3_000)));
     chat.logoutAll(alice);
     assertEquals(List.of(), chat.state.loginSessions(alice));
     seen(alice, 0, 299);
@@ -452,7 +454,7 @@ final class AccountRulesTest {
     assertEquals(
         List.of(new ChatEvent.Announced(chat.lastId() + 1, 0, chat.now(), "soon")),
         chat.apply(announce).events());
-    assertTrue(chat.apply(announce).repeat());
+    assertTrue(chat.apply(announce).duplicate());
     assertEquals(1, chat.state.announcements().size());
   }
 }

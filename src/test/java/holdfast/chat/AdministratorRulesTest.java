@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RejectionCode;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,17 +35,17 @@ final class AdministratorRulesTest {
   @Test
   void aCommandLoggedAfterADismissalIsRefused() {
     bench.apply(new Command.SetAdministrator(bench.now(), bench.own(0), anna, true));
-    assertEquals(Refusal.FORBIDDEN, refusal(resetBob()));
+    assertEquals(RejectionCode.FORBIDDEN, refusal(resetBob()));
     Command code =
         new Command.SetInviteCode(bench.now(), bench.own(anna), new Digest(1, 2), 0, 1, 1);
-    assertEquals(Refusal.FORBIDDEN, refusal(bench.apply(code)));
+    assertEquals(RejectionCode.FORBIDDEN, refusal(bench.apply(code)));
   }
 
   @Test
   void aPrivateRoomCannotBeTakenOver() {
     long room = bench.createPrivate(bob, "#secret").outcome().id();
     Command give = new Command.GiveRoom(bench.now(), bench.own(anna), room, anna);
-    assertEquals(Refusal.NO_SUCH_ROOM, refusal(bench.apply(give)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, refusal(bench.apply(give)));
   }
 
   private List<Command> writesWithoutEffect() {
@@ -80,6 +80,6 @@ final class AdministratorRulesTest {
     for (int i = 0; i < AdministratorRules.RESETS_MAX; i++) {
       assertInstanceOf(Outcome.Done.class, resetBob().outcome());
     }
-    assertEquals(Refusal.LIMIT, refusal(resetBob()));
+    assertEquals(RejectionCode.LIMIT, refusal(resetBob()));
   }
 }

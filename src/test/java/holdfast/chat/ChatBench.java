@@ -8,7 +8,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import java.util.List;
@@ -89,8 +89,8 @@ public final class ChatBench {
     return machine.apply(lastId, command);
   }
 
-  public Optional<ChatMachine.Remembered> remembered(RequestKey key) {
-    return machine.remembered(key);
+  public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
+    return machine.findEarlier(key);
   }
 
   /// Registers `name` and returns the account's id.
@@ -186,8 +186,8 @@ public final class ChatBench {
   }
 
   /// The refusal's code; fails if the command was not refused.
-  static Refusal refusal(ApplyResult applied) {
-    return assertInstanceOf(Outcome.Refused.class, applied.outcome()).code();
+  static RejectionCode refusal(ApplyResult applied) {
+    return assertInstanceOf(Outcome.Rejected.class, applied.outcome()).code();
   }
 
   static List<RoomChange> changes(ApplyResult applied) {

@@ -11,7 +11,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
@@ -55,7 +55,7 @@ final class ChatMachineTest {
         chat.apply(
             new Command.Register(
                 chat.now(), ChatBench.registration("bob", "another"), "other hash"));
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(applied));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(applied));
     assertEquals("hash of bob", chat.state.account(bob).orElseThrow().passwordHash());
   }
 
@@ -96,32 +96,32 @@ final class ChatMachineTest {
     chat.send(alice, ConversationId.direct(alice, alice), "note");
     RequestKey request = ChatBench.request(alice, "x", "y");
     assertEquals(
-        Refusal.NO_SUCH_MESSAGE,
+        RejectionCode.NO_SUCH_MESSAGE,
         ChatBench.refusal(chat.send(request, direct, "two", Optional.of(3L))));
     RequestKey other = ChatBench.request(alice, "x2", "y");
     assertEquals(
-        Refusal.NO_SUCH_MESSAGE,
+        RejectionCode.NO_SUCH_MESSAGE,
         ChatBench.refusal(chat.send(other, direct, "two", Optional.of(99L))));
     assertEquals(0, chat.state.lastSeq(direct));
   }
 
   @Test
   void writesOfUnknownAccountsAreRefused() {
-    assertEquals(Refusal.NOT_LOGGED_IN, ChatBench.refusal(chat.send(77, direct, "boo")));
-    assertEquals(Refusal.NOT_LOGGED_IN, ChatBench.refusal(chat.create(77, "#x")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.send(77, direct, "boo")));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.refusal(chat.create(77, "#x")));
   }
 
   @Test
   void sendToUnknownAccountIsRefused() {
     ConversationId nobody = ConversationId.direct(alice, 77);
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.send(alice, nobody, "boo")));
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.markRead(alice, nobody, 0)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.send(alice, nobody, "boo")));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.markRead(alice, nobody, 0)));
   }
 
   @Test
   void sendToAConversationOfOthersIsRefused() {
     long carol = chat.account("carol");
-    assertEquals(Refusal.BAD_REQUEST, ChatBench.refusal(chat.send(carol, direct, "boo")));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(chat.send(carol, direct, "boo")));
   }
 
   @Test
@@ -164,7 +164,7 @@ final class ChatMachineTest {
   @Test
   void markReadNeedsAMessageOfTheConversation() {
     chat.send(alice, ConversationId.direct(alice, alice), "note");
-    assertEquals(Refusal.NO_SUCH_MESSAGE, ChatBench.refusal(chat.markRead(bob, direct, 3)));
+    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(chat.markRead(bob, direct, 3)));
   }
 
   @Test
@@ -180,7 +180,7 @@ final class ChatMachineTest {
   @Test
   void theNameOfAnOpenRoomCannotBeUsedAgain() {
     chat.create(alice, "#den");
-    assertEquals(Refusal.ROOM_EXISTS, ChatBench.refusal(chat.create(bob, "#den")));
+    assertEquals(RejectionCode.ROOM_EXISTS, ChatBench.refusal(chat.create(bob, "#den")));
   }
 
   @Test
@@ -188,8 +188,8 @@ final class ChatMachineTest {
     chat.create(alice, "#den");
     ConversationId den = ConversationId.room(3);
     chat.send(alice, den, "mine");
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.send(bob, den, "boo")));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.markRead(bob, den, 4)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.send(bob, den, "boo")));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.markRead(bob, den, 4)));
     chat.join(bob, 3);
     assertEquals(new Outcome.Sent(8, den, 2, chat.now()), chat.send(bob, den, "hi").outcome());
   }
@@ -199,16 +199,17 @@ final class ChatMachineTest {
     chat.create(alice, "#den");
     RequestKey request = ChatBench.request(bob, "x", "y");
     assertEquals(
-        Refusal.NOT_A_MEMBER,
+        RejectionCode.NOT_A_MEMBER,
         ChatBench.refusal(chat.send(request, ConversationId.room(3), "?", Optional.of(99L))));
   }
 
   @Test
   void commandsForAnUnknownRoomAreRefused() {
     assertEquals(
-        Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.send(alice, ConversationId.room(9), "a")));
-    assertEquals(Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.join(alice, 9)));
-    assertEquals(Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.leave(alice, 9)));
+        RejectionCode.NO_SUCH_ROOM,
+        ChatBench.refusal(chat.send(alice, ConversationId.room(9), "a")));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.join(alice, 9)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.leave(alice, 9)));
   }
 
   @Test
@@ -233,8 +234,8 @@ final class ChatMachineTest {
   @Test
   void joiningAPrivateRoomNeedsAnInvitation() {
     chat.createPrivate(alice, "#den");
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(bob, 3)));
-    assertFalse(chat.join(alice, 3).outcome() instanceof Outcome.Refused);
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(bob, 3)));
+    assertFalse(chat.join(alice, 3).outcome() instanceof Outcome.Rejected);
   }
 
   @Test
@@ -243,7 +244,7 @@ final class ChatMachineTest {
     long one = small.account("one");
     long two = small.account("two");
     small.create(one, "#a");
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.join(two, 3)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.join(two, 3)));
   }
 
   @Test
@@ -254,8 +255,8 @@ final class ChatMachineTest {
     small.create(one, "#a");
     small.create(one, "#b");
     small.create(two, "#c");
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.create(one, "#d")));
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.join(one, 5)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.create(one, "#d")));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.join(one, 5)));
     small.leave(one, 3);
     assertEquals(new Outcome.Done(9), small.join(one, 5).outcome());
   }
@@ -266,7 +267,7 @@ final class ChatMachineTest {
     chat.join(bob, 3);
     ApplyResult applied = chat.leave(bob, 3);
     assertEquals(List.of(ChatBench.changed(5, 0, 3, RoomChange.LEFT, bob, bob)), applied.events());
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.leave(bob, 3)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.leave(bob, 3)));
   }
 
   @Test
@@ -298,9 +299,10 @@ final class ChatMachineTest {
     chat.create(alice, "#den");
     ApplyResult applied = chat.leave(alice, 3);
     assertEquals(List.of(RoomChange.LEFT, RoomChange.CLOSED), ChatBench.changes(applied));
-    assertEquals(Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.join(bob, 3)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.join(bob, 3)));
     assertEquals(
-        Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.send(alice, ConversationId.room(3), "x")));
+        RejectionCode.NO_SUCH_ROOM,
+        ChatBench.refusal(chat.send(alice, ConversationId.room(3), "x")));
     assertEquals(new Outcome.Done(7), chat.create(bob, "#den").outcome());
     assertEquals(7, chat.state.roomNamed("#den").orElseThrow().id());
   }
@@ -308,7 +310,7 @@ final class ChatMachineTest {
   @Test
   void logoutAllRaisesTheGeneration() {
     ApplyResult applied = chat.logoutAll(alice);
-    assertEquals(List.of(new ChatEvent.TokensVoided(3, 0, alice, 1, false)), applied.events());
+    assertEquals(List.of(new ChatEvent.TokensRevoked(3, 0, alice, 1, false)), applied.events());
     assertEquals(1, chat.state.account(alice).orElseThrow().generation());
     assertEquals(0, chat.state.account(bob).orElseThrow().generation());
   }

@@ -11,7 +11,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.util.Cases;
@@ -91,11 +91,12 @@ final class ChatReplayTest {
       assertEquals(steady.state.tables(), shaken.state.tables(), "seed " + seed);
       assertArrayEquals(steady.digests.getLast(), shaken.digests.getLast(), "seed " + seed);
       assertFalse(
-          steady.applied.stream().noneMatch(ApplyResult::repeat), "no repeats, seed " + seed);
+          steady.applied.stream().noneMatch(ApplyResult::duplicate), "no repeats, seed " + seed);
       assertTrue(
           steady.applied.stream()
               .map(ApplyResult::outcome)
-              .anyMatch(o -> o instanceof Outcome.Refused r && r.code() == Refusal.FORGOTTEN),
+              .anyMatch(
+                  o -> o instanceof Outcome.Rejected r && r.code() == RejectionCode.FORGOTTEN),
           "nothing was forgotten, seed " + seed);
     }
   }
@@ -110,7 +111,8 @@ final class ChatReplayTest {
     assertFalse(Arrays.equals(base, digest(1, new byte[] {1, 3}, done)));
     assertFalse(Arrays.equals(base, digest(1, command, new Outcome.Done(2))));
     assertFalse(
-        Arrays.equals(base, digest(1, command, new Outcome.Refused(1, Refusal.LIMIT, "no"))));
+        Arrays.equals(
+            base, digest(1, command, new Outcome.Rejected(1, RejectionCode.LIMIT, "no"))));
     RunningDigest twice = new RunningDigest(base);
     twice.add(1, command, done);
     assertFalse(Arrays.equals(base, twice.value()));
@@ -120,12 +122,12 @@ final class ChatReplayTest {
   void theDigestIgnoresTheTextOfRefusals() {
     byte[] command = {1};
     assertArrayEquals(
-        digest(1, command, new Outcome.Refused(1, Refusal.LIMIT, "no")),
-        digest(1, command, new Outcome.Refused(1, Refusal.LIMIT, "never")));
+        digest(1, command, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")),
+        digest(1, command, new Outcome.Rejected(1, RejectionCode.LIMIT, "never")));
     assertFalse(
         Arrays.equals(
-            digest(1, command, new Outcome.Refused(1, Refusal.LIMIT, "no")),
-            digest(1, command, new Outcome.Refused(1, Refusal.FORBIDDEN, "no"))));
+            digest(1, command, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")),
+            digest(1, command, new Outcome.Rejected(1, RejectionCode.FORBIDDEN, "no"))));
   }
 
   /// During an upgrade, old and new servers compare their digests.
@@ -134,7 +136,7 @@ final class ChatReplayTest {
     RunningDigest digest = new RunningDigest();
     digest.add(1, "{}".getBytes(UTF_8), new Outcome.Done(1));
     digest.add(2, "{\"v\":1}".getBytes(UTF_8), new Outcome.Sent(2, new ConversationId(3, 4), 5, 6));
-    digest.add(3, new byte[0], new Outcome.Refused(3, Refusal.NO_SUCH_MESSAGE, "x"));
+    digest.add(3, new byte[0], new Outcome.Rejected(3, RejectionCode.NO_SUCH_MESSAGE, "x"));
     assertEquals(
         "5c2d1fbcd6e007ff2bc75553794fc095025ee20ac8bd0349b7113dd443942ccf",
         HexFormat.of().formatHex(digest.value()));

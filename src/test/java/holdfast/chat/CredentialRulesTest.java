@@ -70,7 +70,7 @@ final class CredentialRulesTest {
         switch (issued) {
           case SIGN_UP_CODE -> chat.state.inviteCode(SIGN_UP_CODE).isPresent();
           case ONE_TIME_PASSWORD ->
-              !chat.state.account(created).orElseThrow().isResetOver(chat.now());
+              !chat.state.account(created).orElseThrow().isResetExpired(chat.now());
           case ROOM_CODE -> chat.state.inviteCode(ROOM_CODE).isPresent();
           case WEBHOOK -> chat.state.webhook(SECRET).isPresent();
           case INVITATION -> chat.state.isInvited(room, invitee);

@@ -14,8 +14,8 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomRole;
 import java.util.List;
 import java.util.Optional;
@@ -78,13 +78,13 @@ final class GuestRulesTest {
     for (Registration other :
         List.of(Registration.OPEN, Registration.INVITE, Registration.CLOSED)) {
       allow(other);
-      assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(enter("anna")));
+      assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(enter("anna")));
     }
     allow(Registration.GUESTS);
     assertTrue(row(guest("anna")).isGuest());
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(enter("anna")));
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(enter("bob")));
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(chat.register("anna")));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(enter("anna")));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(enter("bob")));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(chat.register("anna")));
   }
 
   @Test
@@ -92,7 +92,7 @@ final class GuestRulesTest {
     for (int i = 0; i < ChatLimits.GUESTS_MAX; i++) {
       guest("g" + i);
     }
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(enter("anna")));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(enter("anna")));
     chat.delete(chat.state.accountNamed("g7").orElseThrow().id());
     guest("anna");
   }
@@ -107,7 +107,7 @@ final class GuestRulesTest {
     assertEquals(RoomChange.LEFT, told.change());
     assertEquals(ChatEvent.RoomChanged.GONE, told.detail());
     assertTrue(row(anna).isFormerGuest());
-    assertEquals("anna", Account.nameInUse(row(anna).username()));
+    assertEquals("anna", Account.originalName(row(anna).username()));
     assertEquals(Optional.empty(), chat.state.accountNamed("anna"));
     assertNotEquals(anna, guest("anna"));
   }
@@ -116,7 +116,7 @@ final class GuestRulesTest {
   void guestsInviteNobody() {
     long anna = guest("anna");
     long room = chat.create(anna, "#read-this").outcome().id();
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.invite(anna, room, bob)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(anna, room, bob)));
   }
 
   @Test
@@ -141,18 +141,18 @@ final class GuestRulesTest {
       assertEquals(List.of(), chat.state.roomsOf(next));
       assertEquals(0, chat.state.preferenceCount(next));
       assertFalse(chat.state.isInvited(den, next));
-      assertFalse(chat.send(next, direct, "hi").outcome() instanceof Outcome.Refused);
+      assertFalse(chat.send(next, direct, "hi").outcome() instanceof Outcome.Rejected);
       chat.join(next, room);
       assertEquals(RoomRole.MEMBER, chat.state.member(room, next).orElseThrow().role());
       ConversationId team = ConversationId.room(room);
       assertEquals(
-          Refusal.FORBIDDEN,
+          RejectionCode.FORBIDDEN,
           ChatBench.refusal(
               chat.apply(
                   new Command.Edit(
                       chat.now(), ChatBench.request(next, "e", ""), team, message, "no"))));
       assertEquals(
-          Refusal.FORBIDDEN,
+          RejectionCode.FORBIDDEN,
           ChatBench.refusal(
               chat.apply(
                   new Command.Delete(
@@ -171,8 +171,8 @@ final class GuestRulesTest {
     long room = chat.create(bob, "#team").outcome().id();
     long anna = guest("anna");
     chat.join(anna, room);
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(register("bob", anna)));
-    assertFalse(register("anna", anna).outcome() instanceof Outcome.Refused);
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("bob", anna)));
+    assertFalse(register("anna", anna).outcome() instanceof Outcome.Rejected);
     assertEquals("hash", row(anna).passwordHash());
     assertFalse(row(anna).isGuest());
     assertEquals(0, row(anna).generation());
@@ -183,19 +183,19 @@ final class GuestRulesTest {
         chat.apply(
             new Command.DeleteAccount(
                 chat.now(), ChatBench.request(anna, "~left", ""), noPassword));
-    assertEquals(Refusal.BAD_CREDENTIALS, ChatBench.refusal(late));
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(register("anna", anna)));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, ChatBench.refusal(late));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", anna)));
   }
 
   @Test
   void nobodyElseTakesOverAGuest() {
     long anna = guest("anna");
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(register("anna", bob)));
-    assertEquals(Refusal.USERNAME_TAKEN, ChatBench.refusal(register("anna", 0)));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", bob)));
+    assertEquals(RejectionCode.USERNAME_TAKEN, ChatBench.refusal(register("anna", 0)));
     assertTrue(row(anna).isGuest());
     requests++;
     assertEquals(
-        Refusal.FORBIDDEN,
+        RejectionCode.FORBIDDEN,
         ChatBench.refusal(
             chat.apply(
                 new Command.ResetPassword(
@@ -205,11 +205,11 @@ final class GuestRulesTest {
   @Test
   void guestsDoNotOwnWhatOthersNeed() {
     long anna = guest("anna");
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.createPrivate(anna, "#den")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.createPrivate(anna, "#den")));
     long room = chat.create(anna, "#open").outcome().id();
     requests++;
     assertEquals(
-        Refusal.FORBIDDEN,
+        RejectionCode.FORBIDDEN,
         ChatBench.refusal(
             chat.apply(
                 new Command.SetInviteCode(
@@ -250,7 +250,7 @@ final class GuestRulesTest {
       if (i < RoomRules.GUEST_ROOMS_MAX) {
         assertTrue(outcome instanceof Outcome.Done, outcome::toString);
       } else {
-        assertEquals(Refusal.LIMIT, ((Outcome.Refused) outcome).code());
+        assertEquals(RejectionCode.LIMIT, ((Outcome.Rejected) outcome).code());
       }
     }
   }

@@ -8,8 +8,8 @@ import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.InviteCode;
-import holdfast.chat.model.Refusal;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomRole;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class InviteRulesTest {
   private final long room = chat.createPrivate(owner, "#den").outcome().id();
   private int requests;
 
-  private Optional<Refusal> register(String name, Optional<Digest> code) {
+  private Optional<RejectionCode> register(String name, Optional<Digest> code) {
     requests++;
     return refusal(
         chat.apply(
@@ -34,7 +34,7 @@ final class InviteRulesTest {
                 chat.now(), ChatBench.registration(name, "new" + requests), "hash", code)));
   }
 
-  private Optional<Refusal> set(long actor, Digest code, long room, long uses, long days) {
+  private Optional<RejectionCode> set(long actor, Digest code, long room, long uses, long days) {
     requests++;
     return refusal(
         chat.apply(
@@ -42,7 +42,7 @@ final class InviteRulesTest {
                 chat.now(), ChatBench.request(actor, "i" + requests, ""), code, room, uses, days)));
   }
 
-  private Optional<Refusal> use(long account, Digest code) {
+  private Optional<RejectionCode> use(long account, Digest code) {
     requests++;
     return refusal(
         chat.apply(
@@ -57,8 +57,8 @@ final class InviteRulesTest {
             chat.now(), ChatBench.request(OPERATOR, "s" + requests, ""), registration));
   }
 
-  private static Optional<Refusal> refusal(ApplyResult applied) {
-    return applied.outcome() instanceof holdfast.chat.model.Outcome.Refused refused
+  private static Optional<RejectionCode> refusal(ApplyResult applied) {
+    return applied.outcome() instanceof holdfast.chat.model.Outcome.Rejected refused
         ? Optional.of(refused.code())
         : Optional.empty();
   }
@@ -74,13 +74,13 @@ final class InviteRulesTest {
   void registrationIsOpenUntilAnOperatorSaysOtherwise() {
     assertEquals(Optional.empty(), register("a", Optional.empty()));
     registration(Registration.INVITE);
-    assertEquals(Optional.of(Refusal.INVITE_CODE_NEEDED), register("b", Optional.empty()));
-    assertEquals(Optional.of(Refusal.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.empty()));
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
     set(OPERATOR, CODE, 0, 1, 7);
     assertEquals(Optional.empty(), register("c", Optional.of(CODE)));
     set(OPERATOR, CODE, 0, 1, 7);
     registration(Registration.CLOSED);
-    assertEquals(Optional.of(Refusal.FORBIDDEN), register("d", Optional.of(CODE)));
+    assertEquals(Optional.of(RejectionCode.FORBIDDEN), register("d", Optional.of(CODE)));
     registration(Registration.OPEN);
     assertEquals(Optional.empty(), register("e", Optional.empty()));
   }
@@ -94,7 +94,7 @@ final class InviteRulesTest {
     assertTrue(chat.state.accountNamed("new").orElseThrow().isReset());
     Command.CreateAccount again =
         new Command.CreateAccount(chat.now(), ChatBench.request(OPERATOR, "d", ""), "new", "hash");
-    assertEquals(Optional.of(Refusal.USERNAME_TAKEN), refusal(chat.apply(again)));
+    assertEquals(Optional.of(RejectionCode.USERNAME_TAKEN), refusal(chat.apply(again)));
   }
 
   /// A command can mark one conversation as read.
@@ -118,11 +118,11 @@ final class InviteRulesTest {
     assertEquals(Optional.empty(), set(owner, CODE, room, 2, 7));
     assertEquals(Optional.empty(), register("a", Optional.of(CODE)));
     assertTrue(isMember("a"));
-    assertEquals(Optional.of(Refusal.USERNAME_TAKEN), register("owner", Optional.of(CODE)));
+    assertEquals(Optional.of(RejectionCode.USERNAME_TAKEN), register("owner", Optional.of(CODE)));
     long b = chat.account("b");
     assertEquals(Optional.empty(), use(b, CODE));
     assertTrue(isMember("b"));
-    assertEquals(Optional.of(Refusal.INVITE_CODE_NEEDED), register("c", Optional.of(CODE)));
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("c", Optional.of(CODE)));
     assertEquals(Optional.empty(), chat.state.accountNamed("c"));
   }
 
@@ -154,7 +154,8 @@ final class InviteRulesTest {
     use(kicked, CODE);
     chat.kick(owner, room, kicked);
     set(owner, CODE, room, 9, 7);
-    assertEquals(Optional.of(Refusal.FORBIDDEN), use(kicked, CODE), "the same code, prolonged");
+    assertEquals(
+        Optional.of(RejectionCode.FORBIDDEN), use(kicked, CODE), "the same code, prolonged");
     assertEquals(Optional.empty(), use(chat.account("other"), CODE));
     set(owner, OTHER, room, 9, 7);
     assertEquals(Optional.empty(), use(kicked, OTHER));
@@ -173,25 +174,25 @@ final class InviteRulesTest {
     chat.pass(DAY_MS - 1);
     assertEquals(Optional.empty(), register("a", Optional.of(CODE)));
     chat.pass(1);
-    assertEquals(Optional.of(Refusal.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
     assertEquals(Optional.empty(), set(owner, OTHER, room, 9, 1));
     assertEquals(Optional.empty(), chat.state.inviteCode(CODE), "removed when one is made");
     assertEquals(Optional.empty(), register("c", Optional.of(OTHER)));
     chat.leave(owner, room);
-    assertEquals(Optional.of(Refusal.INVITE_CODE_NEEDED), register("d", Optional.of(OTHER)));
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("d", Optional.of(OTHER)));
   }
 
   @Test
   void onlyOwnersMakeCodesAndOnlyTheMakerChangesOne() {
     long a = chat.account("a");
-    assertEquals(Optional.of(Refusal.NOT_A_MEMBER), set(a, CODE, room, 1, 7));
+    assertEquals(Optional.of(RejectionCode.NOT_A_MEMBER), set(a, CODE, room, 1, 7));
     set(owner, CODE, room, 1, 7);
     use(a, CODE);
-    assertEquals(Optional.of(Refusal.FORBIDDEN), set(a, OTHER, room, 1, 7));
+    assertEquals(Optional.of(RejectionCode.FORBIDDEN), set(a, OTHER, room, 1, 7));
     set(owner, CODE, room, 1, 7);
-    assertEquals(Optional.of(Refusal.BAD_REQUEST), set(OPERATOR, CODE, room, 1, 7));
+    assertEquals(Optional.of(RejectionCode.BAD_REQUEST), set(OPERATOR, CODE, room, 1, 7));
     assertEquals(Optional.empty(), set(owner, CODE, room, 0, 7), "withdrawn");
-    assertEquals(Optional.of(Refusal.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("b", Optional.of(CODE)));
   }
 
   /// As listed, where nobody knows the word any more.
@@ -201,13 +202,14 @@ final class InviteRulesTest {
     long other = chat.account("other");
     long elsewhere = chat.create(other, "#elsewhere").outcome().id();
     set(owner, CODE, room, 5, 7);
-    assertEquals(Optional.of(Refusal.BAD_REQUEST), set(other, byId, elsewhere, 0, 7));
-    assertEquals(Optional.of(Refusal.NOT_A_MEMBER), set(other, byId, room, 0, 7));
+    assertEquals(Optional.of(RejectionCode.BAD_REQUEST), set(other, byId, elsewhere, 0, 7));
+    assertEquals(Optional.of(RejectionCode.NOT_A_MEMBER), set(other, byId, room, 0, 7));
     use(other, CODE);
     chat.setRole(owner, room, other, RoomRole.OWNER);
     assertEquals(Optional.empty(), set(other, byId, room, 0, 7));
     assertEquals(Optional.empty(), chat.state.inviteCode(CODE));
-    assertEquals(Optional.of(Refusal.BAD_REQUEST), set(other, byId, room, 0, 7), "no such id");
+    assertEquals(
+        Optional.of(RejectionCode.BAD_REQUEST), set(other, byId, room, 0, 7), "no such id");
     set(owner, CODE, room, 5, 7);
     assertEquals(Optional.empty(), set(OPERATOR, byId, 0, 0, 7));
     assertEquals(Optional.empty(), chat.state.inviteCode(CODE));
@@ -218,7 +220,7 @@ final class InviteRulesTest {
     for (int i = 0; i < InviteRules.CODES_MAX; i++) {
       assertEquals(Optional.empty(), set(owner, InviteCode.digest("code " + i), room, 1, 7));
     }
-    assertEquals(Optional.of(Refusal.LIMIT), set(owner, CODE, room, 1, 7));
+    assertEquals(Optional.of(RejectionCode.LIMIT), set(owner, CODE, room, 1, 7));
     assertEquals(Optional.empty(), set(owner, InviteCode.digest("code 0"), room, 5, 7));
     assertEquals(Optional.empty(), set(OPERATOR, CODE, 0, 1, 7));
   }
@@ -229,6 +231,6 @@ final class InviteRulesTest {
     set(owner, CODE, room, 9, 7);
     use(a, CODE);
     chat.apply(new Command.Ban(chat.now(), ChatBench.request(owner, "ban", ""), room, a));
-    assertEquals(Optional.of(Refusal.FORBIDDEN), use(a, CODE));
+    assertEquals(Optional.of(RejectionCode.FORBIDDEN), use(a, CODE));
   }
 }

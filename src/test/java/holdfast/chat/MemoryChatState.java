@@ -1,6 +1,6 @@
 package holdfast.chat;
 
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -59,7 +59,7 @@ public final class MemoryChatState extends MemorySmallRows {
   private final List<ChatEvent.Announced> announcements = new ArrayList<>();
   private final Map<Long, Map<Long, Reaction>> reactions = new TreeMap<>();
   private final List<ChatEvent.RoomChanged> roomEvents = new ArrayList<>();
-  private final List<RememberedRequest> requests = new ArrayList<>();
+  private final List<DedupEntry> requests = new ArrayList<>();
   private final Map<Long, Outcome> outcomes = new TreeMap<>();
 
   public MemoryChatState(Journal journal) {
@@ -191,7 +191,7 @@ public final class MemoryChatState extends MemorySmallRows {
   }
 
   @Override
-  public void setFounding(String id, byte[] key) {
+  public void setClusterIdentity(String id, byte[] key) {
     Check.that(clusterId.isEmpty(), "cluster %s is founded again as %s", clusterId, id);
     List<Byte> bytes = new ArrayList<>();
     for (byte b : key) {
@@ -519,7 +519,7 @@ public final class MemoryChatState extends MemorySmallRows {
     Attachment.stored(message.files()).forEach(file -> insert(sentFiles, file.id(), message.id()));
     put(lastSeqs, message.conversation(), message.seq());
     put(readSeqs, new Reader(message.sender(), message.conversation()), message.seq());
-    remember(RememberedRequest.of(message.id(), message.time(), message.request()));
+    remember(DedupEntry.of(message.id(), message.time(), message.request()));
   }
 
   @Override
@@ -715,7 +715,7 @@ public final class MemoryChatState extends MemorySmallRows {
   }
 
   @Override
-  public void addRequest(RememberedRequest request, Outcome outcome) {
+  public void addRequest(DedupEntry request, Outcome outcome) {
     Check.that(
         outcome.id() == request.id() && !(outcome instanceof Outcome.Sent),
         "%s is remembered for %s",
@@ -732,7 +732,7 @@ public final class MemoryChatState extends MemorySmallRows {
   }
 
   @Override
-  public long newestRequests(long since, int limit, Consumer<RememberedRequest> into) {
+  public long newestRequests(long since, int limit, Consumer<DedupEntry> into) {
     int from = requests.size();
     while (from > 0 && requests.size() - from < limit && requests.get(from - 1).time() >= since) {
       from--;
@@ -741,9 +741,9 @@ public final class MemoryChatState extends MemorySmallRows {
     return from == 0 ? 0 : requests.get(from - 1).id();
   }
 
-  private void remember(RememberedRequest request) {
+  private void remember(DedupEntry request) {
     if (!requests.isEmpty()) {
-      RememberedRequest last = requests.getLast();
+      DedupEntry last = requests.getLast();
       Check.that(
           request.id() > last.id() && request.time() >= last.time(), "%s after %s", request, last);
     }

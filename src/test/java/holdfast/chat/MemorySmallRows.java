@@ -57,7 +57,7 @@ public abstract class MemorySmallRows implements ChatState {
   private final Map<Long, RoomOptions> roomOptions = new HashMap<>();
   private final Map<Long, ImportItem> importItems = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
-  private DedupFreeze freeze = DedupFreeze.NOTHING;
+  private DedupFreeze freeze = DedupFreeze.NONE;
   private int commandVersion = 1;
 
   MemorySmallRows(Journal journal) {

@@ -9,7 +9,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageChange.Kind;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,13 +70,14 @@ final class MessageRulesTest {
   @Test
   void onlyTheSenderCanEditAMessage() {
     long message = sent(alice, direct, "one");
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(edit(bob, direct, message, "x")));
-    assertEquals(Refusal.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, room, message, "x")));
-    assertEquals(Refusal.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, direct, 1, "x")));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(edit(bob, room, message, "x")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(edit(bob, direct, message, "x")));
+    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, room, message, "x")));
+    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, direct, 1, "x")));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(edit(bob, room, message, "x")));
     assertEquals("one", chat.state.message(message).orElseThrow().text());
     delete(alice, direct, false, message);
-    assertEquals(Refusal.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, direct, message, "x")));
+    assertEquals(
+        RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(edit(alice, direct, message, "x")));
   }
 
   @Test
@@ -108,9 +109,11 @@ final class MessageRulesTest {
   void deletingSeveralMessagesIsAllOrNothing() {
     long own = sent(alice, direct, "one");
     long others = sent(bob, direct, "two");
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(delete(alice, direct, false, own, others)));
     assertEquals(
-        Refusal.NO_SUCH_MESSAGE, ChatBench.refusal(delete(alice, direct, false, own, roomId)));
+        RejectionCode.FORBIDDEN, ChatBench.refusal(delete(alice, direct, false, own, others)));
+    assertEquals(
+        RejectionCode.NO_SUCH_MESSAGE,
+        ChatBench.refusal(delete(alice, direct, false, own, roomId)));
     assertEquals("one", chat.state.message(own).orElseThrow().text());
   }
 
@@ -119,7 +122,7 @@ final class MessageRulesTest {
     chat.join(bob, roomId);
     chat.join(carol, roomId);
     long message = sent(bob, room, "rude");
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(delete(carol, room, false, message)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(delete(carol, room, false, message)));
     assertEquals(1, delete(alice, room, false, message).events().size());
     assertTrue(chat.state.message(message).orElseThrow().deleted());
   }
@@ -148,7 +151,7 @@ final class MessageRulesTest {
     }
     long oneMore = sent(bob, direct, "one more");
     assertEquals(1, delete(alice, direct, true, messages).events().size());
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(delete(alice, direct, true, oneMore)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(delete(alice, direct, true, oneMore)));
     assertEquals(MessageRules.HIDDEN_MAX, chat.state.hiddenCount(alice, direct));
     assertEquals(List.of(), delete(alice, direct, true, messages[0]).events(), "hidden already");
     // Messages hidden by the other account, or in another conversation, do not count.
@@ -181,7 +184,7 @@ final class MessageRulesTest {
     for (int i = 0; i < MessageRules.EMOJI_MAX; i++) {
       assertEquals(1, react(bob, message, "e" + i, false).events().size());
     }
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(react(alice, message, "more", false)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(react(alice, message, "more", false)));
     assertEquals(1, react(alice, message, "e0", false).events().size());
   }
 
@@ -198,7 +201,7 @@ final class MessageRulesTest {
       assertEquals(1, chat.apply(react).events().size());
     }
     Command oneMore = new Command.React(chat.now(), request(alice), room, message, "+", false);
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(chat.apply(oneMore)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(chat.apply(oneMore)));
   }
 
   @Test
@@ -214,7 +217,8 @@ final class MessageRulesTest {
     // A repeat of the SEND returns its outcome even after the message was edited or deleted.
     delete(alice, direct, false, message);
     assertEquals(
-        Optional.of(new ChatMachine.Remembered.First(first.outcome())), chat.remembered(key));
+        Optional.of(new ChatMachine.EarlierRequest.Duplicate(first.outcome())),
+        chat.remembered(key));
   }
 
   @Test

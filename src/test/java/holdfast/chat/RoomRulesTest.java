@@ -9,7 +9,7 @@ import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
@@ -52,7 +52,7 @@ final class RoomRulesTest {
   @Test
   void anInvitationAllowsOneJoin() {
     makeDen();
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
     ApplyResult invited = chat.invite(moderator, DEN, stranger);
     assertEquals(
         List.of(ChatBench.changed(chat.lastId(), 0, DEN, RoomChange.INVITED, stranger, moderator)),
@@ -61,7 +61,7 @@ final class RoomRulesTest {
     assertDone(chat.join(stranger, DEN));
     assertEquals(Optional.of(RoomRole.MEMBER), role(stranger));
     chat.leave(stranger, DEN);
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
   }
 
   @Test
@@ -79,18 +79,19 @@ final class RoomRulesTest {
     chat.invite(owner, DEN, stranger);
     assertQuietlyDone(chat.leave(stranger, DEN));
     assertFalse(chat.state.isInvited(DEN, stranger));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.leave(stranger, DEN)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.leave(stranger, DEN)));
   }
 
   @Test
   void onlyModeratorsCanInviteKickAndSetTheTopic() {
     makeDen();
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.invite(member, DEN, stranger)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.kick(member, DEN, moderator)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.setTopic(member, DEN, "mine")));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.invite(stranger, DEN, stranger)));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.kick(stranger, DEN, member)));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.setTopic(stranger, DEN, "x")));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(member, DEN, stranger)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(member, DEN, moderator)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.setTopic(member, DEN, "mine")));
+    assertEquals(
+        RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.invite(stranger, DEN, stranger)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.kick(stranger, DEN, member)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.setTopic(stranger, DEN, "x")));
     assertDone(chat.invite(moderator, DEN, stranger));
     assertDone(chat.setTopic(moderator, DEN, "ours"));
     assertDone(chat.kick(moderator, DEN, member));
@@ -99,12 +100,13 @@ final class RoomRulesTest {
   @Test
   void missingRoomsAndAccountsAreReportedBeforeMissingRights() {
     makeDen();
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.invite(member, DEN, 99)));
-    assertEquals(Refusal.NO_SUCH_USER, ChatBench.refusal(chat.kick(member, 99, 99)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.invite(member, DEN, 99)));
+    assertEquals(RejectionCode.NO_SUCH_USER, ChatBench.refusal(chat.kick(member, 99, 99)));
     assertEquals(
-        Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.setRole(member, 99, owner, RoomRole.OWNER)));
-    assertEquals(Refusal.NO_SUCH_ROOM, ChatBench.refusal(chat.setTopic(member, 99, "x")));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.kick(member, DEN, stranger)));
+        RejectionCode.NO_SUCH_ROOM,
+        ChatBench.refusal(chat.setRole(member, 99, owner, RoomRole.OWNER)));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(chat.setTopic(member, 99, "x")));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.kick(member, DEN, stranger)));
   }
 
   @Test
@@ -115,9 +117,10 @@ final class RoomRulesTest {
         List.of(ChatBench.changed(chat.lastId(), 0, DEN, RoomChange.KICKED, member, moderator)),
         kicked.events());
     assertEquals(
-        Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.send(member, ConversationId.room(DEN), "?")));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.kick(moderator, DEN, member)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));
+        RejectionCode.NOT_A_MEMBER,
+        ChatBench.refusal(chat.send(member, ConversationId.room(DEN), "?")));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.kick(moderator, DEN, member)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));
   }
 
   @Test
@@ -126,9 +129,9 @@ final class RoomRulesTest {
     chat.invite(owner, DEN, stranger);
     chat.join(stranger, DEN);
     chat.setRole(owner, DEN, stranger, RoomRole.MODERATOR);
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.kick(moderator, DEN, owner)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.kick(moderator, DEN, stranger)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.kick(owner, DEN, owner)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(moderator, DEN, owner)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(moderator, DEN, stranger)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(owner, DEN, owner)));
     chat.setRole(owner, DEN, stranger, RoomRole.OWNER);
     assertDone(chat.kick(owner, DEN, stranger));
     assertDone(chat.kick(owner, DEN, moderator));
@@ -138,22 +141,22 @@ final class RoomRulesTest {
   void kickingAnInvitedAccountCancelsTheInvitation() {
     makeDen();
     chat.invite(moderator, DEN, stranger);
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.kick(member, DEN, stranger)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.kick(member, DEN, stranger)));
     assertQuietlyDone(chat.kick(moderator, DEN, stranger));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
   }
 
   @Test
   void onlyOwnersCanSetRoles() {
     makeDen();
     assertEquals(
-        Refusal.FORBIDDEN,
+        RejectionCode.FORBIDDEN,
         ChatBench.refusal(chat.setRole(moderator, DEN, member, RoomRole.MODERATOR)));
     assertEquals(
-        Refusal.NOT_A_MEMBER,
+        RejectionCode.NOT_A_MEMBER,
         ChatBench.refusal(chat.setRole(stranger, DEN, member, RoomRole.MODERATOR)));
     assertEquals(
-        Refusal.NOT_A_MEMBER,
+        RejectionCode.NOT_A_MEMBER,
         ChatBench.refusal(chat.setRole(owner, DEN, stranger, RoomRole.MODERATOR)));
     ApplyResult applied = chat.setRole(owner, DEN, member, RoomRole.OWNER);
     assertEquals(
@@ -182,7 +185,8 @@ final class RoomRulesTest {
   void theOnlyMemberOfARoomStaysItsOwner() {
     chat.create(owner, "#den");
     assertEquals(
-        Refusal.FORBIDDEN, ChatBench.refusal(chat.setRole(owner, DEN, owner, RoomRole.MEMBER)));
+        RejectionCode.FORBIDDEN,
+        ChatBench.refusal(chat.setRole(owner, DEN, owner, RoomRole.MEMBER)));
     assertEquals(Optional.of(RoomRole.OWNER), role(owner));
   }
 
@@ -205,9 +209,10 @@ final class RoomRulesTest {
     long first = chat.lastId();
     chat.send(member, den, "two");
     long second = chat.lastId();
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.pin(member, DEN, first, false)));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.pin(stranger, DEN, first, false)));
-    assertEquals(Refusal.NO_SUCH_MESSAGE, ChatBench.refusal(chat.pin(owner, DEN, 99, false)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.pin(member, DEN, first, false)));
+    assertEquals(
+        RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.pin(stranger, DEN, first, false)));
+    assertEquals(RejectionCode.NO_SUCH_MESSAGE, ChatBench.refusal(chat.pin(owner, DEN, 99, false)));
     chat.pin(moderator, DEN, second, false);
     ApplyResult applied = chat.pin(moderator, DEN, first, false);
     assertEquals(
@@ -229,13 +234,14 @@ final class RoomRulesTest {
       assertDone(chat.pin(owner, DEN, chat.lastId(), false));
     }
     chat.send(member, ConversationId.room(DEN), "one too many");
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(chat.pin(owner, DEN, chat.lastId(), false)));
+    assertEquals(
+        RejectionCode.LIMIT, ChatBench.refusal(chat.pin(owner, DEN, chat.lastId(), false)));
   }
 
   @Test
   void onlyAnOwnerMakesARoomPublicOrPrivate() {
     makeDen();
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(setPrivate(moderator, false)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(setPrivate(moderator, false)));
     assertEquals(
         List.of(ChatBench.changed(chat.lastId() + 1, 0, DEN, RoomChange.PUBLIC, owner, owner)),
         setPrivate(owner, false).events());
@@ -244,7 +250,7 @@ final class RoomRulesTest {
     assertDone(setPrivate(owner, true));
     assertTrue(chat.state.member(DEN, stranger).isPresent(), "who is in stays");
     assertDone(chat.leave(stranger, DEN));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
   }
 
   private ApplyResult setPrivate(long actor, boolean isPrivate) {
@@ -286,7 +292,7 @@ final class RoomRulesTest {
     long three = small.account("three");
     small.create(one, "#a");
     small.invite(one, 4, two);
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.invite(one, 4, three)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.invite(one, 4, three)));
     small.join(two, 4);
     assertDone(small.invite(one, 4, three));
   }
@@ -298,7 +304,7 @@ final class RoomRulesTest {
     long victim = small.account("victim");
     assertDone(strangersGroup(small, "one", victim));
     assertDone(strangersGroup(small, "two", victim));
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(strangersGroup(small, "three", victim)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(strangersGroup(small, "three", victim)));
     assertDone(small.create(victim, "#own"));
   }
 
@@ -318,8 +324,8 @@ final class RoomRulesTest {
                 chat.lastId(), 0, DEN, RoomChange.KICKED, member, moderator, "BANNED")),
         banned.events());
     assertFalse(chat.state.member(DEN, member).isPresent());
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.invite(owner, DEN, member)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.invite(owner, DEN, member)));
     assertQuietlyDone(chat.ban(owner, DEN, member));
     assertQuietlyDone(chat.unban(moderator, DEN, member));
     assertQuietlyDone(chat.unban(moderator, DEN, member));
@@ -333,17 +339,17 @@ final class RoomRulesTest {
     chat.invite(owner, DEN, stranger);
     assertQuietlyDone(chat.ban(moderator, DEN, stranger));
     assertFalse(chat.state.isInvited(DEN, stranger));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(stranger, DEN)));
   }
 
   @Test
   void onlyModeratorsBanAndOnlyMembersOfALowerRole() {
     makeDen();
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.ban(member, DEN, stranger)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.unban(member, DEN, stranger)));
-    assertEquals(Refusal.NOT_A_MEMBER, ChatBench.refusal(chat.ban(stranger, DEN, member)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.ban(moderator, DEN, owner)));
-    assertEquals(Refusal.FORBIDDEN, ChatBench.refusal(chat.ban(owner, DEN, owner)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.ban(member, DEN, stranger)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.unban(member, DEN, stranger)));
+    assertEquals(RejectionCode.NOT_A_MEMBER, ChatBench.refusal(chat.ban(stranger, DEN, member)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.ban(moderator, DEN, owner)));
+    assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.ban(owner, DEN, owner)));
     assertDone(chat.ban(owner, DEN, moderator));
   }
 
@@ -355,7 +361,7 @@ final class RoomRulesTest {
     long three = small.account("three");
     small.create(one, "#a");
     assertDone(small.ban(one, 4, two));
-    assertEquals(Refusal.LIMIT, ChatBench.refusal(small.ban(one, 4, three)));
+    assertEquals(RejectionCode.LIMIT, ChatBench.refusal(small.ban(one, 4, three)));
     small.leave(one, 4);
     assertEquals(0, small.state.banCount(4));
   }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Webhook;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,20 +29,20 @@ final class WebhookRulesTest {
   @Test
   void aRoomHasALimitedNumberOfWebhooksWhichShareTheAccountOfTheirName() {
     long account = create("first").outcome().id();
-    assertEquals(Refusal.BAD_REQUEST, refusal(create("first")));
+    assertEquals(RejectionCode.BAD_REQUEST, refusal(create("first")));
     for (int i = 1; i < WebhookRules.WEBHOOKS_MAX; i++) {
       create("secret " + i);
       assertInstanceOf(Outcome.Sent.class, post(account, "secret " + i).outcome());
     }
-    assertEquals(Refusal.LIMIT, refusal(create("one more")));
-    assertEquals(Refusal.BAD_CREDENTIALS, refusal(post(alice, "first")));
+    assertEquals(RejectionCode.LIMIT, refusal(create("one more")));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(alice, "first")));
   }
 
   @Test
   void aWebhookStopsWhileItsMakerIsDisabled() {
     long account = create("secret").outcome().id();
     chat.apply(new Command.DisableAccount(chat.now(), chat.own(0), alice, true));
-    assertEquals(Refusal.BAD_CREDENTIALS, refusal(post(account, "secret")));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(account, "secret")));
   }
 
   @Test
@@ -50,6 +50,6 @@ final class WebhookRulesTest {
     long account = create("secret").outcome().id();
     chat.leave(alice, room);
     assertEquals(List.of(), chat.state.webhooks(room));
-    assertEquals(Refusal.BAD_CREDENTIALS, refusal(post(account, "secret")));
+    assertEquals(RejectionCode.BAD_CREDENTIALS, refusal(post(account, "secret")));
   }
 }

@@ -165,7 +165,7 @@ final class StatusCommandTest {
   @Test
   void distancesAreStatedWithTheTimeoutThatFollowsThem() {
     ServerStatus far =
-        row(2, "BACKUP", true).at(Optional.of(new ServerStatus.Distance(310, 1_100)));
+        row(2, "BACKUP", true).withDistance(Optional.of(new ServerStatus.Distance(310, 1_100)));
     serve(
         1,
         new OkPayload.Status(

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Mentions;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
@@ -108,7 +108,7 @@ final class FuzzTargets {
           WebhookBody.read(WebhookHeaders.of(name -> Optional.ofNullable(headers.get(name))), body);
       assertTrue(message.text().codePoints().count() <= ClientRequest.TEXT_CHARACTERS_MAX);
       message.toRequest(RequestHeader.PLAIN, "s".repeat(32));
-    } catch (RequestRefused expected) {
+    } catch (RequestRejectedException expected) {
       // The sender gets status 400 or 415.
     }
   }
@@ -118,7 +118,7 @@ final class FuzzTargets {
     String text = new String(input, UTF_8);
     List<String> words = SearchWords.of(text);
     words.forEach(SearchWords::indexed);
-    SearchQuery.parse(SearchWords.beginning(text, QUERY_CHARACTERS_MAX))
+    SearchQuery.parse(SearchWords.prefix(text, QUERY_CHARACTERS_MAX))
         .ifPresent(query -> query.matches(words));
   }
 

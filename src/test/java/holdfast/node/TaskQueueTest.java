@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,7 @@ final class TaskQueueTest {
   }
 
   private static ErrorCode refusal(Executable request) {
-    return assertThrows(RequestRefused.class, request).code();
+    return assertThrows(RequestRejectedException.class, request).code();
   }
 
   @Test

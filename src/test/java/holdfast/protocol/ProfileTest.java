@@ -84,7 +84,7 @@ final class ProfileTest {
       own.error("BAD_REQUEST", "SET_PROFILE", face(picture("jpeg", 129)));
       own.error("BAD_REQUEST", "SET_PROFILE", face(picture("png", 16)));
       own.error("BAD_REQUEST", "SET_PROFILE", face(picture("jpeg", 16).substring(0, 40)));
-      for (int i = 0; i < Profile.FACES_PER_DAY; i++) {
+      for (int i = 0; i < Profile.AVATARS_PER_DAY; i++) {
         String jpeg = picture("jpeg", 128 - i);
         own.ok("SET_PROFILE", face(jpeg));
         assertEquals(jpeg, profile(own, anna).path("face").asString());

@@ -7,11 +7,11 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import java.util.Optional;
@@ -53,16 +53,16 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
     return (text + "\n").getBytes(UTF_8);
   }
 
-  static byte[] answer(Answer answer) {
+  static byte[] answer(Response answer) {
     return switch (answer) {
-      case Answer.Ok(OkPayload.Members members) ->
+      case Response.Ok(OkPayload.Members members) ->
           line(
               "ok "
                   + members.members().stream()
                       .map(OkPayload.MemberInfo::username)
                       .collect(Collectors.joining(" ")));
-      case Answer.Ok _ -> line("ok");
-      case Answer.Refused refused -> line("no " + refused.code() + " " + refused.message());
+      case Response.Ok _ -> line("ok");
+      case Response.Rejected refused -> line("no " + refused.code() + " " + refused.message());
     };
   }
 
@@ -88,8 +88,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
       case "say" -> submit(line, new ClientRequest.Send(plain, about, more, Optional.empty()));
       case "join" -> join(line, about);
       default ->
-          session.refuse(
-              new Answer.Refused(
+          session.reject(
+              new Response.Rejected(
                   ErrorCode.UNKNOWN_TYPE, "say register, login, create, join or say"),
               false,
               line.length,
@@ -103,12 +103,12 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
 
   /// Answers with the members of the room, which another request finds out.
   private void join(byte[] line, String room) {
-    Answer joined =
+    Response joined =
         ask(
             line,
             new ClientRequest.JoinRoom(RequestHeader.PLAIN, room),
-            answer -> answer instanceof Answer.Refused ? answer(answer) : new byte[0]);
-    if (joined instanceof Answer.Ok) {
+            answer -> answer instanceof Response.Rejected ? answer(answer) : new byte[0]);
+    if (joined instanceof Response.Ok) {
       submit(
           line,
           new ClientRequest.Members(RequestHeader.PLAIN, room, Optional.empty(), MEMBERS_MAX));
@@ -116,8 +116,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
   }
 
   /// Submits a request and waits for its answer. Its bytes are queued before the next line is read.
-  private Answer ask(byte[] line, ClientRequest request, Function<Answer, byte[]> encoder) {
-    CompletableFuture<Answer> result = new CompletableFuture<>();
+  private Response ask(byte[] line, ClientRequest request, Function<Response, byte[]> encoder) {
+    CompletableFuture<Response> result = new CompletableFuture<>();
     session.submit(
         request,
         line.length,
@@ -131,8 +131,8 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
 
   @Override
   public void onTooLarge() {
-    session.endWith(
-        new Answer.Refused(ErrorCode.FRAME_TOO_LARGE, "too long"), WordsProtocol::answer);
+    session.endWithError(
+        new Response.Rejected(ErrorCode.FRAME_TOO_LARGE, "too long"), WordsProtocol::answer);
   }
 
   @Override
@@ -152,11 +152,11 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
 
   @Override
   public byte[] event(SharedEvent event) {
-    return event.in(Format.INSTANCE);
+    return event.encode(Format.INSTANCE);
   }
 
   @Override
-  public byte[] notice(Answer.Refused notice) {
+  public byte[] notice(Response.Rejected notice) {
     return answer(notice);
   }
 }

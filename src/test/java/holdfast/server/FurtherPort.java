@@ -1,8 +1,8 @@
 package holdfast.server;
 
-import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ClientChannel;
+import holdfast.api.service.Response;
 import holdfast.transport.LineHandler;
 import java.io.IOException;
 import java.util.function.BiFunction;
@@ -18,7 +18,7 @@ public final class FurtherPort {
   public static int open(
       Server server,
       BiFunction<ChatService, ClientChannel, LineHandler> protocol,
-      Function<Answer.Refused, byte[]> refusal)
+      Function<Response.Rejected, byte[]> refusal)
       throws IOException {
     return server.open(
         0,

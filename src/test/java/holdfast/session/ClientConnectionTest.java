@@ -12,10 +12,10 @@ import static org.mockito.Mockito.when;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.model.Outcome;
 import holdfast.session.limits.RateLimits;
@@ -36,7 +36,7 @@ final class ClientConnectionTest {
 
     @Override
     public byte[] event(SharedEvent event) {
-      return event.in(this);
+      return event.encode(this);
     }
 
     @Override
@@ -49,7 +49,7 @@ final class ClientConnectionTest {
     }
 
     @Override
-    public byte[] notice(Answer.Refused notice) {
+    public byte[] notice(Response.Rejected notice) {
       return (notice.code() + "\n").getBytes(UTF_8);
     }
   }
@@ -123,6 +123,6 @@ final class ClientConnectionTest {
     public void accepted() {}
 
     @Override
-    public void failed(RequestRefused refusal) {}
+    public void failed(RequestRejectedException refusal) {}
   }
 }

@@ -1,7 +1,7 @@
 package holdfast.session;
 
-import holdfast.api.service.Answer;
 import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.gateway.json.JsonFormat;
 import java.util.Optional;
@@ -12,11 +12,11 @@ public enum JsonEvents implements ClientProtocol {
 
   @Override
   public byte[] event(SharedEvent event) {
-    return event.in(JsonFormat.LINES);
+    return event.encode(JsonFormat.LINES);
   }
 
   @Override
-  public byte[] notice(Answer.Refused notice) {
+  public byte[] notice(Response.Rejected notice) {
     return JsonFormat.LINES.answer(Optional.empty(), notice);
   }
 }

@@ -71,7 +71,7 @@ final class RecentEventsTest {
         ChatEvent.RoomChange change = changes[random.nextInt(changes.length)];
         yield RoomEvents.changed(id, part, room(), change, account(), account());
       }
-      case 5 -> new ChatEvent.TokensVoided(id, part, account(), 1, false);
+      case 5 -> new ChatEvent.TokensRevoked(id, part, account(), 1, false);
       default ->
           new ChatEvent.MessageSent(
               id, part, conversation(), 1, account(), 1, "text", Optional.empty(), "r");
@@ -108,7 +108,7 @@ final class RecentEventsTest {
       case ChatEvent.RoomChanged c ->
           parties.contains(Party.room(c.room())) || parties.contains(Party.account(c.account()));
       case ChatEvent.Announced a -> parties.contains(Party.EVERYBODY);
-      case ChatEvent.TokensVoided t -> parties.contains(Party.account(t.account()));
+      case ChatEvent.TokensRevoked t -> parties.contains(Party.account(t.account()));
     };
   }
 

@@ -32,7 +32,7 @@ final class RequestWindowTest {
   void aStrangerMayHaveLittleOpen() {
     int open = fill(1_000);
     assertTrue(open < 30, "open " + open);
-    reservation.trust(1);
+    reservation.markAuthenticated(1);
     assertTrue(window.hasRoom());
     assertEquals(1_024, open + fill(1_000));
   }
@@ -50,7 +50,7 @@ final class RequestWindowTest {
 
   @Test
   void readsThatWaitCountWithTheirThreads() {
-    reservation.trust(1);
+    reservation.markAuthenticated(1);
     int open = 0;
     while (window.hasRoom()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
@@ -63,7 +63,7 @@ final class RequestWindowTest {
 
   @Test
   void longRequestsFillTheWindowBeforeTheirNumberDoes() {
-    reservation.trust(1);
+    reservation.markAuthenticated(1);
     int open = fill(100_000);
     assertTrue(open < 30, "open " + open);
     window.end(1);

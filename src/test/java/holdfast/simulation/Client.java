@@ -2,14 +2,14 @@ package holdfast.simulation;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.session.PendingWrite;
@@ -226,7 +226,7 @@ final class Client {
     }
 
     @Override
-    public void failed(RequestRefused refusal) {
+    public void failed(RequestRejectedException refusal) {
       over.toClient(client -> client.onFailed(over, request, refusal.code()));
     }
   }
@@ -548,8 +548,8 @@ final class Client {
       case Outcome.Sent(long id, ConversationId conversation, _, _) ->
           world.directory().addMessage(conversation, id);
       // An account that it does not know of may be there.
-      case Outcome.Refused refused ->
-          registers &= account.isPresent() || refused.code() != Refusal.FORGOTTEN;
+      case Outcome.Rejected refused ->
+          registers &= account.isPresent() || refused.code() != RejectionCode.FORGOTTEN;
     }
   }
 }

@@ -390,7 +390,7 @@ abstract class Laws {
       effective.add(MIGRATION);
     }
     if (told.command() instanceof Command.Write write) {
-      if (!(applied.outcome() instanceof Outcome.Refused)) {
+      if (!(applied.outcome() instanceof Outcome.Rejected)) {
         effective.add(write.getClass().getSimpleName());
       }
       Request request = requests.get(write.request().requestId());

@@ -1,7 +1,7 @@
 package holdfast.simulation;
 
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -112,7 +112,7 @@ final class LongTexts {
     }
 
     @Override
-    public void failed(RequestRefused refusal) {
+    public void failed(RequestRejectedException refusal) {
       refused++;
       process.arrive(LongTexts.this::next);
     }

@@ -2,7 +2,7 @@ package holdfast.simulation;
 
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
@@ -254,19 +254,20 @@ final class OneHistory extends Laws {
   protected void firstApplied(Request request, LogEntry entry, ApplyResult applied) {
     List<Outcome> before = outcomes.computeIfAbsent(request.name(), _ -> new ArrayList<>());
     boolean forgotten =
-        applied.outcome() instanceof Outcome.Refused refused && refused.code() == Refusal.FORGOTTEN;
+        applied.outcome() instanceof Outcome.Rejected refused
+            && refused.code() == RejectionCode.FORGOTTEN;
     Violation.unless(
-        applied.repeat()
+        applied.duplicate()
             ? !before.isEmpty() && applied.outcome().equals(before.getLast())
             : before.isEmpty() || forgotten,
         "%s is applied as %s, before as %s",
         request.name(),
         applied,
         before);
-    if (!applied.repeat()) {
+    if (!applied.duplicate()) {
       before.add(applied.outcome());
     }
-    if (!applied.repeat() && !forgotten) {
+    if (!applied.duplicate() && !forgotten) {
       int last = lastNumbers.getOrDefault(request.client(), 0);
       Violation.unless(
           request.number() > last, "%s is applied after number %d", request.name(), last);

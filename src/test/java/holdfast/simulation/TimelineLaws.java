@@ -376,7 +376,7 @@ final class TimelineLaws extends Laws {
       // On files, a move also applies what no server had applied, and finds a room's name taken.
       boolean refused =
           outcomes.containsKey(name)
-              ? outcomes.get(name).stream().allMatch(Outcome.Refused.class::isInstance)
+              ? outcomes.get(name).stream().allMatch(Outcome.Rejected.class::isInstance)
               : world.plan().files() && request(name).at().apply(0) instanceof Command.CreateRoom;
       int times = effects.getOrDefault(name, 0);
       Violation.unless(
@@ -400,7 +400,8 @@ final class TimelineLaws extends Laws {
     Map<String, Integer> effects = new HashMap<>();
     for (LogPosition at : history(disk)) {
       Final entry = finals.get(at);
-      if (!entry.applied().repeat() && !(entry.applied().outcome() instanceof Outcome.Refused)) {
+      if (!entry.applied().duplicate()
+          && !(entry.applied().outcome() instanceof Outcome.Rejected)) {
         entry.write().ifPresent(name -> effects.merge(name, 1, Integer::sum));
       }
     }

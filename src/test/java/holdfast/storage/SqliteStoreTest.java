@@ -12,14 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.RoomEvents;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
@@ -166,7 +166,7 @@ final class SqliteStoreTest {
   @Test
   void theFoundingSurvivesARestart() {
     byte[] key = {1, 0, -1};
-    apply(1, () -> store.chat().setFounding("c1", key));
+    apply(1, () -> store.chat().setClusterIdentity("c1", key));
     reopen();
     assertEquals(Optional.of("c1"), store.clusterId());
     assertArrayEquals(key, store.tokenKey().orElseThrow());
@@ -175,13 +175,15 @@ final class SqliteStoreTest {
   /// Servers of two versions have applied the same command.
   @Test
   void theCheckSeesNoDifferenceInTheWordingOfARefusal() throws Exception {
-    RememberedRequest refused = new RememberedRequest(1, 51, 1, DIGEST, new Digest(3, 4));
-    apply(1, () -> store.chat().addRequest(refused, new Outcome.Refused(1, Refusal.LIMIT, "no")));
+    DedupEntry refused = new DedupEntry(1, 51, 1, DIGEST, new Digest(3, 4));
+    apply(
+        1,
+        () -> store.chat().addRequest(refused, new Outcome.Rejected(1, RejectionCode.LIMIT, "no")));
     DatabaseCheck.Result here = store.check().run(1);
     try (SqliteStore other = StoreBench.open(temp.resolve("other"), StoreSettings.defaults())) {
       other.begin();
       StoreBench.append(other, List.of(StoreBench.entry(1, 1, "c1")));
-      other.chat().addRequest(refused, new Outcome.Refused(1, Refusal.LIMIT, "not now"));
+      other.chat().addRequest(refused, new Outcome.Rejected(1, RejectionCode.LIMIT, "not now"));
       other.setApplied(1, 1, new byte[32]);
       other.commit();
       DatabaseCheck.Result there = other.check().run(1);
@@ -202,9 +204,9 @@ final class SqliteStoreTest {
     Account account = new Account(1, "ann", "hash", 0, 10, 10);
     Room room = new Room(2, "#r", "topic", true, false);
     RoomMember member = new RoomMember(2, 1, RoomRole.MODERATOR, 2);
-    RememberedRequest done = new RememberedRequest(5, 50, -9, DIGEST, new Digest(1, 2));
-    RememberedRequest refused = new RememberedRequest(6, 51, 1, DIGEST, new Digest(3, 4));
-    Outcome no = new Outcome.Refused(6, Refusal.LIMIT, "no");
+    DedupEntry done = new DedupEntry(5, 50, -9, DIGEST, new Digest(1, 2));
+    DedupEntry refused = new DedupEntry(6, 51, 1, DIGEST, new Digest(3, 4));
+    Outcome no = new Outcome.Rejected(6, RejectionCode.LIMIT, "no");
     ChatEvent.RoomChanged event = RoomEvents.changed(2, 0, 2, ChatEvent.RoomChange.CREATED, 1, 1);
     apply(
         6,
@@ -235,7 +237,7 @@ final class SqliteStoreTest {
     assertEquals(Optional.of(new Outcome.Done(5)), chat.requestOutcome(5));
     assertEquals(Optional.of(no), chat.requestOutcome(6));
     assertEquals(Optional.empty(), chat.requestOutcome(3));
-    RememberedRequest sent = RememberedRequest.of(3, 50, message(3, 1, 1, "q").request());
+    DedupEntry sent = DedupEntry.of(3, 50, message(3, 1, 1, "q").request());
     assertEquals(List.of(sent, done, refused), newestRequests(50, 9));
     assertEquals(List.of(done, refused), newestRequests(50, 2));
     assertEquals(List.of(refused), newestRequests(51, 9));
@@ -310,8 +312,8 @@ final class SqliteStoreTest {
     assertFalse(store.chat().isBlocked(1, 2));
   }
 
-  private List<RememberedRequest> newestRequests(long since, int limit) {
-    List<RememberedRequest> found = new ArrayList<>();
+  private List<DedupEntry> newestRequests(long since, int limit) {
+    List<DedupEntry> found = new ArrayList<>();
     store.chat().newestRequests(since, limit, found::add);
     return found;
   }
@@ -363,7 +365,7 @@ final class SqliteStoreTest {
     for (int i = 0; i < ids.size(); i++) {
       Message found = store.chat().message(i + 1L).orElseThrow();
       assertEquals(ids.get(i), found.request().requestId());
-      assertEquals(RememberedRequest.of(i + 1L, 50, found.request()), newestRequests(0, 9).get(i));
+      assertEquals(DedupEntry.of(i + 1L, 50, found.request()), newestRequests(0, 9).get(i));
     }
   }
 
@@ -484,7 +486,7 @@ final class SqliteStoreTest {
     StoredLog before = store.storedLog(CONFIGURED);
     store.begin();
     store.chat().setTime(60);
-    store.chat().setFounding("c", new byte[1]);
+    store.chat().setClusterIdentity("c", new byte[1]);
     store.chat().addMessage(message(3, 2, 2, "b"));
     store.setApplied(4, 4, new byte[] {1});
     store.rollback();

@@ -113,8 +113,8 @@ public final class StoreBench implements AutoCloseable {
   }
 
   /// The result of an earlier request.
-  public Optional<ChatMachine.Remembered> remembered(RequestKey key) {
-    return machine.remembered(key);
+  public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
+    return machine.findEarlier(key);
   }
 
   /// Appends and applies the commands in one transaction.

@@ -220,7 +220,7 @@ public final class TimelineServer implements AutoCloseable {
     primary.write(term, write.get());
     store.begin();
     Outcome outcome = follow(primary).getLast().outcome();
-    if (outcome instanceof Outcome.Refused(long _, var _, String message)) {
+    if (outcome instanceof Outcome.Rejected(long _, var _, String message)) {
       rescuedWrites.unreplayable(rescued.position(), message);
     } else {
       rescuedWrites.settled(rescued.position());

@@ -68,8 +68,8 @@ final class ProtocolPageTest {
           Map.entry("BANS", Set.of(OkPayload.Bans.class)),
           Map.entry("INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),
           Map.entry("ALL_INVITE_CODES", Set.of(OkPayload.InviteCodes.class)),
-          Map.entry("SAVED", Set.of(OkPayload.Found.class)),
-          Map.entry("PINS", Set.of(OkPayload.Found.class)),
+          Map.entry("SAVED", Set.of(OkPayload.SearchResults.class)),
+          Map.entry("PINS", Set.of(OkPayload.SearchResults.class)),
           Map.entry("ACCOUNTS", Set.of(OkPayload.Accounts.class)),
           Map.entry("FILE_USAGE", Set.of(OkPayload.FileUsage.class)),
           Map.entry("STORED_FILES", Set.of(OkPayload.StoredFiles.class)),
@@ -115,7 +115,7 @@ final class ProtocolPageTest {
           Map.entry("SURVIVE", Set.of(OkPayload.PrimaryMoved.class)),
           Map.entry("UNREPLAYABLE", Set.of(OkPayload.Unreplayables.class)),
           Map.entry("TYPING", Set.of(OkPayload.Empty.class)),
-          Map.entry("SEARCH", Set.of(OkPayload.Found.class)));
+          Map.entry("SEARCH", Set.of(OkPayload.SearchResults.class)));
 
   /// To any write with `ack` primary.
   private static final Class<? extends OkPayload> TO_ANY_WRITE = OkPayload.Accepted.class;

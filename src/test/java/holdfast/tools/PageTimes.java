@@ -80,7 +80,7 @@ final class PageTimes {
     return client.ask(
         new ClientRequest.Search(
             RequestHeader.PLAIN, word, Optional.empty(), Optional.empty(), PAGE),
-        OkPayload.Found.class);
+        OkPayload.SearchResults.class);
   }
 
   private static void measure(String what, IntFunction<CompletableFuture<?>> request) {

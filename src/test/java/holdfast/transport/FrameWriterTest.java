@@ -46,7 +46,7 @@ final class FrameWriterTest {
       for (int user = 1; user <= count; user++) {
         ConnectionBudget.Reservation reservation = budget.open("office");
         reservation.onEvict(() -> evicted++);
-        reservation.trust(user);
+        reservation.markAuthenticated(user);
         reservations.add(reservation);
         writers.add(FrameWriter.forClient(this, 4 << 20, tasks::add, reservation));
       }

@@ -284,7 +284,7 @@ final class LineChannelTest {
     near.setSendBufferSize(4 << 10);
     far.setReceiveBufferSize(4 << 10);
     ClientChannel stalled = open();
-    stalled.memory().trust(1);
+    stalled.memory().markAuthenticated(1);
     fill(stalled, frame);
     await().until(() -> far.getInputStream().available() > 0);
     // The write has begun, and now lasts long enough to count as slow.
@@ -292,7 +292,7 @@ final class LineChannelTest {
     try (Socket _ = far) {
       dial();
       ClientChannel healthy = open();
-      healthy.memory().trust(2);
+      healthy.memory().markAuthenticated(2);
       for (int i = 0; i < 14; i++) {
         assertTrue(healthy.send(frame), "frame " + i);
       }
@@ -317,7 +317,7 @@ final class LineChannelTest {
   @Test
   void aConnectionIsClosedAfterTheSilenceThatItAnnounced() throws Exception {
     ClientChannel channel = open();
-    channel.closeAfterSilence(Duration.ofSeconds(40));
+    channel.setIdleTimeout(Duration.ofSeconds(40));
     sweepAfter(Duration.ofSeconds(20));
     assertFalse(channel.isClosed());
     awaitClosedAfter(Duration.ofSeconds(41), channel);
@@ -328,7 +328,7 @@ final class LineChannelTest {
   @Test
   void unreadInputDoesNotCountAsSilence() throws Exception {
     ClientChannel channel = open();
-    channel.closeAfterSilence(Duration.ofSeconds(40));
+    channel.setIdleTimeout(Duration.ofSeconds(40));
     sayOn(far, "stop\n");
     assertEquals("stop", heard.next());
     sweepAfter(Duration.ofSeconds(41));
@@ -368,7 +368,7 @@ final class LineChannelTest {
     ClientChannel channel = open();
     byte[] frame = frame(0, 100_000);
     int sent = fill(channel, frame);
-    channel.closeInsteadOfFlush("bye\n".getBytes(UTF_8), LONG);
+    channel.discardAndClose("bye\n".getBytes(UTF_8), LONG);
     byte[] received = readAll(far);
     assertEquals("bye\n", new String(received, received.length - 4, 4, UTF_8));
     assertEquals(0, (received.length - 4) % frame.length, "whole frames");

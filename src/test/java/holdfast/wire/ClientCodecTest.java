@@ -211,9 +211,9 @@ class ClientCodecTest {
                     true)),
             true),
         new OkPayload.History(List.of(EDITED, DELETED), false),
-        new OkPayload.Found(
+        new OkPayload.SearchResults(
             List.of(new OkPayload.FoundMessage("#r", EDITED)), Optional.of("s1.x"), true, true),
-        new OkPayload.Found(List.of(), none(), false, false),
+        new OkPayload.SearchResults(List.of(), none(), false, false),
         new OkPayload.Rooms(
             List.of(
                 new OkPayload.RoomInfo(

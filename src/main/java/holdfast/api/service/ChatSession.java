@@ -16,23 +16,24 @@ public interface ChatSession {
   ///
   /// @param bytes the length of the request as it was received, which counts as memory until the
   ///   answer; 0 for a request that the protocol makes itself
-  void submit(ClientRequest request, int bytes, Function<Answer, byte[]> encoder);
+  void submit(ClientRequest request, int bytes, Function<Response, byte[]> encoder);
 
   /// Answers with an OK, in its turn, once the client has been sent every event of this server that
   /// its earlier requests caused. Otherwise like `submit`.
-  void submitAfterEvents(int bytes, Function<Answer, byte[]> encoder);
+  void submitAfterEvents(int bytes, Function<Response, byte[]> encoder);
 
   /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called only after the
   /// secret and the rate limit are checked, on a thread that may block. Otherwise like `submit`.
   void submitPost(
-      RequestHeader header, String secret, PostText text, Function<Answer, byte[]> encoder);
+      RequestHeader header, String secret, PostText text, Function<Response, byte[]> encoder);
 
   /// Receives the text of a webhook's post.
   interface PostText {
     /// Waits for the text, and returns it as a request.
     ///
-    /// @throws RequestRefused BAD_REQUEST if it does not arrive, or is not valid for a message
-    ClientRequest.PostWebhook read() throws RequestRefused, InterruptedException;
+    /// @throws RequestRejectedException BAD_REQUEST if it does not arrive, or is not valid for a
+    ///   message
+    ClientRequest.PostWebhook read() throws RequestRejectedException, InterruptedException;
   }
 
   /// Waits until enough requests are answered to read another one, or the connection is closing.
@@ -41,8 +42,11 @@ public interface ChatSession {
   /// Refuses what is no valid request, in its turn. Otherwise like `submit`.
   ///
   /// @param needsLogin without a login the refusal is NOT_LOGGED_IN instead
-  void refuse(
-      Answer.Refused refusal, boolean needsLogin, int bytes, Function<Answer, byte[]> encoder);
+  void reject(
+      Response.Rejected rejection,
+      boolean needsLogin,
+      int bytes,
+      Function<Response, byte[]> encoder);
 
   /// The address at which the logged-in account gets the file with this id. Empty without a login,
   /// or if no server has a web port. Does not block.
@@ -58,13 +62,13 @@ public interface ChatSession {
   void end();
 
   /// Ends like `end`, for a client that broke the protocol's rules. `last` is sent at the end.
-  void endWith(Answer.Refused last, Function<Answer, byte[]> encoder);
+  void endWithError(Response.Rejected last, Function<Response, byte[]> encoder);
 
   /// The server needs the memory of this connection and closes it. Returns the last bytes to send.
   byte[] onEvicted();
 
   /// The connection is closed. The last call.
   ///
-  /// @param why for the log
-  void onClosed(String why);
+  /// @param reason for the log
+  void onClosed(String reason);
 }

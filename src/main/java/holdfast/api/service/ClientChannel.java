@@ -37,17 +37,17 @@ public interface ClientChannel {
   boolean isClosed();
 
   /// Sends what waits and one more frame, which is sent whatever the bound, and then closes, so
-  /// that the last frame arrives. Takes at most `limit` to send and the same again to read what
+  /// that the last frame arrives. Takes at most `timeout` to send and the same again to read what
   /// still comes. Returns at once.
-  void closeAfterFlush(byte[] last, Duration limit);
+  void closeAfterFlush(byte[] last, Duration timeout);
 
   /// Closes like `closeAfterFlush`, for a receiver that takes too little: what waits is thrown
   /// away, so that the last frame is the next one it gets.
-  void closeInsteadOfFlush(byte[] last, Duration limit);
+  void discardAndClose(byte[] last, Duration timeout);
 
   /// Closes the connection from now on when nothing has come for this long: the client has promised
   /// to send something more often.
-  void closeAfterSilence(Duration most);
+  void setIdleTimeout(Duration timeout);
 
   /// Closes at once; what waits is lost.
   void close();
@@ -68,8 +68,8 @@ public interface ClientChannel {
     /// counted together.
     ///
     /// @param user the id of the account; 0 for operators and servers
-    void trust(long user);
+    void markAuthenticated(long user);
 
-    boolean isTrusted();
+    boolean isAuthenticated();
   }
 }

@@ -8,7 +8,7 @@ public interface ClientProtocol {
   byte[] event(SharedEvent event);
 
   /// Encodes what concerns no request, such as the end of a login or the reason for closing.
-  byte[] notice(Answer.Refused notice);
+  byte[] notice(Response.Rejected notice);
 
   /// Whether the client is told who comes and goes in its rooms (of moderate size), and not only
   /// among those with whom it has a direct conversation. Always the same for a connection.

@@ -23,7 +23,7 @@ public final class SharedEvent {
   }
 
   /// The event in this format.
-  public byte[] in(Format format) {
+  public byte[] encode(Format format) {
     return frames.computeIfAbsent(format, one -> one.encode(event));
   }
 }

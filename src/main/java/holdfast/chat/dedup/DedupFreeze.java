@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 /// @param until when forgetting resumes, in ms; 0 while a member is outside
 public record DedupFreeze(long id, long since, long until) {
   /// No member was ever outside.
-  public static final DedupFreeze NOTHING = new DedupFreeze(0, 0, 0);
+  public static final DedupFreeze NONE = new DedupFreeze(0, 0, 0);
 
   public DedupFreeze {
     Check.that(
@@ -37,12 +37,12 @@ public record DedupFreeze(long id, long since, long until) {
   }
 
   /// The state after the command `command` has stated, at `now`, that a member is outside.
-  public DedupFreeze outsideSince(long command, long now) {
+  public DedupFreeze onMemberOutside(long command, long now) {
     return outside() ? this : new DedupFreeze(command, isFrozen(now) ? since : now, 0);
   }
 
   /// The state after a command has stated, at `now`, that all members are inside.
-  public DedupFreeze allInSince(long now, long requestAgeMs) {
+  public DedupFreeze onAllInside(long now, long requestAgeMs) {
     return outside() ? new DedupFreeze(0, since, now + requestAgeMs) : this;
   }
 
@@ -52,7 +52,7 @@ public record DedupFreeze(long id, long since, long until) {
   }
 
   /// Requests before this time are forgotten at `now`. Never decreases as `now` advances.
-  public long rememberedSince(long now, long requestAgeMs) {
+  public long retentionStart(long now, long requestAgeMs) {
     return (isFrozen(now) ? since : now) - requestAgeMs;
   }
 }

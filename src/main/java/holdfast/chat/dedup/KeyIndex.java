@@ -12,9 +12,9 @@ final class KeyIndex {
   static final int NONE = -1;
 
   private static final int SEGMENT_BITS = 8;
-  private static final int SEGMENT_PLACES_FIRST = 4;
+  private static final int SEGMENT_CAPACITY_MIN = 4;
 
-  private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.PLACE_MAX;
+  private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.SLOT_MAX;
 
   /// Moves the key's bits from the 33rd on to the position of the tag. Neither the segment nor the
   /// home position depends on them.
@@ -24,7 +24,7 @@ final class KeyIndex {
 
   /// An entry is the place, above it the tag of its key, and the top bit, which is set to
   /// distinguish it from 0, a free entry.
-  private final int[][] segments = new int[1 << SEGMENT_BITS][SEGMENT_PLACES_FIRST];
+  private final int[][] segments = new int[1 << SEGMENT_BITS][SEGMENT_CAPACITY_MIN];
 
   private final int[] used = new int[1 << SEGMENT_BITS];
 
@@ -33,14 +33,14 @@ final class KeyIndex {
   }
 
   /// The place of the newest request with `key`, or `NONE`.
-  int placeOf(Digest key) {
+  int slotOf(Digest key) {
     int[] segment = segments[segmentOf(key.low())];
     int entry = segment[positionOf(segment, key)];
-    return entry == 0 ? NONE : placeIn(entry);
+    return entry == 0 ? NONE : slotIn(entry);
   }
 
-  /// Records that the newest request with `key` is at `place`. The ring must have it already.
-  void put(Digest key, int place) {
+  /// Records that the newest request with `key` is at `slot`. The ring must have it already.
+  void put(Digest key, int slot) {
     int number = segmentOf(key.low());
     if (2 * (used[number] + 1) > segments[number].length) {
       grow(number);
@@ -50,7 +50,7 @@ final class KeyIndex {
     if (segment[position] == 0) {
       used[number]++;
     }
-    segment[position] = entry(place, key.low());
+    segment[position] = entry(slot, key.low());
   }
 
   /// Indexes all requests of the ring; the index must be empty. Requests are sorted by segment
@@ -58,22 +58,22 @@ final class KeyIndex {
   /// Inserting millions of requests in log order would mostly wait for memory.
   void fill() {
     int[] ends = new int[segments.length];
-    ring.forEachPlace(place -> ends[segmentOf(ring.keyLow(place))]++);
+    ring.forEachSlot(slot -> ends[segmentOf(ring.keyLow(slot))]++);
     int[] next = new int[segments.length];
     int longest = 0;
     for (int number = 0; number < segments.length; number++) {
-      int length = Math.max(SEGMENT_PLACES_FIRST, 2 * ends[number]);
+      int length = Math.max(SEGMENT_CAPACITY_MIN, 2 * ends[number]);
       segments[number] = new int[Integer.highestOneBit(2 * length - 1)];
       longest = Math.max(longest, segments[number].length);
       next[number] = number == 0 ? 0 : ends[number - 1];
       ends[number] += next[number];
     }
-    int[] places = new int[ring.size()];
+    int[] slots = new int[ring.size()];
     long[] keysLow = new long[ring.size()];
-    ring.forEachPlace(place -> {
-      long keyLow = ring.keyLow(place);
+    ring.forEachSlot(slot -> {
+      long keyLow = ring.keyLow(slot);
       int at = next[segmentOf(keyLow)]++;
-      places[at] = place;
+      slots[at] = slot;
       keysLow[at] = keyLow;
     });
     // The lower half of the key at each position, so that the ring is read only if that half is
@@ -82,36 +82,36 @@ final class KeyIndex {
     int at = 0;
     for (int number = 0; number < segments.length; number++) {
       for (; at < ends[number]; at++) {
-        putFirst(number, places[at], keysLow[at], lowAt);
+        bulkInsert(number, slots[at], keysLow[at], lowAt);
       }
     }
   }
 
-  private void putFirst(int number, int place, long keyLow, long[] lowAt) {
+  private void bulkInsert(int number, int slot, long keyLow, long[] lowAt) {
     int[] segment = segments[number];
     int mask = segment.length - 1;
     int position = homeOf(keyLow, mask);
     while (segment[position] != 0
         && !(lowAt[position] == keyLow
-            && ring.hasKey(placeIn(segment[position]), ring.keyHigh(place), keyLow))) {
+            && ring.hasKey(slotIn(segment[position]), ring.keyHigh(slot), keyLow))) {
       position = position + 1 & mask;
     }
     if (segment[position] == 0) {
       used[number]++;
     }
-    segment[position] = entry(place, keyLow);
+    segment[position] = entry(slot, keyLow);
     lowAt[position] = keyLow;
   }
 
-  /// Removes the request at `place`, which the ring still has. A newer request with the same key
+  /// Removes the request at `slot`, which the ring still has. A newer request with the same key
   /// stays.
-  void remove(int place) {
-    int number = segmentOf(ring.keyLow(place));
+  void remove(int slot) {
+    int number = segmentOf(ring.keyLow(slot));
     int[] segment = segments[number];
     int mask = segment.length - 1;
-    int position = homeOf(ring.keyLow(place), mask);
+    int position = homeOf(ring.keyLow(slot), mask);
     while (segment[position] != 0) {
-      if (placeIn(segment[position]) == place) {
+      if (slotIn(segment[position]) == slot) {
         vacate(segment, position);
         used[number]--;
         return;
@@ -127,7 +127,7 @@ final class KeyIndex {
     int position = homeOf(key.low(), mask);
     while (segment[position] != 0
         && !((segment[position] & TAG_MASK) == tag
-            && ring.hasKey(placeIn(segment[position]), key.high(), key.low()))) {
+            && ring.hasKey(slotIn(segment[position]), key.high(), key.low()))) {
       position = position + 1 & mask;
     }
     return position;
@@ -140,7 +140,7 @@ final class KeyIndex {
     int gap = position;
     int candidate = gap + 1 & mask;
     while (segment[candidate] != 0) {
-      int home = homeOf(ring.keyLow(placeIn(segment[candidate])), mask);
+      int home = homeOf(ring.keyLow(slotIn(segment[candidate])), mask);
       if ((candidate - home & mask) >= (candidate - gap & mask)) {
         segment[gap] = segment[candidate];
         gap = candidate;
@@ -156,7 +156,7 @@ final class KeyIndex {
     int mask = larger.length - 1;
     for (int entry : old) {
       if (entry != 0) {
-        int position = homeOf(ring.keyLow(placeIn(entry)), mask);
+        int position = homeOf(ring.keyLow(slotIn(entry)), mask);
         while (larger[position] != 0) {
           position = position + 1 & mask;
         }
@@ -174,15 +174,15 @@ final class KeyIndex {
     return (int) keyLow & mask;
   }
 
-  private static int entry(int place, long keyLow) {
-    return Integer.MIN_VALUE | tagOf(keyLow) | place;
+  private static int entry(int slot, long keyLow) {
+    return Integer.MIN_VALUE | tagOf(keyLow) | slot;
   }
 
   private static int tagOf(long keyLow) {
     return (int) (keyLow >>> TAG_SHIFT) & TAG_MASK;
   }
 
-  private static int placeIn(int entry) {
-    return entry & RequestRing.PLACE_MAX;
+  private static int slotIn(int entry) {
+    return entry & RequestRing.SLOT_MAX;
   }
 }

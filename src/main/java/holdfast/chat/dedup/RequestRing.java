@@ -12,7 +12,7 @@ import java.util.function.IntConsumer;
 final class RequestRing {
   /// Places run from 0 to this and then start again at 0. That is four times the number of requests
   /// that can be kept.
-  static final int PLACE_MAX = (1 << 26) - 1;
+  static final int SLOT_MAX = (1 << 26) - 1;
 
   private static final int CHUNK_BITS = 12;
   private static final int CHUNK_REQUESTS = 1 << CHUNK_BITS;
@@ -45,7 +45,7 @@ final class RequestRing {
     private long firstTime;
     private int count;
 
-    boolean takes(long id, long time) {
+    boolean canHold(long id, long time) {
       return count < CHUNK_REQUESTS && fits(id - firstId) && fits(time - firstTime);
     }
 
@@ -90,47 +90,47 @@ final class RequestRing {
       int from = number == firstChunk ? firstOffset : 0;
       for (int at = chunk.count - 1; at >= from; at--) {
         if (chunk.firstId > id) {
-          found = place(number, from);
+          found = slot(number, from);
           break;
         }
         if (chunk.firstId + (chunk.numbers[LONGS * at] >>> Integer.SIZE) <= id) {
           return found;
         }
-        found = place(number, at);
+        found = slot(number, at);
       }
     }
     return found;
   }
 
-  private static int place(long chunk, int offset) {
-    return (int) (chunk << CHUNK_BITS) + offset & PLACE_MAX;
+  private static int slot(long chunk, int offset) {
+    return (int) (chunk << CHUNK_BITS) + offset & SLOT_MAX;
   }
 
   /// The place of the oldest request; the ring must not be empty.
   int first() {
     Check.that(size > 0, "no request is remembered");
-    return place(firstChunk, firstOffset);
+    return slot(firstChunk, firstOffset);
   }
 
   /// The place of the newest request; the ring must not be empty.
   int newest() {
     Check.that(size > 0, "no request is remembered");
-    return place(lastChunk, last().count - 1);
+    return slot(lastChunk, last().count - 1);
   }
 
-  /// Passes the place of each request to `taker`, oldest first.
-  void forEachPlace(IntConsumer taker) {
+  /// Passes the place of each request to `action`, oldest first.
+  void forEachSlot(IntConsumer action) {
     for (long number = firstChunk; number <= lastChunk; number++) {
       int count = chunks[(int) number & (chunks.length - 1)].count;
       for (int at = number == firstChunk ? firstOffset : 0; at < count; at++) {
-        taker.accept(place(number, at));
+        action.accept(slot(number, at));
       }
     }
   }
 
   /// Adds the newest request and returns its place.
-  int add(RememberedRequest request) {
-    if (!last().takes(request.id(), request.time()) && last().count > 0) {
+  int add(DedupEntry request) {
+    if (!last().canHold(request.id(), request.time()) && last().count > 0) {
       addChunk();
     }
     Chunk chunk = last();
@@ -151,7 +151,7 @@ final class RequestRing {
   private void addChunk() {
     if (lastChunk - firstChunk + 1 == chunks.length) {
       Chunk[] more = new Chunk[2 * chunks.length];
-      Check.that(more.length <= (PLACE_MAX >>> CHUNK_BITS) + 1, "%d requests are too many", size);
+      Check.that(more.length <= (SLOT_MAX >>> CHUNK_BITS) + 1, "%d requests are too many", size);
       for (long number = firstChunk; number <= lastChunk; number++) {
         more[(int) number & (more.length - 1)] = chunks[(int) number & (chunks.length - 1)];
       }
@@ -181,43 +181,43 @@ final class RequestRing {
     }
   }
 
-  long id(int place) {
-    Chunk chunk = chunkOf(place);
-    return chunk.firstId + (chunk.numbers[at(place)] >>> Integer.SIZE);
+  long id(int slot) {
+    Chunk chunk = chunkOf(slot);
+    return chunk.firstId + (chunk.numbers[at(slot)] >>> Integer.SIZE);
   }
 
-  long time(int place) {
-    Chunk chunk = chunkOf(place);
-    return chunk.firstTime + Integer.toUnsignedLong((int) chunk.numbers[at(place)]);
+  long time(int slot) {
+    Chunk chunk = chunkOf(slot);
+    return chunk.firstTime + Integer.toUnsignedLong((int) chunk.numbers[at(slot)]);
   }
 
-  long keyHigh(int place) {
-    return chunkOf(place).numbers[at(place) + 1];
+  long keyHigh(int slot) {
+    return chunkOf(slot).numbers[at(slot) + 1];
   }
 
-  long keyLow(int place) {
-    return chunkOf(place).numbers[at(place) + 2];
+  long keyLow(int slot) {
+    return chunkOf(slot).numbers[at(slot) + 2];
   }
 
-  boolean hasKey(int place, long keyHigh, long keyLow) {
-    long[] numbers = chunkOf(place).numbers;
-    return numbers[at(place) + 2] == keyLow && numbers[at(place) + 1] == keyHigh;
+  boolean hasKey(int slot, long keyHigh, long keyLow) {
+    long[] numbers = chunkOf(slot).numbers;
+    return numbers[at(slot) + 2] == keyLow && numbers[at(slot) + 1] == keyHigh;
   }
 
-  boolean hasPayload(int place, Digest payload) {
-    return chunkOf(place).numbers[at(place) + 3] == payload.low();
+  boolean hasPayload(int slot, Digest payload) {
+    return chunkOf(slot).numbers[at(slot) + 3] == payload.low();
   }
 
-  private Chunk chunkOf(int place) {
-    return chunks[place >>> CHUNK_BITS & (chunks.length - 1)];
+  private Chunk chunkOf(int slot) {
+    return chunks[slot >>> CHUNK_BITS & (chunks.length - 1)];
   }
 
   private Chunk last() {
     return chunks[(int) lastChunk & (chunks.length - 1)];
   }
 
-  private static int at(int place) {
-    return LONGS * (place & (CHUNK_REQUESTS - 1));
+  private static int at(int slot) {
+    return LONGS * (slot & (CHUNK_REQUESTS - 1));
   }
 
   /// Packs two 32-bit numbers into one long.

@@ -30,7 +30,7 @@ public record Account(
     boolean uninvited,
     Optional<Identity> identity) {
   /// Separates the name of a guest who has left from what makes it unique. In no other name.
-  private static final char LEFT = '~';
+  private static final char FORMER_GUEST_SEPARATOR = '~';
 
   /// The provider does not report whom it has disabled, so single sign-on is repeated this often.
   public static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
@@ -48,7 +48,7 @@ public record Account(
   /// What the user of a disabled account is told.
   public static final String DISABLED = "this account is disabled; ask whoever runs the servers";
 
-  public static final String NO_ADMINISTRATOR = "only an administrator or an operator can do that";
+  public static final String NOT_ADMINISTRATOR = "only an administrator or an operator can do that";
 
   public static final String IS_ADMINISTRATOR =
       "that account is an administrator; only an operator can manage it";
@@ -57,7 +57,8 @@ public record Account(
       "this is a guest, who has no password; guests choose one by signing up";
 
   /// What the user of an account is told whose one-time password is too old.
-  public static final String RESET_OVER = "this one-time password has expired; ask for a new one";
+  public static final String RESET_EXPIRED =
+      "this one-time password has expired; ask for a new one";
 
   /// An account that operators have not touched.
   public Account(
@@ -127,17 +128,17 @@ public record Account(
   /// The name that a guest's account has from its end on, like `anna~3f`: `username` is free again,
   /// and nobody is taken for the author of the guest's messages.
   public String nameAfterLeaving() {
-    return username + LEFT + Long.toString(id, Character.MAX_RADIX);
+    return username + FORMER_GUEST_SEPARATOR + Long.toString(id, Character.MAX_RADIX);
   }
 
   /// Whether it was a guest's, who has left.
   public boolean isFormerGuest() {
-    return username.indexOf(LEFT) >= 0;
+    return username.indexOf(FORMER_GUEST_SEPARATOR) >= 0;
   }
 
   /// The name that an account had while it was used.
-  public static String nameInUse(String username) {
-    int end = username.indexOf(LEFT);
+  public static String originalName(String username) {
+    int end = username.indexOf(FORMER_GUEST_SEPARATOR);
     return end < 0 ? username : username.substring(0, end);
   }
 
@@ -151,7 +152,7 @@ public record Account(
   }
 
   /// Whether the password is an operator's and too old to be used at `time`.
-  public boolean isResetOver(long time) {
+  public boolean isResetExpired(long time) {
     return isReset()
         && time - reset
             > (isUnclaimed()

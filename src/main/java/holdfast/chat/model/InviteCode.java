@@ -21,12 +21,12 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
   public static final String NOT_VALID =
       "that invite code is not valid, or no longer; check it, or ask for a new one";
 
-  private static final String ID = "id-";
-  private static final Pattern ID_FORM = Pattern.compile(ID + "[0-9a-f]{16}");
+  private static final String ID_PREFIX = "id-";
+  private static final Pattern ID_PATTERN = Pattern.compile(ID_PREFIX + "[0-9a-f]{16}");
 
   /// The digest of the word.
-  public static Digest digest(String word) {
-    return Digest.of(Digest.bytesOf("invite code"), Digest.bytesOf(word));
+  public static Digest digest(String code) {
+    return Digest.of(Digest.bytesOf("invite code"), Digest.bytesOf(code));
   }
 
   /// The name of a code for those who may end it but do not know the word: the first half of its
@@ -37,21 +37,21 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
 
   /// The id of the code whose digest begins so.
   public static String idOf(long high) {
-    return ID + HexFormat.of().toHexDigits(high);
+    return ID_PREFIX + HexFormat.of().toHexDigits(high);
   }
 
   /// The digest of a code that is to end, given by its word or by its id.
-  public static Digest ended(String wordOrId) {
-    return isId(wordOrId) ? new Digest(numberOf(wordOrId), 0) : digest(wordOrId);
+  public static Digest digestToRevoke(String codeOrId) {
+    return isId(codeOrId) ? new Digest(digestHighOf(codeOrId), 0) : digest(codeOrId);
   }
 
   public static boolean isId(String text) {
-    return ID_FORM.matcher(text).matches();
+    return ID_PATTERN.matcher(text).matches();
   }
 
   /// The first half of the digest, from an id.
-  public static long numberOf(String id) {
-    return HexFormat.fromHexDigitsToLong(id, ID.length(), id.length());
+  public static long digestHighOf(String id) {
+    return HexFormat.fromHexDigitsToLong(id, ID_PREFIX.length(), id.length());
   }
 
   /// Whether an operator or an administrator made it.

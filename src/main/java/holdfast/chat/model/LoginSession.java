@@ -23,14 +23,14 @@ public record LoginSession(
     Optional<Subscription> subscription) {
   /// How old `lastSeen` must be before it is set again: connections that come and go cause no
   /// writes.
-  private static final long SEEN_AGAIN_MS = 3_600_000;
+  private static final long LAST_SEEN_INTERVAL_MS = 3_600_000;
 
   /// A browser's push subscription: the URL of its push service, and the device's public key and
   /// authentication secret in base64url (RFC 8291).
   public record Subscription(String endpoint, String p256dh, String auth) {}
 
-  public boolean isSeenAgainAt(long time) {
-    return time - lastSeen > SEEN_AGAIN_MS;
+  public boolean isLastSeenStaleAt(long time) {
+    return time - lastSeen > LAST_SEEN_INTERVAL_MS;
   }
 
   /// Servers that hear of a new session at the same time all log it: the second finds nothing new,
@@ -41,7 +41,7 @@ public record LoginSession(
         id,
         this.client.isEmpty() ? client : this.client,
         begin,
-        isSeenAgainAt(time) ? time : lastSeen,
+        isLastSeenStaleAt(time) ? time : lastSeen,
         ended,
         asker,
         subscription);

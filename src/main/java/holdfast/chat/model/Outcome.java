@@ -12,5 +12,5 @@ public sealed interface Outcome {
   record Sent(long id, ConversationId conversation, long seq, long time) implements Outcome {}
 
   /// The command changed nothing. `message` says in one sentence why and what to do.
-  record Refused(long id, Refusal code, String message) implements Outcome {}
+  record Rejected(long id, RejectionCode code, String message) implements Outcome {}
 }

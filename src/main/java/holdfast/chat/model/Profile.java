@@ -13,7 +13,7 @@ public record Profile(
   /// Each change is sent to many people, and each face is stored by every server.
   public static final int NAMES_PER_DAY = 20;
 
-  public static final int FACES_PER_DAY = 5;
+  public static final int AVATARS_PER_DAY = 5;
 
   /// How many names and faces were set in the day that began at the time `since`.
   public record Changes(long since, int names, int faces) {}

@@ -36,7 +36,7 @@ public enum Registration {
   }
 
   /// Who may sign up, for operators; no whole sentence.
-  public String sentence() {
+  public String description() {
     return switch (this) {
       case GUESTS -> "everybody can sign up, or enter as a guest";
       case OPEN -> "everybody can sign up";

@@ -26,8 +26,8 @@ public record Webhook(Digest secret, long room, long account, long by, long used
 
   /// Whether the webhooks of an account work. Their maker knows the secret, so they stop when the
   /// maker is disabled or no longer owns the room.
-  public static boolean work(Optional<Account> maker, Optional<RoomMember> membership) {
-    return maker.filter(account -> !account.isDisabled()).isPresent()
+  public static boolean isActive(Optional<Account> creator, Optional<RoomMember> membership) {
+    return creator.filter(account -> !account.isDisabled()).isPresent()
         && membership.filter(member -> member.role() == RoomRole.OWNER).isPresent();
   }
 

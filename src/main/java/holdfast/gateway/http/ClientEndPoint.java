@@ -170,7 +170,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   }
 
   private boolean isSignedIn() {
-    return isWebSocket && reservation.isTrusted();
+    return isWebSocket && reservation.isAuthenticated();
   }
 
   // ---- turns

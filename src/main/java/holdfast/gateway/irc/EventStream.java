@@ -58,7 +58,7 @@ final class EventStream {
       case ServerEvent.Message message -> message(event, message);
       case ServerEvent.Room room -> isMissed(room.cursor()) ? NOTHING : room(event, room);
       case ServerEvent.Presence presence -> presence(event, presence);
-      case ServerEvent.Announcement _ -> event.in(EventLines.of(client));
+      case ServerEvent.Announcement _ -> event.encode(EventLines.of(client));
       case ServerEvent.MessageEdited edited -> isMissed(edited.cursor()) ? NOTHING : edited(edited);
       case ServerEvent.MessageDeleted deleted ->
           isMissed(deleted.cursor()) ? NOTHING : show(deleted.cursor(), deleted(deleted));
@@ -94,7 +94,7 @@ final class EventStream {
   private byte[] presence(SharedEvent event, ServerEvent.Presence presence) {
     String name = presence.username();
     if (!client.monitored().contains(name)) {
-      return event.in(EventLines.of(client).forAnybody());
+      return event.encode(EventLines.of(client).forAnybody());
     }
     Numeric numeric = presence.online() ? Numeric.MONITOR_ONLINE : Numeric.MONITOR_OFFLINE;
     String shown = presence.online() ? client.shared().source(name) : name;
@@ -140,7 +140,7 @@ final class EventStream {
       }
       return NOTHING;
     }
-    byte[] lines = event.in(format);
+    byte[] lines = event.encode(format);
     return isToSelf ? join(lines, lines) : lines;
   }
 

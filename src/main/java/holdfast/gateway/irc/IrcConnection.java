@@ -3,11 +3,11 @@ package holdfast.gateway.irc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ErrorSentences;
@@ -87,7 +87,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   }
 
   /// The last line to a client.
-  public static byte[] error(Answer.Refused reason) {
+  public static byte[] error(Response.Rejected reason) {
     return ServerLine.closing(ErrorSentences.of(reason)).encode(Set.of());
   }
 
@@ -178,7 +178,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   /// Asks for a sign of life now and then: a client that has signed in may listen for hours.
   private ScheduledFuture<?> keepAlive() {
     Duration silenceMax = client.shared().silenceMax();
-    channel.closeAfterSilence(silenceMax);
+    channel.setIdleTimeout(silenceMax);
     long pingEveryMs = silenceMax.toMillis() / 3;
     return ForkJoinPool.commonPool()
         .scheduleWithFixedDelay(
@@ -201,8 +201,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   }
 
   private void endWith(ErrorCode code, String message) {
-    Answer.Refused last = new Answer.Refused(code, message);
-    session.endWith(last, _ -> error(last));
+    Response.Rejected last = new Response.Rejected(code, message);
+    session.endWithError(last, _ -> error(last));
   }
 
   @Override
@@ -237,7 +237,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   /// An IRC client cannot be asked to leave, or to sign in again: it reconnects when the connection
   /// ends.
   @Override
-  public byte[] notice(Answer.Refused notice) {
+  public byte[] notice(Response.Rejected notice) {
     IrcClient.later(LEAVE_PAUSE_MS, session::end);
     return error(notice);
   }

@@ -5,7 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
-import holdfast.api.service.Answer;
+import holdfast.api.service.Response;
 import holdfast.wire.ErrorSentences;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class Reply {
 
     private final ErrorCode code;
 
-    private Refusal(Answer.Refused refused) {
+    private Refusal(Response.Rejected refused) {
       super(ErrorSentences.of(refused), null, false, false);
       this.code = refused.code();
     }
@@ -157,7 +157,7 @@ final class Reply {
 
   /// Whether an event was caused by this answer's last write, and is to be shown with it.
   boolean isCauseOf(String cursor) {
-    return index.map(token -> EventCursor.isOf(cursor, token)).orElse(false);
+    return index.map(token -> EventCursor.isCausedBy(cursor, token)).orElse(false);
   }
 
   /// Queues the lines so far, so that no later event comes before them.
@@ -250,15 +250,15 @@ final class Reply {
     long begun = System.nanoTime();
     while (true) {
       switch (submit(request, beforeEvents)) {
-        case Answer.Ok ok -> {
+        case Response.Ok ok -> {
           return ok.payload();
         }
-        case Answer.Refused refused -> pauseOrGiveUp(request, refused, begun);
+        case Response.Rejected refused -> pauseOrGiveUp(request, refused, begun);
       }
     }
   }
 
-  private Answer submit(ClientRequest request, Runnable beforeEvents) {
+  private Response submit(ClientRequest request, Runnable beforeEvents) {
     return client.await(result ->
         client
             .session()
@@ -266,7 +266,7 @@ final class Reply {
                 request,
                 bytes,
                 answer -> {
-                  if (answer instanceof Answer.Ok ok) {
+                  if (answer instanceof Response.Ok ok) {
                     expectEvents(ok.payload());
                     beforeEvents.run();
                   }
@@ -290,7 +290,7 @@ final class Reply {
   }
 
   /// Waits until a refused request is to be repeated, or throws if it is not.
-  private void pauseOrGiveUp(ClientRequest request, Answer.Refused refused, long begunNanos)
+  private void pauseOrGiveUp(ClientRequest request, Response.Rejected refused, long begunNanos)
       throws Refusal {
     boolean isLogin = request instanceof ClientRequest.Login;
     long wantedMs = refused.retryAfterMs().orElse(0);
@@ -309,7 +309,7 @@ final class Reply {
   ///
   /// @param then runs before it is told of a later one, and must not block
   void awaitEvents(Runnable then) {
-    client.<Answer>await(result ->
+    client.<Response>await(result ->
         client
             .session()
             .submitAfterEvents(

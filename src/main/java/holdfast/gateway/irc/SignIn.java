@@ -387,7 +387,9 @@ final class SignIn {
       return List.of(exact.get());
     }
     String plain =
-        NameSyntax.sought(nick).replaceAll("[^a-z0-9_.-]+", "_").replaceAll("^[_.-]+|[_.-]+$", "");
+        NameSyntax.foldForSearch(nick)
+            .replaceAll("[^a-z0-9_.-]+", "_")
+            .replaceAll("^[_.-]+|[_.-]+$", "");
     String name =
         plain.isEmpty()
             ? "guest"

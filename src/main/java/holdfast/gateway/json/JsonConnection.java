@@ -2,11 +2,11 @@ package holdfast.gateway.json;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestTypes;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ClientCodec;
@@ -53,13 +53,13 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     if (e.code() != ErrorCode.BAD_FRAME) {
       invalidLines.onFrame();
     } else if (invalidLines.endsWith(line)) {
-      session.endWith(
-          new Answer.Refused(ErrorCode.BAD_FRAME, e.getMessage() + CLOSED),
+      session.endWithError(
+          new Response.Rejected(ErrorCode.BAD_FRAME, e.getMessage() + CLOSED),
           last -> format.answer(id, last));
       return;
     }
-    session.refuse(
-        new Answer.Refused(e.code(), e.getMessage()),
+    session.reject(
+        new Response.Rejected(e.code(), e.getMessage()),
         e.type().map(RequestTypes::needsLogin).orElse(false),
         line.length,
         refusal -> format.answer(id, refusal));
@@ -79,8 +79,8 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   }
 
   private void endWith(ErrorCode code, String message) {
-    session.endWith(
-        new Answer.Refused(code, message), last -> format.answer(Optional.empty(), last));
+    session.endWithError(
+        new Response.Rejected(code, message), last -> format.answer(Optional.empty(), last));
   }
 
   @Override
@@ -108,11 +108,11 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
 
   @Override
   public byte[] event(SharedEvent event) {
-    return event.in(format);
+    return event.encode(format);
   }
 
   @Override
-  public byte[] notice(Answer.Refused notice) {
+  public byte[] notice(Response.Rejected notice) {
     return format.answer(Optional.empty(), notice);
   }
 

@@ -1,7 +1,7 @@
 package holdfast.gateway.json;
 
 import holdfast.api.ServerEvent;
-import holdfast.api.service.Answer;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.wire.ClientCodec;
 import java.util.Optional;
@@ -20,11 +20,11 @@ public interface JsonFormat extends SharedEvent.Format {
   }
 
   /// Encodes the answer to the request `id`, or, without an id, what concerns no request.
-  default byte[] answer(Optional<String> id, Answer answer) {
+  default byte[] answer(Optional<String> id, Response answer) {
     return frame(
         switch (answer) {
-          case Answer.Ok ok -> ClientCodec.ok(id, ok.payload());
-          case Answer.Refused refused ->
+          case Response.Ok ok -> ClientCodec.ok(id, ok.payload());
+          case Response.Rejected refused ->
               ClientCodec.error(id, refused.code(), refused.message(), refused.retryAfterMs());
         });
   }

@@ -1,7 +1,7 @@
 package holdfast.gateway.web;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.StoredFile;
 import holdfast.gateway.http.Exchange;
 import holdfast.service.files.FileService;
@@ -91,9 +91,9 @@ public final class FileDownloads {
         unavailable(exchange);
         return;
       }
-      exchange.connection().memory().trust(claims.account());
+      exchange.connection().memory().markAuthenticated(claims.account());
       send(exchange, claims.account(), granted);
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       if (e.code() == ErrorCode.NO_SUCH_MESSAGE) {
         notFound(exchange);
       } else {
@@ -111,7 +111,7 @@ public final class FileDownloads {
   /// Sends one range, or the whole file if the request names none or several (RFC 9110, section
   /// 14).
   private void send(Exchange exchange, long account, FileLinks.Granted granted)
-      throws IOException, RequestRefused, InterruptedException {
+      throws IOException, RequestRejectedException, InterruptedException {
     MediaType type = files.typeOf(account, granted.file());
     // Release 1.0 called a file a picture whatever its size, and browsers ignore an image's type.
     if (!type.isPicture() && exchange.header("Accept").orElse("").startsWith("image/")) {
@@ -179,7 +179,7 @@ public final class FileDownloads {
         int length = (int) Math.min(range.last() + 1 - at, CHUNK_BYTES);
         exchange.write(ByteBuffer.wrap(files.read(account, file, at, length)), STALLED_MAX);
       }
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       throw new IOException("the file cannot be read now", e);
     } finally {
       exchange.connection().memory().add(-CHUNK_BYTES);

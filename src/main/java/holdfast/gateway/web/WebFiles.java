@@ -1,6 +1,6 @@
 package holdfast.gateway.web;
 
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.session.limits.WorkerPool;
 import holdfast.util.PageLibraries;
 import holdfast.util.ProgramLocation;
@@ -148,17 +148,18 @@ final class WebFiles implements AutoCloseable {
   /// Returns the catalog, which the first call builds.
   ///
   /// @param origin the client's address
-  /// @throws RequestRefused BUSY if the files cannot be read in time
-  Catalog catalog(String origin) throws IOException, RequestRefused, InterruptedException {
+  /// @throws RequestRejectedException BUSY if the files cannot be read in time
+  Catalog catalog(String origin)
+      throws IOException, RequestRejectedException, InterruptedException {
     return catalog.isPresent() ? catalog.get() : loaders.call(origin, this::buildCatalog);
   }
 
   /// Returns the file at a URL path, or empty if this version has none.
   ///
   /// @param origin the client's address
-  /// @throws RequestRefused BUSY if the file cannot be loaded in time
+  /// @throws RequestRejectedException BUSY if the file cannot be loaded in time
   Optional<WebFile> find(String origin, String path)
-      throws IOException, RequestRefused, InterruptedException {
+      throws IOException, RequestRejectedException, InterruptedException {
     Catalog served = catalog(origin);
     if (served.sources().containsKey(path) && !loaded.containsKey(path)) {
       return Optional.of(loaders.call(origin, () -> load(served, path)));

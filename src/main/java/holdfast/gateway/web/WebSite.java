@@ -1,7 +1,7 @@
 package holdfast.gateway.web;
 
 import holdfast.api.service.ChatService;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.gateway.http.Exchange;
 import holdfast.gateway.http.HttpServer;
 import holdfast.gateway.web.WebFiles.Catalog;
@@ -116,7 +116,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
     try {
       catalog = files.catalog(exchange.connection().origin());
       found = files.find(exchange.connection().origin(), path);
-    } catch (IOException | RequestRefused e) {
+    } catch (IOException | RequestRejectedException e) {
       exchange.respondText(503, "the page cannot be read: " + e.getMessage());
       return;
     }

@@ -172,7 +172,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     pace.onWork(workNanos);
     pacedThread = Optional.of(Thread.currentThread());
     if (connection.isOpen()) {
-      pace.onLine(bytes, memory().isTrusted());
+      pace.onLine(bytes, memory().isAuthenticated());
     }
     pacedThread = Optional.empty();
   }
@@ -242,12 +242,12 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   private void renewDeadline() {
     Duration left = STRANGER_MESSAGE_MAX.minusNanos(System.nanoTime() - messageBegunNanos);
-    boolean owesRest = message.size() > 0 && !memory().isTrusted();
+    boolean owesRest = message.size() > 0 && !memory().isAuthenticated();
     connection.setDeadline(owesRest && left.compareTo(silenceMax) < 0 ? left : silenceMax);
   }
 
   @Override
-  public void closeAfterSilence(Duration most) {
+  public void setIdleTimeout(Duration most) {
     silenceMax = most.compareTo(idleMax) < 0 ? most : idleMax;
   }
 
@@ -327,7 +327,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   @Override
-  public void closeInsteadOfFlush(byte[] last, Duration limit) {
+  public void discardAndClose(byte[] last, Duration limit) {
     finish(last, true, limit);
   }
 
@@ -354,8 +354,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private void onEvicted() {
     closeCode = CloseStatus.TRY_AGAIN_LATER;
     byte[] last = json.onEvicted();
-    if (memory().isTrusted()) {
-      closeInsteadOfFlush(last, EVICTED_DRAIN);
+    if (memory().isAuthenticated()) {
+      discardAndClose(last, EVICTED_DRAIN);
     } else {
       // There may be thousands: what the socket does not take at once is lost.
       socket.sendFrame(textFrame(last), Callback.NOOP, false);

@@ -4,12 +4,12 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.Answer;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
+import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
@@ -53,8 +53,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// Exactly these bytes: Alertmanager and Grafana take anything else for a failure.
   private static final byte[] POSTED = "ok".getBytes(StandardCharsets.US_ASCII);
 
-  private static final Answer.Refused CLOSED =
-      new Answer.Refused(ErrorCode.SHUTTING_DOWN, "this server is closing the connection");
+  private static final Response.Rejected CLOSED =
+      new Response.Rejected(ErrorCode.SHUTTING_DOWN, "this server is closing the connection");
 
   private static final byte[] NOTHING = {};
 
@@ -62,7 +62,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private final WorkerPool parsers;
   private final String secret;
   private final RequestHeader header;
-  private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+  private final CompletableFuture<Response> answer = new CompletableFuture<>();
 
   /// The status of the response to BAD_REQUEST.
   private volatile int badRequestStatus = 400;
@@ -111,23 +111,24 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     }
   }
 
-  private ClientRequest.PostWebhook readPost() throws RequestRefused, InterruptedException {
+  private ClientRequest.PostWebhook readPost()
+      throws RequestRejectedException, InterruptedException {
     try {
       byte[] body = exchange.readBody(BODY_BYTES_MAX, BODY_TIME_MAX);
       if (body.length == 0) {
-        throw new RequestRefused(ErrorCode.BAD_REQUEST, "the request has no body");
+        throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "the request has no body");
       }
       bodyBytes = body.length;
       return parse(WebhookHeaders.of(exchange::header), body);
     } catch (Exchange.BodyException e) {
       badRequestStatus = e.status();
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, e.getMessage());
     }
   }
 
   /// Parses a body in the pool, where webhooks take turns.
   private ClientRequest.PostWebhook parse(WebhookHeaders headers, byte[] body)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     memory().add(body.length);
     try {
       return parsers.call(secret, () -> WebhookBody.read(headers, body).toRequest(header, secret));
@@ -136,14 +137,14 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     }
   }
 
-  private byte[] onAnswer(Answer given) {
+  private byte[] onAnswer(Response given) {
     answer.complete(given);
     return NOTHING;
   }
 
   /// Never answers 429, after which Alertmanager gives up until its next interval.
-  private void respond(Answer given) {
-    if (!(given instanceof Answer.Refused refused)) {
+  private void respond(Response given) {
+    if (!(given instanceof Response.Rejected refused)) {
       exchange.closing().with("Content-Type", "text/plain").respond(200, POSTED);
     } else if (refused.code() == ErrorCode.BAD_CREDENTIALS) {
       exchange.refuse(404, Webhook.NOT_VALID);
@@ -176,7 +177,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   }
 
   @Override
-  public void closeInsteadOfFlush(byte[] last, Duration limit) {
+  public void discardAndClose(byte[] last, Duration limit) {
     close();
   }
 
@@ -206,7 +207,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   }
 
   @Override
-  public byte[] notice(Answer.Refused notice) {
+  public byte[] notice(Response.Rejected notice) {
     return NOTHING;
   }
 
@@ -224,5 +225,5 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   }
 
   @Override
-  public void closeAfterSilence(Duration most) {}
+  public void setIdleTimeout(Duration most) {}
 }

@@ -1,7 +1,7 @@
 package holdfast.node.members;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -65,7 +65,7 @@ public final class CommandVersions {
   /// Why `command` may not be logged, as of the log that is applied here; empty if it may. This
   /// server may lag behind the entry that allows the command, so the result is final only after a
   /// read index.
-  public Optional<RequestRefused> refusal(byte[] command) {
+  public Optional<RequestRejectedException> refusal(byte[] command) {
     int version = CommandCodec.versionOf(command);
     if (version <= inUse()) {
       return Optional.empty();
@@ -85,7 +85,7 @@ public final class CommandVersions {
       reasons.add("the primary has not yet seen every server with this version; check `status`");
     }
     return Optional.of(
-        new RequestRefused(
+        new RequestRejectedException(
             ErrorCode.UNKNOWN_TYPE, "not possible yet: " + String.join("; ", reasons)));
   }
 }

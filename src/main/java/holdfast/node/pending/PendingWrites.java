@@ -2,7 +2,7 @@ package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
@@ -47,7 +47,7 @@ public final class PendingWrites {
   private final Supplier<ChatMachine> machine;
   private final RepeatedRequests repeats;
   private final Channel channel;
-  private final Function<byte[], Optional<RequestRefused>> versionRefusal;
+  private final Function<byte[], Optional<RequestRejectedException>> versionRefusal;
   private final long timeoutNanos;
   private final LongSupplier nanoTime;
 
@@ -90,7 +90,7 @@ public final class PendingWrites {
   /// Sends writes to the primary.
   public interface Channel {
     /// Why this server accepts no writes now; empty if it does.
-    Optional<RequestRefused> refusal();
+    Optional<RequestRejectedException> refusal();
 
     /// Whether writes can be sent now: this server is primary, or has a link to the primary.
     boolean open();
@@ -111,7 +111,7 @@ public final class PendingWrites {
   ///   server: a primary that still runs would mistake new writes for repeated ones
   public PendingWrites(
       Supplier<ChatMachine> machine,
-      Function<byte[], Optional<RequestRefused>> versionRefusal,
+      Function<byte[], Optional<RequestRejectedException>> versionRefusal,
       Channel channel,
       long timeoutNanos,
       LongSupplier nanoTime,
@@ -136,7 +136,7 @@ public final class PendingWrites {
     if (!knownToLog && repeats.answerRemembered(write.key, write.reply)) {
       return;
     }
-    Optional<RequestRefused> refusal = refusal(session, write);
+    Optional<RequestRejectedException> refusal = refusal(session, write);
     if (refusal.isPresent()) {
       failEarly(session, write.repeatableId(), write.reply, refusal.get());
       return;
@@ -174,7 +174,7 @@ public final class PendingWrites {
       WriteSession session = check.session();
       PendingWrite write = check.write();
       write.awaitsVersion = false;
-      Optional<RequestRefused> refusal = versionRefusal.apply(write.body);
+      Optional<RequestRejectedException> refusal = versionRefusal.apply(write.body);
       if (refusal.isPresent() && session.pending.contains(write)) {
         fail(
             session,
@@ -187,8 +187,8 @@ public final class PendingWrites {
     }
   }
 
-  private static RequestRefused versionUnconfirmed() {
-    return new RequestRefused(
+  private static RequestRejectedException versionUnconfirmed() {
+    return new RequestRejectedException(
         ErrorCode.BUSY,
         "not done: this server cannot confirm that all servers are upgraded; retry, or use another server");
   }
@@ -196,7 +196,10 @@ public final class PendingWrites {
   /// Fails a write before it was submitted. If it may be retried, the session's later writes are
   /// blocked as usual.
   public void failEarly(
-      WriteSession session, Optional<String> requestId, WriteReply reply, RequestRefused refusal) {
+      WriteSession session,
+      Optional<String> requestId,
+      WriteReply reply,
+      RequestRejectedException refusal) {
     if (session.blockedBy.isEmpty() || session.blockedBy.equals(requestId)) {
       session.blockedBy = refusal.code().retry() ? requestId : Optional.empty();
     }
@@ -207,14 +210,14 @@ public final class PendingWrites {
     return repeats;
   }
 
-  private Optional<RequestRefused> refusal(WriteSession session, PendingWrite write) {
-    Optional<RequestRefused> refusal = channel.refusal();
+  private Optional<RequestRejectedException> refusal(WriteSession session, PendingWrite write) {
+    Optional<RequestRejectedException> refusal = channel.refusal();
     if (refusal.isPresent()) {
       return refusal;
     }
     if (session.pendingBytes + write.body.length > PENDING_BYTES_MAX - pendingBytes) {
       return Optional.of(
-          new RequestRefused(
+          new RequestRejectedException(
               ErrorCode.BUSY,
               "not done: too many writes are pending on this server; repeat the request soon"));
     }
@@ -230,7 +233,7 @@ public final class PendingWrites {
       return false;
     }
     write.reply.failed(
-        new RequestRefused(
+        new RequestRejectedException(
             ErrorCode.BUSY,
             "not done: request_id %s failed before it on this connection; repeat that one first"
                 .formatted(session.blockedBy.get())));
@@ -364,7 +367,7 @@ public final class PendingWrites {
       fail(
           session,
           write,
-          new RequestRefused(
+          new RequestRejectedException(
               code,
               "not done: the cluster accepts no more writes at the moment; repeat the request soon"));
     }
@@ -461,7 +464,7 @@ public final class PendingWrites {
       case PRIMARY -> {
         // Applied before the primary's acknowledgement arrived: answer it now.
         finish(waiter.session(), write);
-        if (outcome instanceof Outcome.Refused) {
+        if (outcome instanceof Outcome.Rejected) {
           write.reply.applied(outcome, repeat, OptionalInt.empty());
         } else {
           write.reply.accepted();
@@ -495,7 +498,7 @@ public final class PendingWrites {
 
   /// Fails a write. Pending writes are older than any write that failed before, so this one becomes
   /// the one to repeat first.
-  private void fail(WriteSession session, PendingWrite write, RequestRefused refusal) {
+  private void fail(WriteSession session, PendingWrite write, RequestRejectedException refusal) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
     if (refusal.code().retry() && write.repeatable) {
@@ -523,7 +526,7 @@ public final class PendingWrites {
   }
 
   /// Fails all pending writes: with TIMEOUT if they may be in a log, else with `refusal`.
-  void failAll(RequestRefused refusal) {
+  void failAll(RequestRejectedException refusal) {
     for (WriteSession session : List.copyOf(active)) {
       while (!session.pending.isEmpty()) {
         PendingWrite oldest = session.pending.peekFirst();
@@ -571,16 +574,16 @@ public final class PendingWrites {
     }
   }
 
-  private static RequestRefused lineFull() {
-    return new RequestRefused(
+  private static RequestRejectedException lineFull() {
+    return new RequestRejectedException(
         ErrorCode.BUSY,
         "not done: the line between this server and the primary is full; repeat the request soon");
   }
 
   /// A write with a request_id may be a repeat whose first attempt went to another server, so its
   /// outcome is not certain.
-  private static RequestRefused noPrimary(PendingWrite write) {
-    return new RequestRefused(
+  private static RequestRejectedException noPrimary(PendingWrite write) {
+    return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,
         write.repeatable
             ? "not done this time: no primary reachable. An earlier attempt that got TIMEOUT"
@@ -588,8 +591,8 @@ public final class PendingWrites {
             : "not done: no primary reachable; repeat the request");
   }
 
-  private static RequestRefused unknownOutcome() {
-    return new RequestRefused(
+  private static RequestRejectedException unknownOutcome() {
+    return new RequestRejectedException(
         ErrorCode.TIMEOUT,
         "timed out: the write may still take effect; repeat it with the same request_id");
   }

@@ -1,7 +1,7 @@
 package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.log.Applier;
 import holdfast.node.members.ClusterClock;
 import holdfast.node.members.CommandVersions;
@@ -87,15 +87,15 @@ public final class PrimaryRoute {
   }
 
   /// Why this command is refused: some member cannot read it.
-  Optional<RequestRefused> refusalOf(byte[] body) {
+  Optional<RequestRejectedException> refusalOf(byte[] body) {
     return versions.refusal(body);
   }
 
   /// Why all writes are refused now.
-  Optional<RequestRefused> refusal() {
+  Optional<RequestRejectedException> refusal() {
     if (statusTable.lacksRoom(replica)) {
       return Optional.of(
-          new RequestRefused(
+          new RequestRejectedException(
               ErrorCode.DISK_FULL,
               "not done: the disks of so many servers are full that no majority can store it; repeat later"));
     }
@@ -110,11 +110,11 @@ public final class PrimaryRoute {
 
   /// Why the writes of this server's own clients are rejected: it would never learn their outcome.
   /// As primary it still takes forwarded writes, which their servers may be able to apply.
-  Optional<RequestRefused> applyRefusal() {
+  Optional<RequestRejectedException> applyRefusal() {
     return applier
         .stopped()
         .map(entry ->
-            new RequestRefused(
+            new RequestRejectedException(
                 isOvertaken() ? ErrorCode.SHUTTING_DOWN : ErrorCode.NO_PRIMARY,
                 "write rejected: this server cannot apply log entry %d; use another server"
                     .formatted(entry.index())));
@@ -122,11 +122,11 @@ public final class PrimaryRoute {
 
   /// A backup with a full disk could forward the write, but never apply it. Without a primary, no
   /// other server is better.
-  RequestRefused diskFullRefusal() {
+  RequestRejectedException diskFullRefusal() {
     return isLocal() || primary.isEmpty()
-        ? new RequestRefused(
+        ? new RequestRejectedException(
             ErrorCode.DISK_FULL, "not done: the disk of this server is full; repeat later")
-        : new RequestRefused(
+        : new RequestRejectedException(
             ErrorCode.SHUTTING_DOWN,
             "not done: the disk of this server is full; use another server");
   }

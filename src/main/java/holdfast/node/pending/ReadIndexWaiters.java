@@ -1,7 +1,7 @@
 package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -154,13 +154,13 @@ public final class ReadIndexWaiters {
     }
   }
 
-  private static RequestRefused noPrimary() {
-    return new RequestRefused(
+  private static RequestRejectedException noPrimary() {
+    return new RequestRejectedException(
         ErrorCode.NO_PRIMARY, "timed out: no primary confirmed the read; repeat the request");
   }
 
-  private static RequestRefused behind() {
-    return new RequestRefused(
+  private static RequestRejectedException behind() {
+    return new RequestRejectedException(
         ErrorCode.BEHIND,
         "this server has not caught up yet; repeat the request, or use another server");
   }

@@ -1,7 +1,7 @@
 package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
@@ -21,8 +21,8 @@ public final class RepeatedRequests {
   }
 
   /// The outcome of the first attempt, if it is remembered.
-  public Optional<ChatMachine.Remembered> remembered(RequestKey key) {
-    return machine.get().remembered(key);
+  public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
+    return machine.get().findEarlier(key);
   }
 
   /// Answers a request that cannot be logged: with the first outcome if it is a repeat, or with
@@ -32,21 +32,21 @@ public final class RepeatedRequests {
     if (answerRemembered(key, reply)) {
       return true;
     }
-    Optional<RequestRefused> forgotten = forgotten(key);
+    Optional<RequestRejectedException> forgotten = forgotten(key);
     forgotten.ifPresent(reply::failed);
     return forgotten.isPresent();
   }
 
   /// Answers a repeat with the first outcome. Returns false if that is not remembered.
   boolean answerRemembered(RequestKey key, WriteReply reply) {
-    Optional<ChatMachine.Remembered> known = remembered(key);
+    Optional<ChatMachine.EarlierRequest> known = remembered(key);
     known.ifPresent(first -> {
       switch (first) {
-        case ChatMachine.Remembered.First(Outcome outcome) ->
+        case ChatMachine.EarlierRequest.Duplicate(Outcome outcome) ->
             reply.applied(outcome, true, OptionalInt.empty());
-        case ChatMachine.Remembered.OtherContent() ->
+        case ChatMachine.EarlierRequest.Conflict() ->
             reply.failed(
-                new RequestRefused(
+                new RequestRejectedException(
                     ErrorCode.BAD_REQUEST,
                     "request_id %s was already used for another request; use a new one"
                         .formatted(key.requestId())));
@@ -56,7 +56,10 @@ public final class RepeatedRequests {
   }
 
   /// The refusal of a request that is not remembered, but may have been executed and forgotten.
-  public Optional<RequestRefused> forgotten(RequestKey key) {
-    return machine.get().forgotten(key).map(why -> new RequestRefused(ErrorCode.FORGOTTEN, why));
+  public Optional<RequestRejectedException> forgotten(RequestKey key) {
+    return machine
+        .get()
+        .checkForgotten(key)
+        .map(why -> new RequestRejectedException(ErrorCode.FORGOTTEN, why));
   }
 }

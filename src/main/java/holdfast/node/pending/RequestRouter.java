@@ -1,7 +1,7 @@
 package holdfast.node.pending;
 
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.host.Host;
 import holdfast.node.log.Applier;
 import holdfast.node.pending.Proposals.ProposalOrigin;
@@ -70,7 +70,7 @@ public final class RequestRouter {
             writes,
             readIndexes,
             route::isDiskFull,
-            () -> route.refusal().map(RequestRefused::code),
+            () -> route.refusal().map(RequestRejectedException::code),
             index -> applier.appliedIndex() >= index && !applier.machine().isReadOnly());
     slowWrites = new SlowWriteLog(nanoTime);
   }
@@ -242,7 +242,7 @@ public final class RequestRouter {
     }
 
     @Override
-    public Optional<RequestRefused> refusal() {
+    public Optional<RequestRejectedException> refusal() {
       return route.applyRefusal().or(route::refusal);
     }
 

@@ -228,7 +228,8 @@ public final class ClusterStatusTable {
       if (member.id().equals(self)) {
         rows.add(ownRow(member, replica, own));
       } else if (replica.role() == Role.PRIMARY) {
-        rows.add(backupRow(member, replica, own, nowNanos).at(distance(replica, member.id())));
+        rows.add(
+            backupRow(member, replica, own, nowNanos).withDistance(distance(replica, member.id())));
       } else {
         rows.add(reportedRow(member, replica));
       }
@@ -318,7 +319,7 @@ public final class ClusterStatusTable {
             last.version(),
             last.vitals(),
             primaryKnown ? last.why() : noLink(member.id()))
-        .at(last.distance());
+        .withDistance(last.distance());
   }
 
   /// Empty if a round trip takes less than a tick.

@@ -67,7 +67,7 @@ public record ClusterView(
         views,
         retired,
         clusterId,
-        servers.stream().map(ServerStatus::asNotUp).toList(),
+        servers.stream().map(ServerStatus::asUnreachable).toList(),
         0,
         0,
         solo,

@@ -2,7 +2,7 @@ package holdfast.node.survivor;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
@@ -139,7 +139,7 @@ public final class RescuedWriteReplayer {
       if (isCurrent()) {
         finish(
             row,
-            outcome instanceof Outcome.Refused refused
+            outcome instanceof Outcome.Rejected refused
                 ? Optional.of(refused.message())
                 : Optional.empty());
       }
@@ -152,7 +152,7 @@ public final class RescuedWriteReplayer {
     public void accepted() {}
 
     @Override
-    public void failed(RequestRefused refusal) {
+    public void failed(RequestRejectedException refusal) {
       if (!isCurrent()) {
         return;
       }

@@ -2,7 +2,7 @@ package holdfast.server.acme;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.ServerStatus;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -116,21 +116,22 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   }
 
   @Override
-  public void orderNow() throws RequestRefused, InterruptedException {
+  public void orderNow() throws RequestRejectedException, InterruptedException {
     CompletableFuture<String> request = new CompletableFuture<>();
     if (!views.current().isPrimary()) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, "only the primary orders certificates");
+      throw new RequestRejectedException(
+          ErrorCode.BAD_REQUEST, "only the primary orders certificates");
     }
     if (!requests.offer(request)) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, "another order is already waiting");
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "another order is already waiting");
     }
     try {
       String fault = request.get(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
       if (!fault.isEmpty()) {
-        throw new RequestRefused(ErrorCode.BAD_REQUEST, "the order failed: " + fault);
+        throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "the order failed: " + fault);
       }
     } catch (ExecutionException | TimeoutException e) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.TIMEOUT, "the result of the order is not known yet: check `status`");
     }
   }
@@ -406,7 +407,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
           views.current().servers().stream()
               .filter(ServerStatus::up)
               .allMatch(server -> server.appliedIndex() >= index));
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       throw new IllegalStateException(e);
     }
   }

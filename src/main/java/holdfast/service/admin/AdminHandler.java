@@ -6,7 +6,7 @@ import holdfast.api.ImportAdmin;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.config.OperatorKey;
 import holdfast.node.Node;
@@ -115,7 +115,7 @@ public final class AdminHandler {
   }
 
   public OkPayload answer(ClientConnection connection, ClientRequest.Operator request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (request instanceof ClientRequest.Admin admin) {
       return authenticate(connection, admin);
     }
@@ -137,16 +137,16 @@ public final class AdminHandler {
   /// Returns the login of an administrator who may make this request now, or refuses. The rules
   /// check a change again when it is applied.
   private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Optional<Login> login = connection.login();
     if (login.isEmpty() || !(request instanceof UserAdmin.Delegated)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only for operators; authenticate with ADMIN first");
     }
     // This server may lag behind an appointment or a dismissal.
     consistency.confirm(ReadConsistency.CATCH_UP);
     if (!store.reads().isAdministrator(login.get().account())) {
-      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.NO_ADMINISTRATOR);
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.NOT_ADMINISTRATOR);
     }
     if (request instanceof UserAdmin.Change) {
       RequestGate.requireRecent(login.get(), views.time());
@@ -157,7 +157,7 @@ public final class AdminHandler {
 
   /// @param by the administrator's account, or `UserRequests.OPERATOR`
   private OkPayload handle(ClientConnection connection, long by, ClientRequest.Operator request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ClientRequest.Admin admin -> authenticate(connection, admin);
       case UserAdmin.Change change -> users.change(connection, by, change);
@@ -189,9 +189,9 @@ public final class AdminHandler {
     };
   }
 
-  private OkPayload orderCertificate() throws RequestRefused, InterruptedException {
+  private OkPayload orderCertificate() throws RequestRejectedException, InterruptedException {
     if (certificates.isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "server %s orders no certificate: that needs web.address at port 443, a DNS name in web.url, and no tls.certificate. Restart it after changing them"
               .formatted(self));
@@ -201,7 +201,7 @@ public final class AdminHandler {
   }
 
   private OkPayload changeMembers(ServerAdmin.MemberRequest request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     boolean removes =
         request instanceof ServerAdmin.RemoveServer || request instanceof ServerAdmin.ReplaceServer;
     if (removes && !request.loseFiles()) {
@@ -211,7 +211,7 @@ public final class AdminHandler {
   }
 
   private OkPayload authenticate(ClientConnection connection, ClientRequest.Admin request)
-      throws RequestRefused {
+      throws RequestRejectedException {
     if (request.proof().isEmpty()) {
       byte[] bytes = new byte[NONCE_BYTES];
       random.nextBytes(bytes);
@@ -222,7 +222,7 @@ public final class AdminHandler {
     }
     boolean isChallenged = connection.operatorAuth().isChallenged();
     if (!connection.operatorAuth().accept(request.proof().get())) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
           isChallenged
               ? "invalid proof: wrong secret, wrong server, or expired nonce"
@@ -235,23 +235,23 @@ public final class AdminHandler {
 
   // ---- a damaged log
 
-  private OkPayload acceptLoss() throws RequestRefused, InterruptedException {
+  private OkPayload acceptLoss() throws RequestRejectedException, InterruptedException {
     Condition isInDoubt = () -> replicaExecutor.call((driver, _) -> driver.core().isInDoubt());
     if (!isInDoubt.holds()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "not done: server %s is not missing any log entries".formatted(self));
     }
     Optional<ServerId> primary = views.current().primary();
     if (primary.isPresent()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "not done: server %s is primary, and server %s catches up with it without any loss"
               .formatted(primary.get(), self));
     }
     replicaExecutor.run((driver, _) -> driver.acceptLoss());
     if (!await(() -> !isInDoubt.holds(), APPLIED_MAX)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.TIMEOUT, "timed out; the request may still take effect: check `status`");
     }
     return new OkPayload.Empty();
@@ -259,7 +259,8 @@ public final class AdminHandler {
 
   // ---- transfer of the primary role
 
-  private OkPayload transfer(ServerId target) throws RequestRefused, InterruptedException {
+  private OkPayload transfer(ServerId target)
+      throws RequestRejectedException, InterruptedException {
     if (isPrimary(target)) {
       return primaryMoved();
     }
@@ -267,7 +268,7 @@ public final class AdminHandler {
     awaitInSync(target);
     replicaExecutor.run((driver, _) -> driver.transferPrimary(Optional.of(target)));
     if (!await(() -> isPrimary(target), ELECTED_MAX)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.TIMEOUT,
           "timed out: server %s is not primary yet; %s"
               .formatted(
@@ -290,10 +291,10 @@ public final class AdminHandler {
     return new OkPayload.PrimaryMoved(ClusterViews.name(view.primary()).orElse(""), view.term());
   }
 
-  private void checkTarget(ServerId target) throws RequestRefused {
+  private void checkTarget(ServerId target) throws RequestRejectedException {
     ClusterView view = views.current();
     if (!view.isPrimary()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.NO_PRIMARY,
           "no transfer: server %s is not primary; %s"
               .formatted(
@@ -303,7 +304,7 @@ public final class AdminHandler {
                       .orElse("there is no primary at the moment")));
     }
     if (!view.membership().isVoter(target)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "server %s is not a voter of this cluster; the voters are %s"
               .formatted(target, view.membership().voters()));
@@ -311,10 +312,10 @@ public final class AdminHandler {
   }
 
   /// Clients' writes wait during a transfer, so the target must have nearly the whole log.
-  private void awaitInSync(ServerId target) throws RequestRefused, InterruptedException {
+  private void awaitInSync(ServerId target) throws RequestRejectedException, InterruptedException {
     if (!await(
         () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)), CATCH_UP_MAX)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BEHIND,
           "no transfer: server %s is not in sync with the primary; `status` shows why, and its progress"
               .formatted(target));
@@ -322,11 +323,11 @@ public final class AdminHandler {
   }
 
   private interface Condition {
-    boolean holds() throws RequestRefused, InterruptedException;
+    boolean holds() throws RequestRejectedException, InterruptedException;
   }
 
   private static boolean await(Condition condition, Duration within)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     long deadline = System.nanoTime() + within.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - deadline >= 0) {
@@ -339,7 +340,8 @@ public final class AdminHandler {
 
   // ---- check
 
-  private OkPayload check(ServerAdmin.Check request) throws RequestRefused, InterruptedException {
+  private OkPayload check(ServerAdmin.Check request)
+      throws RequestRejectedException, InterruptedException {
     long logIndex =
         request.logIndex().isPresent()
             ? request.logIndex().get()
@@ -363,9 +365,11 @@ public final class AdminHandler {
         result.faults());
   }
 
-  private DatabaseCheck.Result runCheck(long logIndex) throws RequestRefused, InterruptedException {
+  private DatabaseCheck.Result runCheck(long logIndex)
+      throws RequestRejectedException, InterruptedException {
     if (!checkSlot.tryAcquire()) {
-      throw new RequestRefused(ErrorCode.BUSY, "busy with another check; try again later");
+      throw new RequestRejectedException(
+          ErrorCode.BUSY, "busy with another check; try again later");
     }
     try {
       return operatorThread.run(() -> {

@@ -2,7 +2,7 @@ package holdfast.service.admin;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.session.ClientConnection;
@@ -44,22 +44,22 @@ final class BackupRequests {
 
   /// The part of the connection's backup that follows `after`; without it, a backup begins.
   OkPayload part(ClientConnection connection, Optional<String> after)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (views.current().clusterId().isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BEHIND, "no backup: this server has not joined its cluster yet");
     }
     requesters.add(connection);
     if (connection.isClosed()) {
       onClosed(connection);
-      throw RequestRefused.shuttingDown();
+      throw RequestRejectedException.shuttingDown();
     }
     return thread.run(() -> {
       if (after.isEmpty()) {
         begin(connection);
       }
       if (!isOf(connection)) {
-        throw new RequestRefused(
+        throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
             "no backup to continue; send BACKUP_DATABASE without `after` first");
       }
@@ -92,9 +92,9 @@ final class BackupRequests {
     return current.map(backup -> backup.connection() == connection).orElse(false);
   }
 
-  private void begin(ClientConnection connection) throws RequestRefused {
+  private void begin(ClientConnection connection) throws RequestRejectedException {
     if (!isOf(connection) && current.map(b -> !b.connection().isClosed()).orElse(false)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BUSY, "busy: another backup is being fetched from this server");
     }
     end();

@@ -3,7 +3,7 @@ package holdfast.service.admin;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.Node;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
@@ -31,9 +31,10 @@ final class DifferenceRequests {
     this.operatorThread = operatorThread;
   }
 
-  OkPayload slice(ServerAdmin.ReadSlice request) throws RequestRefused, InterruptedException {
+  OkPayload slice(ServerAdmin.ReadSlice request)
+      throws RequestRejectedException, InterruptedException {
     if (!SnapshotTables.ALL.contains(request.table())) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST, "`table` must be one of " + String.join(", ", SnapshotTables.ALL));
     }
     node.consistency().awaitIndex(request.logIndex(), APPLIED_MAX);
@@ -60,9 +61,9 @@ final class DifferenceRequests {
 
   /// The chosen server stops treating its database as damaged. Any other one begins to, if it
   /// differs from the chosen one and no majority decides.
-  OkPayload accept(ServerId chosen) throws RequestRefused, InterruptedException {
+  OkPayload accept(ServerId chosen) throws RequestRejectedException, InterruptedException {
     if (node.views().current().membership().member(chosen).isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST, "server %s is not a member of this cluster".formatted(chosen));
     }
     if (chosen.equals(node.self())) {
@@ -75,11 +76,11 @@ final class DifferenceRequests {
         node.executor().call((driver, _) -> driver.yieldDatabaseTo(chosen)));
   }
 
-  private void clearDamage() throws RequestRefused {
+  private void clearDamage() throws RequestRejectedException {
     try {
       store.trust().clearDamage();
     } catch (IOException e) {
-      throw new RequestRefused(ErrorCode.INTERNAL, "not done: " + FileOwner.sentence(e));
+      throw new RequestRejectedException(ErrorCode.INTERNAL, "not done: " + FileOwner.sentence(e));
     }
   }
 }

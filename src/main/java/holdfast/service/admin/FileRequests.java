@@ -5,14 +5,14 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.SearchToken;
 import holdfast.api.UserAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.node.ReadConsistency;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
-import holdfast.storage.chat.FileRows.Held;
+import holdfast.storage.chat.FileRows.LiveFile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class FileRequests {
     this.limitBytes = limitBytes;
   }
 
-  OkPayload usage() throws RequestRefused, InterruptedException {
+  OkPayload usage() throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     Map<Long, LongSummaryStatistics> byAccount = new HashMap<>();
     visit(
@@ -76,10 +76,10 @@ final class FileRequests {
 
   /// @param by the administrator's account, or `UserRequests.OPERATOR`
   OkPayload list(long by, UserAdmin.StoredFiles request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     boolean isFirst = request.before().isEmpty();
-    List<Held> page = new ArrayList<>();
+    List<LiveFile> page = new ArrayList<>();
     LongSummaryStatistics all = new LongSummaryStatistics();
     visit(
         sender(request.username()),
@@ -108,16 +108,17 @@ final class FileRequests {
         next);
   }
 
-  private void visit(OptionalLong sender, long beforeId, long beforeTime, Predicate<Held> visitor) {
+  private void visit(
+      OptionalLong sender, long beforeId, long beforeTime, Predicate<LiveFile> visitor) {
     boolean _ =
         reads.files(rows -> {
-          rows.visitHeld(sender, beforeId, beforeTime, visitor);
+          rows.visitLive(sender, beforeId, beforeTime, visitor);
           return true;
         });
   }
 
   /// Deleted accounts are found, too: their files stay.
-  private OptionalLong sender(Optional<String> username) throws RequestRefused {
+  private OptionalLong sender(Optional<String> username) throws RequestRejectedException {
     if (username.isEmpty()) {
       return OptionalLong.empty();
     }
@@ -126,10 +127,11 @@ final class FileRequests {
         .map(Account::id)
         .map(OptionalLong::of)
         .orElseThrow(() ->
-            new RequestRefused(ErrorCode.NO_SUCH_USER, "no account is named " + username.get()));
+            new RequestRejectedException(
+                ErrorCode.NO_SUCH_USER, "no account is named " + username.get()));
   }
 
-  private OkPayload.StoredFileInfo describe(Held held, long by) {
+  private OkPayload.StoredFileInfo describe(LiveFile held, long by) {
     Optional<ConversationId> readable =
         reads
             .message(held.message())

@@ -10,7 +10,7 @@ import holdfast.api.ImportAdmin.ImportedReaction;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -18,7 +18,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomOptions.Posting;
@@ -80,7 +80,7 @@ final class ImportRequests {
   }
 
   OkPayload answer(ClientConnection connection, ImportAdmin request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ImportAdmin.ImportStatus status -> status(status);
       case ImportAdmin.ImportLookup lookup -> reads.imports(rows -> lookUp(rows, lookup.name()));
@@ -99,7 +99,7 @@ final class ImportRequests {
   // ---- reads
 
   private OkPayload status(ImportAdmin.ImportStatus request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     long fileBytes = files.bytesBelowLimit();
     long diskBytes = files.bytesOnDisk();
@@ -160,7 +160,7 @@ final class ImportRequests {
   }
 
   private OkPayload tally(ImportAdmin.ImportTally request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     ConversationId conversation = conversation(request.item());
     long last = Math.min(request.last(), request.after() + PAGE_MESSAGES);
@@ -190,7 +190,7 @@ final class ImportRequests {
         found.reactions().stream()
             .map(one ->
                 new ImportedReaction(
-                    one.emoji(), Account.nameInUse(usernames.apply(one.account()))))
+                    one.emoji(), Account.originalName(usernames.apply(one.account()))))
             .toList(),
         message.files().stream()
             .map(file ->
@@ -203,7 +203,7 @@ final class ImportRequests {
   // ---- writes
 
   private OkPayload upload(ImportAdmin.ImportFile request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     ClientRequest.Upload piece =
         new ClientRequest.Upload(
             request.header(), request.file(), request.size(), request.at(), request.data());
@@ -218,7 +218,7 @@ final class ImportRequests {
         request.item(),
         request.username(),
         request.name(),
-        NameSyntax.sought(request.name()),
+        NameSyntax.foldForSearch(request.name()),
         request.disabled(),
         request.existing(),
         request.face());
@@ -237,7 +237,7 @@ final class ImportRequests {
   }
 
   private Command.Write command(ImportAdmin.ImportDirect request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return new Command.ImportDirect(
         UNSTAMPED,
         key(),
@@ -247,7 +247,7 @@ final class ImportRequests {
   }
 
   private Command.Write command(ImportAdmin.IssueClaim request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return new Command.IssueClaim(
         UNSTAMPED, key(), account(request.username()), Account.claimHash(request.code()));
   }
@@ -256,7 +256,7 @@ final class ImportRequests {
   private record Target(ConversationId conversation, long lastSeq) {}
 
   private List<Command.Write> commands(ImportAdmin.ImportMessages request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Set<Long> items = new HashSet<>();
     Set<String> usernames = new HashSet<>();
     for (ImportedMessage message : request.messages()) {
@@ -278,7 +278,7 @@ final class ImportRequests {
 
   private Command.Write command(
       ImportedMessage message, ConversationId conversation, Map<String, Long> accounts)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     long sender = accounts.get(message.sender());
     boolean isMigrated = views.mayLog(Command.VERSION_1_2);
     String requestId =
@@ -304,10 +304,10 @@ final class ImportRequests {
   }
 
   private List<Command.Write> commands(ImportAdmin.ImportMembers request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     ConversationId conversation = conversation(request.item());
     if (!conversation.isRoom()) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, "only a room has members");
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "only a room has members");
     }
     Map<String, Long> accounts = accounts(Set.copyOf(request.usernames()));
     return request.usernames().stream()
@@ -317,7 +317,7 @@ final class ImportRequests {
 
   /// A direct conversation is first marked as read by both accounts.
   private List<Command.Write> commands(ImportAdmin.EndImport request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     Stream<Command.Write> marks =
         reads.imports(rows -> rows.lockedConversation(request.item())).stream()
@@ -336,7 +336,7 @@ final class ImportRequests {
   /// Logs the commands together, in their order, and waits until they are applied here. An
   /// `EndImport` waits for those before it, which it would otherwise overtake if they fail.
   private OkPayload log(ClientConnection connection, List<Command.Write> commands)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     List<WriteFuture> pending = new ArrayList<>();
     for (Command.Write command : commands) {
       if (command instanceof Command.EndImport) {
@@ -355,11 +355,12 @@ final class ImportRequests {
   }
 
   /// Throws the first refusal. Only a member can be refused with LIMIT, and is skipped.
-  private static void await(List<WriteFuture> pending) throws RequestRefused, InterruptedException {
+  private static void await(List<WriteFuture> pending)
+      throws RequestRejectedException, InterruptedException {
     for (WriteFuture future : pending) {
-      if (future.await().outcome() instanceof Outcome.Refused refused
-          && refused.code() != Refusal.LIMIT) {
-        throw RequestRefused.of(refused);
+      if (future.await().outcome() instanceof Outcome.Rejected refused
+          && refused.code() != RejectionCode.LIMIT) {
+        throw RequestRejectedException.of(refused);
       }
     }
   }
@@ -374,11 +375,13 @@ final class ImportRequests {
 
   // ---- names
 
-  private ConversationId conversation(long item) throws RequestRefused, InterruptedException {
+  private ConversationId conversation(long item)
+      throws RequestRejectedException, InterruptedException {
     return targets(Set.of(item)).get(item).conversation();
   }
 
-  private Map<Long, Target> targets(Set<Long> items) throws RequestRefused, InterruptedException {
+  private Map<Long, Target> targets(Set<Long> items)
+      throws RequestRejectedException, InterruptedException {
     return findAll(
         items,
         (rows, item) -> rows.conversation(item).map(one -> new Target(one, rows.lastSeq(one))),
@@ -386,12 +389,12 @@ final class ImportRequests {
         "the import was abandoned, or has not begun: no conversation is item ");
   }
 
-  private long account(String username) throws RequestRefused, InterruptedException {
+  private long account(String username) throws RequestRejectedException, InterruptedException {
     return accounts(Set.of(username)).get(username);
   }
 
   private Map<String, Long> accounts(Set<String> usernames)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return findAll(
         usernames,
         (rows, name) -> rows.rows().accountNamed(name).map(Account::id),
@@ -402,7 +405,7 @@ final class ImportRequests {
   /// Looks up all keys in one read, and refuses with `missing` and the key if one is not found.
   private <K, V> Map<K, V> findAll(
       Set<K> keys, BiFunction<ImportReads, K, Optional<V>> find, ErrorCode code, String missing)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Map<K, V> found =
         consistency.confirmed(
             () ->
@@ -414,7 +417,7 @@ final class ImportRequests {
             values -> values.size() < keys.size());
     for (K key : keys) {
       if (!found.containsKey(key)) {
-        throw new RequestRefused(code, missing + key);
+        throw new RequestRejectedException(code, missing + key);
       }
     }
     return found;

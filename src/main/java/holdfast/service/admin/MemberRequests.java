@@ -2,7 +2,7 @@ package holdfast.service.admin;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.config.ConfigException;
 import holdfast.config.ConfigValue;
 import holdfast.config.MemberReader;
@@ -36,7 +36,7 @@ final class MemberRequests {
   }
 
   /// Returns OK when the change is committed.
-  OkPayload answer(MemberChange change) throws RequestRefused, InterruptedException {
+  OkPayload answer(MemberChange change) throws RequestRejectedException, InterruptedException {
     switch (change) {
       case MemberChange.Add(Member member) -> checkAddress(member);
       case MemberChange.Replace(_, Member successor) -> checkAddress(successor);
@@ -50,22 +50,22 @@ final class MemberRequests {
 
   /// Returns OK when this server has founded a cluster.
   OkPayload found(Supplier<CompletableFuture<ChangeResult>> order)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     awaitDone(order.get());
     return new OkPayload.Empty();
   }
 
   /// Waits until the change is done.
   ///
-  /// @throws RequestRefused the change was refused, or its outcome is unknown (TIMEOUT)
+  /// @throws RequestRejectedException the change was refused, or its outcome is unknown (TIMEOUT)
   static void awaitDone(CompletableFuture<ChangeResult> result)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     switch (await(result)) {
       case ChangeResult.Done _ -> {}
       case ChangeResult.Refused(String sentence) ->
-          throw new RequestRefused(ErrorCode.BAD_REQUEST, sentence);
+          throw new RequestRejectedException(ErrorCode.BAD_REQUEST, sentence);
       case ChangeResult.Unknown(String sentence) ->
-          throw new RequestRefused(ErrorCode.TIMEOUT, sentence);
+          throw new RequestRejectedException(ErrorCode.TIMEOUT, sentence);
     }
   }
 
@@ -81,18 +81,18 @@ final class MemberRequests {
     }
   }
 
-  private void checkAddress(Member member) throws RequestRefused {
+  private void checkAddress(Member member) throws RequestRejectedException {
     checkAddress(member.id(), member.host(), member.clientPort(), member.peerPort());
   }
 
   /// Refuses invalid addresses. All members would keep dialling an address once it is in the log.
   private void checkAddress(ServerId id, String host, int clientPort, int peerPort)
-      throws RequestRefused {
+      throws RequestRejectedException {
     String address = "%s:%d:%d".formatted(bracketed(host), clientPort, peerPort);
     try {
       MemberReader.newMember(new ConfigValue("server " + id, address, "not done"), id, hasSecret);
     } catch (ConfigException e) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, e.getMessage());
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, e.getMessage());
     }
   }
 

@@ -1,7 +1,7 @@
 package holdfast.service.admin;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -28,15 +28,15 @@ final class OperatorThread {
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("operator").factory());
 
   /// Runs `work` on the thread, after what waits there, and returns its result.
-  <T> T run(Callable<T> work) throws RequestRefused, InterruptedException {
+  <T> T run(Callable<T> work) throws RequestRejectedException, InterruptedException {
     if (!slots.tryAcquire()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BUSY, "busy with other backups and checks; try again later");
     }
     try {
       return thread.submit(work).get();
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRefused refused) {
+      if (e.getCause() instanceof RequestRejectedException refused) {
         throw refused;
       }
       throw failed(e.getCause());
@@ -45,23 +45,25 @@ final class OperatorThread {
     }
   }
 
-  private static RequestRefused failed(Throwable cause) {
+  private static RequestRejectedException failed(Throwable cause) {
     return switch (cause) {
       case DiskFullException e ->
-          new RequestRefused(ErrorCode.DISK_FULL, "disk full: " + e.getMessage());
-      case RejectedReadException e -> new RequestRefused(ErrorCode.BUSY, e.getMessage());
+          new RequestRejectedException(ErrorCode.DISK_FULL, "disk full: " + e.getMessage());
+      case RejectedReadException e -> new RequestRejectedException(ErrorCode.BUSY, e.getMessage());
       case IOException e -> unreadable(e);
       case DiskFailedException e when e.damagedFile().isPresent() ->
-          new RequestRefused(ErrorCode.INTERNAL, "cannot read the database: " + e.getMessage());
+          new RequestRejectedException(
+              ErrorCode.INTERNAL, "cannot read the database: " + e.getMessage());
       case DiskFailedException e -> unreadable(e);
-      case InterruptedException e -> RequestRefused.shuttingDown();
+      case InterruptedException e -> RequestRejectedException.shuttingDown();
       default -> throw new IllegalStateException("operator request failed", cause);
     };
   }
 
-  private static RequestRefused unreadable(Exception cause) {
+  private static RequestRejectedException unreadable(Exception cause) {
     log.error("operator request failed: cannot read the database", cause);
-    return new RequestRefused(ErrorCode.INTERNAL, "cannot read the database; see the server log");
+    return new RequestRejectedException(
+        ErrorCode.INTERNAL, "cannot read the database; see the server log");
   }
 
   /// Runs `work` on the thread after what waits there. Does not wait for it.

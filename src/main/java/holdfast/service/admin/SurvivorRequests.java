@@ -2,7 +2,7 @@ package holdfast.service.admin;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.ClusterViews;
@@ -39,7 +39,7 @@ final class SurvivorRequests {
   }
 
   /// Returns OK when this server continues alone.
-  OkPayload survive() throws RequestRefused, InterruptedException {
+  OkPayload survive() throws RequestRejectedException, InterruptedException {
     log.warn("operator requested that server {} continue alone", self);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();
     replicaExecutor.run((driver, _) -> driver.continueAlone(result));
@@ -49,7 +49,7 @@ final class SurvivorRequests {
 
   /// Returns a page of writes that could not be logged again. Deletes those up to `forget` first.
   OkPayload unreplayable(ServerAdmin.Unreplayable request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (request.forget().isPresent()) {
       long upTo = request.forget().get();
       log.warn(

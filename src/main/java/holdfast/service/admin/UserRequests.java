@@ -8,7 +8,7 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.RoomRoles;
 import holdfast.api.SearchToken;
 import holdfast.api.UserAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
@@ -85,7 +85,7 @@ final class UserRequests {
 
   /// Logs the change and waits until it is applied here.
   OkPayload change(ClientConnection connection, long by, UserAdmin.Change request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     long begun = System.nanoTime();
     Optional<String> requestId = request.header().requestId();
     RequestKey key =
@@ -106,14 +106,14 @@ final class UserRequests {
             pending,
             begun));
     Outcome outcome = pending.await().outcome();
-    if (outcome instanceof Outcome.Refused refused) {
-      throw RequestRefused.of(refused);
+    if (outcome instanceof Outcome.Rejected refused) {
+      throw RequestRejectedException.of(refused);
     }
     return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
   }
 
   private Command.Write command(UserAdmin.Change request, RequestKey key)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case UserAdmin.ResetPassword reset ->
           new Command.ResetPassword(
@@ -149,7 +149,7 @@ final class UserRequests {
               WriteHandler.UNSTAMPED,
               key,
               issue.uses() == 0
-                  ? InviteCode.ended(issue.inviteCode())
+                  ? InviteCode.digestToRevoke(issue.inviteCode())
                   : InviteCode.digest(issue.inviteCode()),
               roomOfCode(key.account(), issue.room()),
               issue.uses(),
@@ -169,18 +169,18 @@ final class UserRequests {
 
   /// The sessions of an account, including all that were logged before.
   OkPayload sessions(long by, UserAdmin.AccountSessions request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     long account = account(request.username()).id();
     if (by != OPERATOR && reads.isAdministrator(account)) {
-      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
     }
     return messages.sessions(account, 0);
   }
 
   /// A page of the record of actions, including all that were logged before.
   OkPayload actions(long by, UserAdmin.AdminActions request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
     Page<AdminAction> page = reads.admin(admin -> admin.actions(before, request.limit()));
@@ -192,9 +192,10 @@ final class UserRequests {
   }
 
   /// A page of all accounts, including those that were made before.
-  OkPayload accounts(UserAdmin.Accounts request) throws RequestRefused, InterruptedException {
+  OkPayload accounts(UserAdmin.Accounts request)
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
-    String name = request.name().map(NameSyntax::sought).orElse("");
+    String name = request.name().map(NameSyntax::foldForSearch).orElse("");
     Page<AccountRow> page =
         reads.admin(
             admin -> admin.accounts(request.pattern(), name, request.after(), request.limit()));
@@ -220,7 +221,7 @@ final class UserRequests {
   /// A page of all invite codes, including those that were made before. Administrators see only
   /// those for no room.
   OkPayload inviteCodes(long by, UserAdmin.AllInviteCodes request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     OptionalLong room = by == OPERATOR ? OptionalLong.empty() : OptionalLong.of(0);
     return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
@@ -228,34 +229,37 @@ final class UserRequests {
 
   /// The room of an invite code; 0: none. A code for a room would let an administrator in later.
   private long roomOfCode(long by, Optional<String> name)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (name.isPresent() && by != OPERATOR) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only its owners make invite codes for a room: use SET_INVITE_CODE");
     }
     return name.isPresent() ? room(by, name.get()) : 0;
   }
 
   /// An administrator finds only those private rooms that they are in.
-  private long room(long by, String name) throws RequestRefused, InterruptedException {
+  private long room(long by, String name) throws RequestRejectedException, InterruptedException {
     return consistency
         .confirmed(() -> reads.roomNamed(name), Optional::isEmpty)
         .filter(
             room -> by == OPERATOR || !room.isPrivate() || reads.member(room.id(), by).isPresent())
         .map(Room::id)
-        .orElseThrow(() -> new RequestRefused(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
+        .orElseThrow(
+            () -> new RequestRejectedException(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
   }
 
-  private Account account(String username) throws RequestRefused, InterruptedException {
+  private Account account(String username) throws RequestRejectedException, InterruptedException {
     return consistency
         .confirmed(() -> reads.accountNamed(username), Optional::isEmpty)
-        .orElseThrow(
-            () -> new RequestRefused(ErrorCode.NO_SUCH_USER, "no account is named " + username));
+        .orElseThrow(() ->
+            new RequestRejectedException(
+                ErrorCode.NO_SUCH_USER, "no account is named " + username));
   }
 
   /// Returns a page of what an account wrote and received. Every page includes all that was
   /// acknowledged before: a server that lags would end the export too soon.
-  OkPayload export(UserAdmin.ExportAccount request) throws RequestRefused, InterruptedException {
+  OkPayload export(UserAdmin.ExportAccount request)
+      throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP);
     Account account = account(request.username());
     Login login = new Login(account.id(), account.username(), account.generation());
@@ -284,14 +288,14 @@ final class UserRequests {
             page.more() ? Optional.of(consistency.indexOf(last)) : Optional.empty());
   }
 
-  private long position(UserAdmin.ExportAccount request) throws RequestRefused {
+  private long position(UserAdmin.ExportAccount request) throws RequestRejectedException {
     if (request.after().isEmpty()) {
       return 0;
     }
     return consistency
         .idOf(request.after().get())
         .orElseThrow(() ->
-            new RequestRefused(
+            new RequestRejectedException(
                 ErrorCode.BAD_REQUEST,
                 "`after` is of another cluster: this one was restored; begin again without it"));
   }

@@ -2,7 +2,7 @@ package holdfast.service.files;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ServerStatus;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.ReadConsistency;
@@ -502,14 +502,14 @@ final class FileKeeper implements Workers.Work {
     }
     try {
       consistency.confirm(ReadConsistency.CATCH_UP);
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       log.debug("unsent files are kept: {}", e.getMessage());
       return;
     }
     if (views.hasRescuedWrites() || reads.files(rows -> rows.mayReplay(views.time()))) {
       return;
     }
-    Set<StoredFile> named = reads.files(rows -> rows.named(Set.copyOf(expired)));
+    Set<StoredFile> named = reads.files(rows -> rows.referenced(Set.copyOf(expired)));
     for (StoredFile file : expired) {
       if (reads.files(rows -> rows.isSent(file.id()))) {
         continue;

@@ -3,7 +3,7 @@ package holdfast.service.files;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.ReadConsistency;
@@ -181,13 +181,13 @@ public final class FileService {
 
   /// Stores the piece of an UPLOAD.
   public Receipt upload(long account, ClientRequest.Upload request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return upload(account, request, false);
   }
 
   /// Stores a piece of an imported file, which counts only against `files.limit` and the disk.
   public Receipt uploadImported(long account, ClientRequest.Upload request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return upload(account, request, true);
   }
 
@@ -197,12 +197,12 @@ public final class FileService {
   }
 
   /// The bytes that the disk can take and still leave what the log and a snapshot need.
-  public long bytesOnDisk() throws RequestRefused, InterruptedException {
+  public long bytesOnDisk() throws RequestRejectedException, InterruptedException {
     return Math.max(0, readers.call(OPERATOR, keeper::room));
   }
 
   private Receipt upload(long account, ClientRequest.Upload request, boolean isImported)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Uploads.Progress progress;
     try {
       progress =
@@ -234,7 +234,7 @@ public final class FileService {
   /// Describes the files of a SEND by `account`. Returns when a majority of the voters has them on
   /// disk, and has promised to keep them until the message is committed.
   public List<Attachment> attach(long account, List<ClientRequest.SentFile> files)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     List<Attachment> attachments;
     try {
       attachments = attachments(account, files);
@@ -250,7 +250,7 @@ public final class FileService {
     for (StoredFile file : all) {
       Copies copies = peers.replicate(file, deadline);
       if (!copies.isMajority()) {
-        throw new RequestRefused(
+        throw new RequestRejectedException(
             ErrorCode.BUSY,
             "not done: file %s is on %d of the %d servers needed; repeat the request"
                 .formatted(file.id(), copies.held(), copies.needed()));
@@ -260,7 +260,7 @@ public final class FileService {
   }
 
   private List<Attachment> attachments(long account, List<ClientRequest.SentFile> files)
-      throws RequestRefused, IOException, InterruptedException {
+      throws RequestRejectedException, IOException, InterruptedException {
     List<Attachment> attachments = new ArrayList<>();
     String owner = owner(account);
     long pixelsLeft = MESSAGE_PIXELS_MAX;
@@ -275,7 +275,7 @@ public final class FileService {
         preview = Optional.of(small);
         displayed = writers.call(owner, () -> detectType(small));
         if (!type.isPicture() || !displayed.isPicture()) {
-          throw new RequestRefused(
+          throw new RequestRejectedException(
               ErrorCode.BAD_REQUEST,
               "a file with a `preview` and the preview must be pictures of at most %d megapixels"
                   .formatted(MediaType.PIXELS_MAX / 1_000_000));
@@ -293,13 +293,14 @@ public final class FileService {
     return attachments;
   }
 
-  private StoredFile uploaded(long account, String id) throws RequestRefused, IOException {
+  private StoredFile uploaded(long account, String id)
+      throws RequestRejectedException, IOException {
     if (reads.files(rows -> rows.isSent(id))) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, Attachment.SENT_ALREADY);
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, Attachment.SENT_ALREADY);
     }
     Optional<StoredFile> file = directory.find(id, account);
     if (file.isEmpty() || !keeper.lease(file.get())) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FILE_MISSING,
           "this server has no complete file %s of yours; UPLOAD it here".formatted(id));
     }
@@ -315,14 +316,14 @@ public final class FileService {
   /// Returns the media type of a file that this server has. Its first bytes decide, never the
   /// sender.
   public MediaType typeOf(long account, StoredFile file)
-      throws IOException, RequestRefused, InterruptedException {
+      throws IOException, RequestRejectedException, InterruptedException {
     return readers.call(owner(account), () -> detectType(file));
   }
 
   /// Waits until this server has a verified copy of a message's file, for a download by `account`.
   /// Fetches it first if it is missing or corrupt here. Returns false if that takes too long.
   public boolean awaitVerified(long account, StoredFile file)
-      throws IOException, RequestRefused, InterruptedException {
+      throws IOException, RequestRejectedException, InterruptedException {
     String owner = owner(account);
     WorkerPool pool = readers.call(owner, () -> keeper.isSlowToVerify(file)) ? hasher : readers;
     if (pool.call(owner, () -> keeper.verify(file))) {
@@ -341,7 +342,7 @@ public final class FileService {
 
   /// Reads up to `length` bytes from the offset `at`, for a download by `account`.
   public byte[] read(long account, StoredFile file, long at, int length)
-      throws IOException, RequestRefused, InterruptedException {
+      throws IOException, RequestRejectedException, InterruptedException {
     return readers.call(owner(account), () -> directory.read(file, at, length));
   }
 
@@ -354,9 +355,10 @@ public final class FileService {
     worker.ifPresent(Workers.Worker::wake);
   }
 
-  private RequestRefused diskFailure(IOException e) {
+  private RequestRejectedException diskFailure(IOException e) {
     log.warn("cannot store a file in {}: {}", directory.folder(), FileOwner.sentence(e));
-    return new RequestRefused(ErrorCode.INTERNAL, "the file cannot be stored; see the server log");
+    return new RequestRejectedException(
+        ErrorCode.INTERNAL, "the file cannot be stored; see the server log");
   }
 
   private static long deadline(Duration within) {
@@ -372,7 +374,7 @@ public final class FileService {
 
   /// Reads a piece for a backup. Empty if there is no copy, or it is corrupt.
   public byte[] piece(StoredFile file, long at, int length)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return copiers.call(OPERATOR, () -> readPiece(file, at, length));
   }
 
@@ -389,7 +391,7 @@ public final class FileService {
   }
 
   /// Refuses to remove the member `leaving` unless a majority of the other voters has every file.
-  public void checkRemoval(ServerId leaving) throws RequestRefused, InterruptedException {
+  public void checkRemoval(ServerId leaving) throws RequestRejectedException, InterruptedException {
     Membership before = views.current().membership();
     Membership after = before.without(leaving);
     if (before.member(leaving).isEmpty() || after.voters().isEmpty() || !hasFiles()) {
@@ -406,7 +408,7 @@ public final class FileService {
         return;
       }
       if (System.nanoTime() - deadline >= 0) {
-        throw new RequestRefused(
+        throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
             "not done: server %s may have the last copy of a file: %s. Repeat the command when `status` shows no lacking files, or accept the loss with --lose-files"
                 .formatted(leaving, String.join(", ", gaps)));
@@ -420,7 +422,7 @@ public final class FileService {
     if (views.current().primary().isPresent()) {
       try {
         consistency.confirm(ReadConsistency.CATCH_UP);
-      } catch (RequestRefused e) {
+      } catch (RequestRejectedException e) {
         log.debug("no read index before a removal: {}", e.getMessage());
       }
     }

@@ -1,7 +1,7 @@
 package holdfast.service.files;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.StoredFile;
@@ -89,7 +89,7 @@ final class Uploads {
   /// Appends `piece` if the upload has got exactly as far as `at`. Other pieces are ignored, so a
   /// repeat is harmless.
   Progress append(long account, String id, long size, long at, byte[] piece, boolean isImported)
-      throws RequestRefused, IOException {
+      throws RequestRejectedException, IOException {
     Key key = new Key(account, id);
     Upload upload = uploads.get(key);
     if (upload == null) {
@@ -110,7 +110,7 @@ final class Uploads {
         checkSpace(upload.account, piece.length);
       }
       return append(key, upload, at, piece);
-    } catch (IOException | RequestRefused e) {
+    } catch (IOException | RequestRejectedException e) {
       end(key);
       throw e;
     }
@@ -140,18 +140,20 @@ final class Uploads {
     }
   }
 
-  private static void requireSize(long known, long size) throws RequestRefused {
+  private static void requireSize(long known, long size) throws RequestRejectedException {
     if (known != size) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "this `file` was begun with a `size` of %d; choose a new id".formatted(known));
     }
   }
 
-  private Upload begin(Key key, long size, boolean isImported) throws RequestRefused, IOException {
+  private Upload begin(Key key, long size, boolean isImported)
+      throws RequestRejectedException, IOException {
     Account account = reads.account(key.account()).orElseThrow();
     if (!isImported && (account.isGuest() || account.isDeleted())) {
-      throw new RequestRefused(ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
+      throw new RequestRejectedException(
+          ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
     }
     refuseIf(
         size > StoredFile.BYTES_MAX_1_0 && !views.mayLog(Command.VERSION_1_1),
@@ -225,7 +227,7 @@ final class Uploads {
 
   private void checkQuotas(
       Account account, FileRows.Usage usage, List<StoredFile> unsent, long bytes)
-      throws RequestRefused {
+      throws RequestRejectedException {
     Pending own = new Pending();
     uploads.forEach((key, upload) -> {
       if (key.account() == account.id()) {
@@ -255,7 +257,7 @@ final class Uploads {
   }
 
   /// Refuses `bytes` more unless they fit into the limit and onto the disks.
-  private void checkSpace(Account account, long bytes) throws RequestRefused {
+  private void checkSpace(Account account, long bytes) throws RequestRejectedException {
     refuseIf(settings.limitBytes() == 0, "files are turned off here");
     refuseIf(
         !keeper.hasRoomAtQuorum(bytes),
@@ -266,7 +268,7 @@ final class Uploads {
             ? "the space for files is nearly full, and the rest is kept for invited accounts; ask an administrator"
             : "the space for files is full; ask an administrator");
     if (!keeper.hasRoom(bytes)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.DISK_FULL, "this server has no disk space for files; upload at another server");
     }
   }
@@ -280,9 +282,10 @@ final class Uploads {
         - uploads.values().stream().mapToLong(upload -> upload.arrivedBytes).sum();
   }
 
-  private static void refuseIf(boolean isExceeded, String sentence) throws RequestRefused {
+  private static void refuseIf(boolean isExceeded, String sentence)
+      throws RequestRejectedException {
     if (isExceeded) {
-      throw new RequestRefused(ErrorCode.LIMIT, sentence);
+      throw new RequestRejectedException(ErrorCode.LIMIT, sentence);
     }
   }
 }

@@ -5,7 +5,7 @@ import static holdfast.service.write.WriteHandler.UNSTAMPED;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
@@ -61,7 +61,7 @@ public final class AccountWrites {
   ///
   /// @param login who is logged in; `Login.NONE` only for requests that need no login
   public void write(Responder responder, ClientRequest.AccountWrite write, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     switch (write) {
       case ClientRequest.Register register -> register(responder, register, login);
       case ClientRequest.Logout logout when (logout.all() || logout.end()) && isGuest(login) ->
@@ -80,7 +80,7 @@ public final class AccountWrites {
   }
 
   private void setPush(Responder responder, ClientRequest.SetPush set, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Optional<LoginSession.Subscription> subscription =
         set.endpoint()
             .map(endpoint ->
@@ -101,7 +101,7 @@ public final class AccountWrites {
 
   /// Checks for a repeat first, because the code may be used up by then.
   private void useInviteCode(Responder responder, ClientRequest.UseInviteCode use, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (!writeHandler.answerRepeat(responder, use, login)) {
       writeHandler.submit(
           responder,
@@ -116,7 +116,7 @@ public final class AccountWrites {
 
   /// Checks for a repeat before the password, because the old password is no longer valid by then.
   private void setPassword(Responder responder, ClientRequest.SetPassword set)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     String origin = responder.connection().origin();
     Login owner =
         set.username().isPresent()
@@ -144,10 +144,10 @@ public final class AccountWrites {
   /// After the change that is the new one.
   private void requireEitherPassword(
       Login owner, PasswordVerifier.Attempt old, PasswordVerifier.Attempt next)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     try {
       consistency.confirmed(() -> old.check(owner));
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BAD_CREDENTIALS) {
         throw e;
       }
@@ -157,7 +157,7 @@ public final class AccountWrites {
 
   /// The account that a request without a login is about. Its password is checked next.
   private Login named(String username, ClientRequest.SetPassword set, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Optional<Account> found =
         consistency.confirmed(
             () ->
@@ -176,7 +176,7 @@ public final class AccountWrites {
   }
 
   private void deleteAccount(Responder responder, ClientRequest.DeleteAccount delete, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     PasswordVerifier.Confirmation owner =
         passwords.confirmation(delete.password(), responder.connection().origin());
     writeHandler.submit(
@@ -193,7 +193,7 @@ public final class AccountWrites {
 
   /// A guest leaves.
   private void deleteGuest(Responder responder, ClientRequest.Logout logout, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     writeHandler.submit(
         responder,
         logout,
@@ -204,7 +204,7 @@ public final class AccountWrites {
 
   /// Waits until the login session is in the replicated state. LOGIN does not wait for that.
   private void awaitLogged(Responder responder, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> logged =
         replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
     if (!logged.isDone()) {
@@ -215,7 +215,7 @@ public final class AccountWrites {
   }
 
   private void endOwnSession(Responder responder, ClientRequest.Logout logout, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     awaitLogged(responder, login);
     writeHandler.submit(
         responder,
@@ -226,7 +226,7 @@ public final class AccountWrites {
   }
 
   /// Logs out one connection. That changes no replicated state.
-  private void logout(Responder responder) throws RequestRefused, InterruptedException {
+  private void logout(Responder responder) throws RequestRejectedException, InterruptedException {
     replicaExecutor.call((_, sessions) -> {
       sessions.logOut(responder.connection());
       responder.ok(new OkPayload.Empty());
@@ -239,7 +239,7 @@ public final class AccountWrites {
   ///
   /// @param login that of a guest, who keeps everything if the name is theirs
   private void register(Responder responder, ClientRequest.Register register, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     String origin = responder.connection().origin();
     long begun = System.nanoTime();
     gate.refuseWhenStopping();
@@ -247,13 +247,14 @@ public final class AccountWrites {
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
     // A name that exists here is taken, unless this request is a repeat.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
-      Optional<ChatMachine.Remembered> remembered =
+      Optional<ChatMachine.EarlierRequest> remembered =
           replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().remembered(key));
-      if (remembered.orElse(null) instanceof ChatMachine.Remembered.First(Outcome.Done done)) {
+      if (remembered.orElse(null)
+          instanceof ChatMachine.EarlierRequest.Duplicate(Outcome.Done done)) {
         answerRepeatedRegister(responder, register, done);
         return;
       }
-      Optional<RequestRefused> forgotten =
+      Optional<RequestRejectedException> forgotten =
           replicaExecutor.call((driver, _) -> driver.pendingWrites().repeats().forgotten(key));
       throw remembered.isEmpty() && forgotten.isPresent()
           ? forgotten.get()
@@ -299,7 +300,7 @@ public final class AccountWrites {
   /// Answers a repeat with OK if the password matches.
   private void answerRepeatedRegister(
       Responder responder, ClientRequest.Register register, Outcome.Done done)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Optional<Account> row = reads.accountNamed(register.username()).filter(a -> !a.isGuest());
     if (row.isEmpty()
         || !passwords.matches(register.password(), row.get(), responder.connection().origin())) {
@@ -308,8 +309,8 @@ public final class AccountWrites {
     writeHandler.replyOutcome(responder, register, 0, done, true, OptionalInt.empty());
   }
 
-  private static RequestRefused taken(String username) {
-    return new RequestRefused(
+  private static RequestRejectedException taken(String username) {
+    return new RequestRejectedException(
         ErrorCode.USERNAME_TAKEN, "%s is taken; choose another name".formatted(username));
   }
 }

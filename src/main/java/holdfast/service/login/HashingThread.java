@@ -1,7 +1,7 @@
 package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.transport.budget.FairQueue;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -53,17 +53,19 @@ final class HashingThread implements AutoCloseable {
   /// Checks a password. Blocks the calling (virtual) thread.
   ///
   /// @param origin who asks, see `Origin`
-  <T> T check(String origin, Callable<T> work) throws RequestRefused, InterruptedException {
+  <T> T check(String origin, Callable<T> work)
+      throws RequestRejectedException, InterruptedException {
     return run(checks, origin, work);
   }
 
   /// Hashes a new password. Blocks the calling (virtual) thread.
-  <T> T create(String origin, Callable<T> work) throws RequestRefused, InterruptedException {
+  <T> T create(String origin, Callable<T> work)
+      throws RequestRejectedException, InterruptedException {
     return run(news, origin, work);
   }
 
   private <T> T run(FairQueue<FutureTask<?>> queue, String origin, Callable<T> work)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     FutureTask<T> task = new FutureTask<>(work);
     lock.lock();
     try {
@@ -75,12 +77,12 @@ final class HashingThread implements AutoCloseable {
     try {
       return result(queue, origin, task);
     } catch (CancellationException e) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED,
           "too many passwords at once from this address; repeat after retry_after_ms",
           WAIT_MAX_MS);
     } catch (TimeoutException e) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BUSY, "too many logins at once on this server; repeat in a few seconds");
     } catch (ExecutionException e) {
       throw new IllegalStateException("password hashing failed", e.getCause());

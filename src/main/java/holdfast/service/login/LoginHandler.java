@@ -4,7 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.node.Node;
@@ -113,7 +113,7 @@ public final class LoginHandler {
   }
 
   /// Issues the token of a new login session that began at `begin`.
-  String newToken(Account account, long begin) throws RequestRefused {
+  String newToken(Account account, long begin) throws RequestRejectedException {
     return tokens.issue(
         tokenKey(),
         new LoginTokens.Claims(account.id(), account.generation(), begin, tokens.newSession()));
@@ -125,7 +125,7 @@ public final class LoginHandler {
   /// @param isRepeat the change was made earlier, so that nobody has given a password now: the
   ///   token ends when the login's own one does
   public String token(long account, long generation, Login login, boolean isRepeat)
-      throws RequestRefused {
+      throws RequestRejectedException {
     return tokens.issue(
         tokenKey(),
         new LoginTokens.Claims(
@@ -142,18 +142,18 @@ public final class LoginHandler {
 
   /// Logs the connection in, or refuses. The OK is queued before any event.
   public void login(Responder responder, ClientRequest.Login request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     try {
       loginOrRefuse(responder, request);
       results.ok();
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       results.error(e.code());
       throw e;
     }
   }
 
   private void loginOrRefuse(Responder responder, ClientRequest.Login given)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (reads.clusterId().isEmpty()) {
       throw notFounded();
     }
@@ -175,7 +175,7 @@ public final class LoginHandler {
 
   /// Turns a login with an app password into a login by token, which is what that password is.
   private ClientRequest.Login resolveAppPassword(ClientRequest.Login request)
-      throws RequestRefused {
+      throws RequestRejectedException {
     Optional<String> password = request.password();
     return password.isPresent() && tokens.verify(tokenKey(), password.get()).isPresent()
         ? new ClientRequest.Login(
@@ -185,12 +185,12 @@ public final class LoginHandler {
 
   /// A part of a login that does work but does not wait for the cluster.
   private interface Part<T> {
-    T run() throws RequestRefused, InterruptedException;
+    T run() throws RequestRejectedException, InterruptedException;
   }
 
-  private <T> T inSlot(Part<T> part) throws RequestRefused, InterruptedException {
+  private <T> T inSlot(Part<T> part) throws RequestRejectedException, InterruptedException {
     if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BUSY,
           "too many logins at once; repeat in a few seconds, or use another server");
     }
@@ -207,7 +207,7 @@ public final class LoginHandler {
       ClientRequest.Login request,
       Optional<EventCursor.Position> cursor,
       Account account)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     // Unread messages are counted at one position, and events begin right after it: none is missed
     // or counted twice.
     reads.awaitAnnounced();
@@ -300,7 +300,7 @@ public final class LoginHandler {
     return !reads.timelines().isLost(cursor.id()) && !reads.timelines().isAhead(cursor.id());
   }
 
-  private byte[] tokenKey() throws RequestRefused {
+  private byte[] tokenKey() throws RequestRejectedException {
     Optional<byte[]> key = views.tokenKey();
     if (key.isEmpty()) {
       throw notFounded();
@@ -308,14 +308,14 @@ public final class LoginHandler {
     return key.get();
   }
 
-  static RequestRefused notFounded() {
-    return new RequestRefused(
+  static RequestRejectedException notFounded() {
+    return new RequestRejectedException(
         ErrorCode.BEHIND,
         "this server has not joined its cluster yet; repeat, or use another server");
   }
 
   private Account authenticate(ClientRequest.Login request, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Optional<Account> seen = accountNamed(request);
     Optional<Account> account = attempt(request, seen, origin);
     // The account may have been enabled since.
@@ -340,15 +340,15 @@ public final class LoginHandler {
     return account.get();
   }
 
-  private void refuseUnlessUsable(Account account) throws RequestRefused {
+  private void refuseUnlessUsable(Account account) throws RequestRejectedException {
     if (account.isDisabled()) {
-      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.DISABLED);
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);
     }
-    if (account.isResetOver(views.time())) {
-      throw new RequestRefused(ErrorCode.BAD_CREDENTIALS, Account.RESET_OVER);
+    if (account.isResetExpired(views.time())) {
+      throw new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Account.RESET_EXPIRED);
     }
     if (account.isReset()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.PASSWORD_EXPIRED,
           "this one-time password can only be replaced: choose a new password with SET_PASSWORD");
     }
@@ -357,7 +357,7 @@ public final class LoginHandler {
   /// The account, if the credentials match. `known` is the row of the given name.
   private Optional<Account> attempt(
       ClientRequest.Login request, Optional<Account> known, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (request.token().isPresent()) {
       return inSlot(() -> byToken(request.token().get()));
     }
@@ -377,7 +377,7 @@ public final class LoginHandler {
         .filter(account -> !account.isDeleted() && !account.isGuest() && !account.isSso());
   }
 
-  private Optional<Account> byToken(String token) throws RequestRefused {
+  private Optional<Account> byToken(String token) throws RequestRejectedException {
     Optional<LoginTokens.Claims> claims = tokens.verify(tokenKey(), token);
     if (claims.isEmpty()) {
       return Optional.empty();
@@ -390,7 +390,8 @@ public final class LoginHandler {
   }
 
   /// The refusal of a wrong name, password, token or ticket. It does not say which.
-  public static RequestRefused badCredentials() {
-    return new RequestRefused(ErrorCode.BAD_CREDENTIALS, "wrong username, password or token");
+  public static RequestRejectedException badCredentials() {
+    return new RequestRejectedException(
+        ErrorCode.BAD_CREDENTIALS, "wrong username, password or token");
   }
 }

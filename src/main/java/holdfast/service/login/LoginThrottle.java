@@ -1,7 +1,7 @@
 package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.util.LogThrottle;
 import java.time.Duration;
 import java.util.HashMap;
@@ -175,8 +175,9 @@ final class LoginThrottle {
 
   /// Begins an attempt. Blocks the calling (virtual) thread while too many others are undecided.
   ///
-  /// @throws RequestRefused RATE_LIMITED after too many wrong passwords
-  Attempt begin(String username, String origin) throws RequestRefused, InterruptedException {
+  /// @throws RequestRejectedException RATE_LIMITED after too many wrong passwords
+  Attempt begin(String username, String origin)
+      throws RequestRejectedException, InterruptedException {
     Source own = new Source(username, origin);
     return begin(
         known.contains(username, origin)
@@ -186,22 +187,23 @@ final class LoginThrottle {
 
   /// Begins an attempt with an invite code, as above. Codes are counted for each address: a count
   /// for all would let strangers lock everybody out.
-  Attempt beginCode(String origin) throws RequestRefused, InterruptedException {
+  Attempt beginCode(String origin) throws RequestRejectedException, InterruptedException {
     return begin(List.of(new Source(CODES, origin)));
   }
 
   /// Begins an attempt with a provider's authorization code. These are counted per address, too.
-  Attempt beginSso(String origin) throws RequestRefused, InterruptedException {
+  Attempt beginSso(String origin) throws RequestRejectedException, InterruptedException {
     return begin(List.of(new Source(SSO, origin)));
   }
 
-  private Attempt begin(List<Source> sources) throws RequestRefused, InterruptedException {
+  private Attempt begin(List<Source> sources)
+      throws RequestRejectedException, InterruptedException {
     long left = WAIT_MAX_NANOS;
     lock.lockInterruptibly();
     try {
       while (!mayBegin(sources, nanoTime.getAsLong())) {
         if (left <= 0) {
-          throw new RequestRefused(
+          throw new RequestRejectedException(
               ErrorCode.BUSY, "too many logins for this name at once; repeat in a few seconds");
         }
         left = attemptEnded.awaitNanos(left);
@@ -219,7 +221,7 @@ final class LoginThrottle {
   }
 
   /// Returns false if the results of other attempts decide.
-  private boolean mayBegin(List<Source> sources, long now) throws RequestRefused {
+  private boolean mayBegin(List<Source> sources, long now) throws RequestRejectedException {
     boolean isFree = true;
     for (Source source : sources) {
       Count count = counts.get(source);
@@ -236,21 +238,21 @@ final class LoginThrottle {
     return isFree;
   }
 
-  private void makeRoom(long now) throws RequestRefused {
+  private void makeRoom(long now) throws RequestRejectedException {
     if (counts.size() < SOURCES_MAX) {
       return;
     }
     counts.values().forEach(count -> count.forgetOld(now));
     counts.values().removeIf(Count::isUnused);
     if (counts.size() >= SOURCES_MAX) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED,
           "too many failed logins at this server; repeat after retry_after_ms",
           TimeUnit.NANOSECONDS.toMillis(WINDOW_NANOS));
     }
   }
 
-  private RequestRefused refused(Source source, int failures, long leftNanos) {
+  private RequestRejectedException refused(Source source, int failures, long leftNanos) {
     refusedLog
         .next(nanoTime.getAsLong())
         .ifPresent(more ->
@@ -259,7 +261,7 @@ final class LoginThrottle {
                 source.origin(),
                 failures,
                 more));
-    return new RequestRefused(
+    return new RequestRejectedException(
         ErrorCode.RATE_LIMITED,
         "too many %s; repeat after retry_after_ms".formatted(source.failures()),
         TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);

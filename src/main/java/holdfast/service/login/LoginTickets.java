@@ -1,7 +1,7 @@
 package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.RequestKey;
@@ -78,11 +78,11 @@ public final class LoginTickets {
 
   /// Writes that a ticket is used, or refuses.
   public interface Use {
-    void run(Ticket ticket) throws RequestRefused, InterruptedException;
+    void run(Ticket ticket) throws RequestRejectedException, InterruptedException;
   }
 
   /// Issues a ticket for the account of `login`.
-  public String issue(Login login) throws RequestRefused {
+  public String issue(Login login) throws RequestRejectedException {
     byte[] fields =
         ByteBuffer.allocate(FIELDS_BYTES)
             .putLong(login.account())
@@ -98,7 +98,7 @@ public final class LoginTickets {
   /// Uses a ticket and returns the token of the login session that it begins. A wrong ticket counts
   /// as a wrong password for the account that it names.
   public String redeem(String ticket, String origin, Use use)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     long named = accountNamedBy(ticket).orElseThrow(LoginHandler::badCredentials);
     Account account =
         consistency
@@ -113,7 +113,7 @@ public final class LoginTickets {
             tokenKey(),
             new LoginTokens.Claims(
                 valid.account(), valid.generation(), valid.begin(), valid.session()));
-      } catch (RequestRefused e) {
+      } catch (RequestRejectedException e) {
         if (e.code() == ErrorCode.BAD_CREDENTIALS) {
           attempt.failed();
         }
@@ -137,14 +137,14 @@ public final class LoginTickets {
     }
   }
 
-  private Optional<Ticket> verify(String ticket) throws RequestRefused {
+  private Optional<Ticket> verify(String ticket) throws RequestRejectedException {
     return tokens
         .open(tokenKey(), ticket.substring(PREFIX.length()), FIELDS_BYTES)
         .map(Ticket::of)
         .filter(found -> views.time() < found.until() + REPEAT_MS);
   }
 
-  private byte[] tokenKey() throws RequestRefused {
+  private byte[] tokenKey() throws RequestRejectedException {
     return views.tokenKey().orElseThrow(LoginHandler::notFounded);
   }
 }

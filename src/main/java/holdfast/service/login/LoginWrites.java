@@ -4,11 +4,11 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.node.Node;
 import holdfast.service.write.WriteHandler;
@@ -54,7 +54,7 @@ public final class LoginWrites {
   }
 
   public void login(Responder responder, ClientRequest.Login request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     long begun = System.nanoTime();
     ClientConnection connection = responder.connection();
     String token;
@@ -68,7 +68,7 @@ public final class LoginWrites {
                       request.ticket().orElseThrow(),
                       connection.origin(),
                       valid -> use(connection, request, valid, begun));
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       loginHandler.results().error(e.code());
       throw e;
     }
@@ -86,7 +86,7 @@ public final class LoginWrites {
   /// request_id others could guess: after a lost answer nobody is connected under the name, and it
   /// is free again soon.
   private long enter(ClientConnection connection, ClientRequest.Login request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     String username = request.username().orElseThrow();
     loginHandler.registrations().checkGuests();
     diskBudget.checkGuest();
@@ -95,14 +95,15 @@ public final class LoginWrites {
       Optional<Account> holder = reads.accountNamed(username);
       boolean isWaiting = holder.isPresent() && isSoonAway(holder.get());
       if (holder.isPresent() && !isWaiting) {
-        throw new RequestRefused(
+        throw new RequestRejectedException(
             ErrorCode.USERNAME_TAKEN, username + " is taken; choose another name");
       }
       limits.onGuest(connection.origin());
       switch (submit(connection, request, username)) {
-        case Outcome.Refused refused when isWaiting && refused.code() == Refusal.USERNAME_TAKEN ->
+        case Outcome.Rejected refused
+            when isWaiting && refused.code() == RejectionCode.USERNAME_TAKEN ->
             awaitEnd(holder.orElseThrow(), deadline, refused);
-        case Outcome.Refused refused -> throw RequestRefused.of(refused);
+        case Outcome.Rejected refused -> throw RequestRejectedException.of(refused);
         case Outcome done -> {
           return done.id();
         }
@@ -123,18 +124,18 @@ public final class LoginWrites {
   }
 
   /// Waits until the account of another guest is deleted, which the refused command has asked for.
-  private void awaitEnd(Account holder, long deadline, Outcome.Refused refused)
-      throws RequestRefused, InterruptedException {
+  private void awaitEnd(Account holder, long deadline, Outcome.Rejected refused)
+      throws RequestRejectedException, InterruptedException {
     while (reads.account(holder.id()).filter(this::isAway).isPresent()) {
       if (System.nanoTime() - deadline >= 0) {
-        throw RequestRefused.of(refused);
+        throw RequestRejectedException.of(refused);
       }
       Thread.sleep(POLL);
     }
   }
 
   private Outcome submit(ClientConnection connection, ClientRequest.Login request, String username)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     RequestKey key =
         new RequestKey(
             0, Optional.of(username), writeHandler.newRequestId(), PayloadDigest.of(request));
@@ -155,15 +156,15 @@ public final class LoginWrites {
       ClientRequest.Login request,
       LoginTickets.Ticket ticket,
       long begun)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     RequestKey key = writeHandler.key(request, ticket.account(), Optional.empty());
     Command.Write command = ticket.use(key, connection.client());
     if (writeHandler.submitAndWait(connection, request.header(), key, command, begun).outcome()
-        instanceof Outcome.Refused refused) {
+        instanceof Outcome.Rejected refused) {
       // The refusal of a deleted account speaks to a client that is signed in.
-      throw refused.code() == Refusal.NOT_LOGGED_IN
+      throw refused.code() == RejectionCode.NOT_LOGGED_IN
           ? LoginHandler.badCredentials()
-          : RequestRefused.of(refused);
+          : RequestRejectedException.of(refused);
     }
   }
 }

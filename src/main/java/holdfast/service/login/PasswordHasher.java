@@ -1,6 +1,6 @@
 package holdfast.service.login;
 
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -67,7 +67,8 @@ public final class PasswordHasher implements AutoCloseable {
   /// Hashes `password` with a new salt. Blocks the calling (virtual) thread.
   ///
   /// @param origin who asks, see `Origin`
-  public String hash(String password, String origin) throws RequestRefused, InterruptedException {
+  public String hash(String password, String origin)
+      throws RequestRejectedException, InterruptedException {
     byte[] salt = new byte[SALT_BYTES];
     random.nextBytes(salt);
     String normal = normal(password);
@@ -77,7 +78,7 @@ public final class PasswordHasher implements AutoCloseable {
 
   /// Whether `password` matches the hash `stored`. Blocks the calling (virtual) thread.
   boolean verify(String password, String stored, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     String normal = normal(password);
     return thread.check(origin, () -> matches(normal, stored));
   }
@@ -85,7 +86,7 @@ public final class PasswordHasher implements AutoCloseable {
   /// Does the work of `verify` for a hash that no password has, so that the response time does not
   /// reveal whether an account exists.
   void verifyAgainstDummy(String password, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     verify(password, format(new byte[SALT_BYTES], new byte[HASH_BYTES]), origin);
   }
 

@@ -1,7 +1,7 @@
 package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.session.Login;
 import holdfast.session.RequestGate;
@@ -26,16 +26,17 @@ public final class PasswordVerifier {
   }
 
   /// Hashes a new password.
-  public String hash(String password, String origin) throws RequestRefused, InterruptedException {
+  public String hash(String password, String origin)
+      throws RequestRejectedException, InterruptedException {
     return hasher.hash(password, origin);
   }
 
   /// Whether the password is the account's.
   ///
   /// @param origin the client's address, as `ClientChannel.origin`
-  /// @throws RequestRefused RATE_LIMITED after too many wrong ones
+  /// @throws RequestRejectedException RATE_LIMITED after too many wrong ones
   public boolean matches(String password, Account account, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
       boolean matches =
           account.isUnclaimed()
@@ -52,7 +53,7 @@ public final class PasswordVerifier {
 
   /// Takes as long as any other comparison, so that a refusal does not reveal the account.
   private boolean isClaimCode(String password, Account account, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     hasher.verifyAgainstDummy(password, origin);
     return Account.claimHash(password).equals(account.passwordHash());
   }
@@ -60,7 +61,7 @@ public final class PasswordVerifier {
   /// Compares a password given for a name that nobody has. That takes as long as for others and
   /// counts as a wrong one, so that a refusal does not tell which names exist.
   public void compareWithNobody(String password, String username, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     // Throttled under another key, so that a later sign-up with this name does not find it locked.
     try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
       hasher.verifyAgainstDummy(password, origin);
@@ -80,7 +81,7 @@ public final class PasswordVerifier {
   /// Confirms that the user of a login is the account's owner.
   public interface Confirmation {
     /// Returns the account, or refuses.
-    Account check(Login login) throws RequestRefused, InterruptedException;
+    Account check(Login login) throws RequestRejectedException, InterruptedException;
   }
 
   /// Creates a check as `attempt` does, except that an account with single sign-on needs a recent
@@ -94,7 +95,8 @@ public final class PasswordVerifier {
         return sso.get();
       }
       return attempt
-          .orElseThrow(() -> new RequestRefused(ErrorCode.BAD_REQUEST, "`password` is missing"))
+          .orElseThrow(
+              () -> new RequestRejectedException(ErrorCode.BAD_REQUEST, "`password` is missing"))
           .check(login);
     };
   }
@@ -112,13 +114,13 @@ public final class PasswordVerifier {
     }
 
     /// Returns the account if the password matches, else refuses with BAD_CREDENTIALS.
-    public Account check(Login login) throws RequestRefused, InterruptedException {
+    public Account check(Login login) throws RequestRejectedException, InterruptedException {
       Optional<Account> account = reads.account(login.account()).filter(a -> !a.isDeleted());
       if (account.filter(Account::isGuest).isPresent()) {
-        throw new RequestRefused(ErrorCode.FORBIDDEN, Account.NO_PASSWORD);
+        throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.NO_PASSWORD);
       }
       if (account.filter(Account::isSso).isPresent()) {
-        throw new RequestRefused(
+        throw new RequestRejectedException(
             ErrorCode.FORBIDDEN, "this account uses single sign-on, and has no password");
       }
       Optional<String> hash = account.map(Account::passwordHash);

@@ -2,7 +2,7 @@ package holdfast.service.login;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
@@ -37,9 +37,9 @@ public final class RegistrationGate {
   ///
   /// @param origin the client's address, as `ClientChannel.origin`
   public void checkRegistration(Optional<String> inviteCode, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     // This server may lag behind the change that allows it.
-    Optional<RequestRefused> refusal =
+    Optional<RequestRejectedException> refusal =
         consistency.confirmed(() -> refusal(inviteCode), Optional::isPresent);
     if (refusal.isPresent()) {
       throw refusal.get();
@@ -55,38 +55,40 @@ public final class RegistrationGate {
   }
 
   /// Refuses with FORBIDDEN if nobody may enter as a guest.
-  public void checkGuests() throws RequestRefused, InterruptedException {
+  public void checkGuests() throws RequestRejectedException, InterruptedException {
     if (!consistency.confirmed(() -> registration() == Registration.GUESTS, allowed -> !allowed)) {
-      throw new RequestRefused(ErrorCode.FORBIDDEN, Registration.NO_GUESTS);
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Registration.NO_GUESTS);
     }
   }
 
-  private Optional<RequestRefused> refusal(Optional<String> inviteCode) {
+  private Optional<RequestRejectedException> refusal(Optional<String> inviteCode) {
     return switch (registration()) {
       case GUESTS, OPEN -> Optional.empty();
       case INVITE ->
           inviteCode.isPresent()
               ? Optional.empty()
               : Optional.of(
-                  new RequestRefused(ErrorCode.INVITE_CODE_NEEDED, Registration.NEEDS_CODE));
-      case CLOSED -> Optional.of(new RequestRefused(ErrorCode.FORBIDDEN, Registration.IS_CLOSED));
+                  new RequestRejectedException(
+                      ErrorCode.INVITE_CODE_NEEDED, Registration.NEEDS_CODE));
+      case CLOSED ->
+          Optional.of(new RequestRejectedException(ErrorCode.FORBIDDEN, Registration.IS_CLOSED));
     };
   }
 
   /// Refuses with INVITE_CODE_NEEDED if no such code is valid.
   public void checkCode(String inviteCode, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     try (LoginThrottle.Attempt attempt = throttle.beginCode(origin)) {
       if (!consistency.confirmed(() -> isValid(inviteCode), valid -> !valid)) {
         attempt.failed();
-        throw new RequestRefused(ErrorCode.INVITE_CODE_NEEDED, InviteCode.NOT_VALID);
+        throw new RequestRejectedException(ErrorCode.INVITE_CODE_NEEDED, InviteCode.NOT_VALID);
       }
     }
   }
 
   /// Tells where a valid code leads. Refuses as `checkCode` does.
   public OkPayload.Invitation invitation(String inviteCode, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     checkCode(inviteCode, origin);
     Optional<InviteCode> code = reads.inviteCode(InviteCode.digest(inviteCode));
     return new OkPayload.Invitation(

@@ -9,7 +9,7 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Identity;
@@ -62,7 +62,7 @@ public final class SsoHandler {
 
   /// Runs a request and returns its answer.
   public OkPayload answer(ClientConnection connection, ClientRequest.SingleSignOn request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ClientRequest.SsoUrl url -> new OkPayload.SsoUrl(provider().authorizationUrl(url));
       case ClientRequest.SsoToken token -> token(connection, token);
@@ -70,13 +70,13 @@ public final class SsoHandler {
     };
   }
 
-  private OidcProvider provider() throws RequestRefused {
-    return provider.orElseThrow(
-        () -> new RequestRefused(ErrorCode.FORBIDDEN, "this server has no single sign-on"));
+  private OidcProvider provider() throws RequestRejectedException {
+    return provider.orElseThrow(() ->
+        new RequestRejectedException(ErrorCode.FORBIDDEN, "this server has no single sign-on"));
   }
 
   private OkPayload token(ClientConnection connection, ClientRequest.SsoToken request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     // Checked first, so that a refusal does not spend the code.
     Optional<Account> toLink =
         request.link() ? Optional.of(accountToLink(connection, request)) : Optional.empty();
@@ -91,7 +91,7 @@ public final class SsoHandler {
             found -> found.map(Account::isDisabled).orElse(true));
     Account account = known.isPresent() ? known.get() : register(connection, request, person);
     if (account.isDisabled()) {
-      throw new RequestRefused(ErrorCode.FORBIDDEN, Account.DISABLED);
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);
     }
     return new OkPayload.SsoToken(account.username(), logins.newToken(account, begin(person)));
   }
@@ -106,12 +106,12 @@ public final class SsoHandler {
 
   /// Counts every failure against the client's address, since each is a request to the provider.
   private Person redeem(ClientRequest.SsoToken request, String origin)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     OidcProvider configured = provider();
     try (LoginThrottle.Attempt attempt = logins.throttle().beginSso(origin)) {
       try {
         return configured.redeem(request);
-      } catch (RequestRefused e) {
+      } catch (RequestRejectedException e) {
         attempt.failed();
         throw e;
       }
@@ -120,34 +120,35 @@ public final class SsoHandler {
 
   /// Checks the password. Otherwise a stolen token could lock the account's owner out for good.
   private Account accountToLink(ClientConnection connection, ClientRequest.SsoToken request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);
     String password =
         request
             .password()
             .orElseThrow(() ->
-                new RequestRefused(ErrorCode.BAD_REQUEST, "`link` needs the account's `password`"));
+                new RequestRejectedException(
+                    ErrorCode.BAD_REQUEST, "`link` needs the account's `password`"));
     PasswordVerifier.Attempt attempt = logins.passwords().attempt(password, connection.origin());
     return consistency.confirmed(() -> attempt.check(login));
   }
 
   private void link(
       ClientConnection connection, ClientRequest request, Account account, Identity identity)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     RequestKey key = newKey(request, account.id(), Optional.empty());
     submit(connection, new Command.SsoLink(UNSTAMPED, key, identity, account.passwordDigest()));
   }
 
   private Account register(
       ClientConnection connection, ClientRequest.SsoToken request, Person person)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     String username =
         request
             .username()
             .or(() -> person.username().flatMap(SsoHandler::accountName))
             .filter(name -> !name.equals(NameSyntax.fold(clusterName)))
             .orElseThrow(() ->
-                new RequestRefused(
+                new RequestRejectedException(
                     ErrorCode.USERNAME_TAKEN,
                     "this name cannot be used here; choose another name"));
     String name = person.realName().flatMap(SsoHandler::realName).orElse("");
@@ -156,8 +157,8 @@ public final class SsoHandler {
       submit(
           connection,
           new Command.SsoRegister(
-              UNSTAMPED, key, person.identity(), name, NameSyntax.sought(name)));
-    } catch (RequestRefused e) {
+              UNSTAMPED, key, person.identity(), name, NameSyntax.foldForSearch(name)));
+    } catch (RequestRejectedException e) {
       // A concurrent sign-in of the same person may have created the account.
       return reads.accountOf(person.identity()).orElseThrow(() -> e);
     }
@@ -168,7 +169,8 @@ public final class SsoHandler {
   /// become `jorg.meier`.
   private static Optional<String> accountName(String given) {
     String local = given.replaceFirst("@.*", "");
-    return NameSyntax.account(NameSyntax.sought(local).strip().replaceAll("[^a-z0-9_.-]+", "."))
+    return NameSyntax.account(
+            NameSyntax.foldForSearch(local).strip().replaceAll("[^a-z0-9_.-]+", "."))
         .filter(name -> !NameSyntax.isReserved(name));
   }
 
@@ -185,10 +187,10 @@ public final class SsoHandler {
   /// An app password is the token of a session that the caller signs in with a ticket. So it is
   /// listed, ends and expires like any other device's.
   private OkPayload appPassword(ClientConnection connection, ClientRequest request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);
     if (reads.account(login.account()).filter(Account::isSso).isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "this account has no single sign-on; use its password");
     }
     RequestGate.requireRecent(login, views.time());
@@ -207,14 +209,14 @@ public final class SsoHandler {
   }
 
   private void submit(ClientConnection connection, Command.Write command)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Outcome outcome =
         writeHandler
             .submitAndWait(
                 connection, RequestHeader.PLAIN, command.request(), command, System.nanoTime())
             .outcome();
-    if (outcome instanceof Outcome.Refused refused) {
-      throw RequestRefused.of(refused);
+    if (outcome instanceof Outcome.Rejected refused) {
+      throw RequestRejectedException.of(refused);
     }
   }
 }

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Digest;
 import holdfast.config.OidcConfig;
 import holdfast.node.host.Workers;
@@ -95,7 +95,7 @@ public final class OidcProvider implements Workers.Work {
 
   /// Returns the URL at which a browser signs in.
   public String authorizationUrl(ClientRequest.SsoUrl request)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Metadata metadata;
     try {
       metadata = discovery.metadata(METADATA_LIFETIME);
@@ -123,11 +123,13 @@ public final class OidcProvider implements Workers.Work {
 
   /// Redeems an authorization code, and returns the person to whom it was issued.
   ///
-  /// @throws RequestRefused BAD_CREDENTIALS for an invalid code or ID token, FORBIDDEN if
+  /// @throws RequestRejectedException BAD_CREDENTIALS for an invalid code or ID token, FORBIDDEN if
   ///   `oidc.allow` excludes the person, PROVIDER_FAILED, or BUSY
-  public Person redeem(ClientRequest.SsoToken request) throws RequestRefused, InterruptedException {
+  public Person redeem(ClientRequest.SsoToken request)
+      throws RequestRejectedException, InterruptedException {
     if (!slots.tryAcquire(SLOT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new RequestRefused(ErrorCode.BUSY, "too many sign-ins at once; repeat in a moment");
+      throw new RequestRejectedException(
+          ErrorCode.BUSY, "too many sign-ins at once; repeat in a moment");
     }
     try {
       Metadata metadata = discovery.metadata(METADATA_LIFETIME);
@@ -140,7 +142,7 @@ public final class OidcProvider implements Workers.Work {
       throw onFailure(e);
     } catch (InvalidTokenException e) {
       logRefusal("invalid ID token: " + e.getMessage());
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_CREDENTIALS, "the provider's ID token is invalid: " + e.getMessage());
     } finally {
       slots.release();
@@ -148,7 +150,7 @@ public final class OidcProvider implements Workers.Work {
   }
 
   private Tokens exchange(URI endpoint, ClientRequest.SsoToken request)
-      throws RequestRefused, ProviderException, InterruptedException {
+      throws RequestRejectedException, ProviderException, InterruptedException {
     Map<String, String> form = new LinkedHashMap<>();
     form.put("grant_type", "authorization_code");
     form.put("code", request.code());
@@ -168,7 +170,7 @@ public final class OidcProvider implements Workers.Work {
     }
     // Anyone can send a malformed code, and that must not raise the warning.
     if (response.isError("invalid_grant") || response.isError("invalid_request")) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_CREDENTIALS, "the provider's code is used or invalid; sign in again");
     }
     Map<String, Object> json = response.json();
@@ -192,7 +194,7 @@ public final class OidcProvider implements Workers.Work {
       return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
     } catch (IOException e) {
       throw new ProviderException("oidc.secret.file cannot be read: " + FileOwner.sentence(e));
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       throw new ProviderException("oidc.secret.file cannot be read: " + e.getMessage());
     }
   }
@@ -213,7 +215,7 @@ public final class OidcProvider implements Workers.Work {
 
   /// Applies `oidc.allow`. Some providers have names and groups only at their UserInfo endpoint.
   private Person admit(Map<String, Object> idClaims, Metadata metadata, String accessToken)
-      throws RequestRefused, ProviderException, InterruptedException {
+      throws RequestRejectedException, ProviderException, InterruptedException {
     Map<String, Object> claims = new HashMap<>();
     boolean isAllowed = config.allow().admits(idClaims);
     if (metadata.userinfo().isPresent() && !(isAllowed && idClaims.containsKey("name"))) {
@@ -229,7 +231,7 @@ public final class OidcProvider implements Workers.Work {
       logRefusal(
           "oidc.allow does not admit subject %s, who has the claims %s"
               .formatted(claims.get("sub"), claims.keySet()));
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
           "your account at %s has no access to this chat; ask its operator".formatted(host()));
     }
@@ -242,9 +244,9 @@ public final class OidcProvider implements Workers.Work {
         .ifPresent(more -> log.warn("single sign-on refused: {}{}", reason, more));
   }
 
-  private RequestRefused onFailure(ProviderException failure) {
+  private RequestRejectedException onFailure(ProviderException failure) {
     warn(failure);
-    return new RequestRefused(
+    return new RequestRejectedException(
         ErrorCode.PROVIDER_FAILED,
         "signing in with %s is not possible right now; try again later".formatted(host()));
   }

@@ -3,7 +3,7 @@ package holdfast.service.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.util.EnvironmentProxy;
@@ -139,16 +139,16 @@ public final class WebPush implements AutoCloseable {
   }
 
   /// Refuses a subscription to which no message can be sent.
-  public void check(Subscription subscription) throws RequestRefused {
+  public void check(Subscription subscription) throws RequestRejectedException {
     if (endpoint(subscription).isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
           "the servers send only to the push services of Google, Mozilla, Apple and Microsoft");
     }
     try {
       encrypt(subscription, new byte[0]);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "`p256dh` must be an uncompressed P-256 point and `auth` 16 bytes, both in base64url");
     }

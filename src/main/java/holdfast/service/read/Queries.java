@@ -7,7 +7,7 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RoomRoles;
 import holdfast.api.SearchToken;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.Mentions;
 import holdfast.chat.SearchQuery;
@@ -98,7 +98,7 @@ public final class Queries {
 
   // ---- messages
 
-  OkPayload answer(ClientRequest.MessageRead read, Login login) throws RequestRefused {
+  OkPayload answer(ClientRequest.MessageRead read, Login login) throws RequestRejectedException {
     return switch (read) {
       case ClientRequest.Conversations conversations -> conversations(conversations, login);
       case ClientRequest.History history -> history(history, login);
@@ -112,7 +112,7 @@ public final class Queries {
   }
 
   private OkPayload conversations(ClientRequest.Conversations request, Login login)
-      throws RequestRefused {
+      throws RequestRejectedException {
     Optional<ConversationId> after = Optional.empty();
     if (request.after().isPresent()) {
       String name = request.after().get();
@@ -209,7 +209,8 @@ public final class Queries {
         : text.substring(0, text.offsetByCodePoints(0, EXCERPT_CODE_POINTS));
   }
 
-  private OkPayload history(ClientRequest.History request, Login login) throws RequestRefused {
+  private OkPayload history(ClientRequest.History request, Login login)
+      throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.conversation(), login);
     OptionalLong before = toOptionalLong(request.before());
     OptionalLong after = toOptionalLong(request.after());
@@ -226,12 +227,13 @@ public final class Queries {
 
   /// A direct message addresses its receiver. One in a room addresses those whom it mentions, and
   /// the author of the message that it answers.
-  private OkPayload unreached(ClientRequest.Unreached request, Login login) throws RequestRefused {
+  private OkPayload unreached(ClientRequest.Unreached request, Login login)
+      throws RequestRejectedException {
     ConversationId conversation = names.placeOfMessage(request.conversation(), login);
     Message message = names.messageAt(conversation, request.seq());
     names.requireParty(conversation, request.conversation(), login);
     if (message.sender() != login.account()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only its sender can ask whom a message has not reached");
     }
     Set<Long> addressees = new LinkedHashSet<>();
@@ -263,7 +265,8 @@ public final class Queries {
         : Optional.empty();
   }
 
-  private OkPayload replies(ClientRequest.Replies request, Login login) throws RequestRefused {
+  private OkPayload replies(ClientRequest.Replies request, Login login)
+      throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.conversation(), login);
     Optional<ThreadPage> found =
         reads.thread(
@@ -335,7 +338,8 @@ public final class Queries {
     return new OkPayload.History(forward ? messages : messages.reversed(), cut || page.more());
   }
 
-  private OkPayload search(ClientRequest.Search request, Login login) throws RequestRefused {
+  private OkPayload search(ClientRequest.Search request, Login login)
+      throws RequestRejectedException {
     SearchQuery query = SearchQuery.parse(request.query()).orElseThrow();
     if (query.from().isPresent()) {
       long _ = names.account(query.from().get());
@@ -380,12 +384,12 @@ public final class Queries {
       boolean fits = found.isEmpty() || bytes <= budget.pageBytes();
       if (found.size() == request.limit() || !fits) {
         long last = matches.get(found.size() - 1).message().id();
-        return new OkPayload.Found(found, Optional.of(SearchToken.text(last)), true, false);
+        return new OkPayload.SearchResults(found, Optional.of(SearchToken.text(last)), true, false);
       }
       found.add(shown);
     }
     boolean unfinished = next.isPresent();
-    return new OkPayload.Found(
+    return new OkPayload.SearchResults(
         found,
         unfinished ? Optional.of(SearchToken.text(next.getAsLong())) : Optional.empty(),
         unfinished,
@@ -393,7 +397,7 @@ public final class Queries {
   }
 
   /// The newest pin first, or those that follow `before`. If that is no longer pinned, all of them.
-  private OkPayload pins(ClientRequest.Pins request, Login login) throws RequestRefused {
+  private OkPayload pins(ClientRequest.Pins request, Login login) throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.room(), login);
     List<Long> pins =
         reads.room(conversation.roomId()).map(Room::pins).orElse(List.of()).reversed();
@@ -411,7 +415,7 @@ public final class Queries {
       pinned.ifPresent(found::add);
     }
     names.requireParty(conversation, request.room(), login);
-    return new OkPayload.Found(found, next, next.isPresent(), false);
+    return new OkPayload.SearchResults(found, next, next.isPresent(), false);
   }
 
   /// The newest message first. Those that the account can no longer read are left out, so a page
@@ -425,12 +429,12 @@ public final class Queries {
       Optional<OkPayload.FoundMessage> shown = readable(id, login);
       bytes += shown.map(one -> budget.bytesOf(one.message())).orElse(0L);
       if (seen++ == SAVED_PAGE || (!found.isEmpty() && bytes > budget.pageBytes())) {
-        return new OkPayload.Found(found, Optional.of(SearchToken.text(last)), true, false);
+        return new OkPayload.SearchResults(found, Optional.of(SearchToken.text(last)), true, false);
       }
       shown.ifPresent(found::add);
       last = id;
     }
-    return new OkPayload.Found(found, Optional.empty(), false, false);
+    return new OkPayload.SearchResults(found, Optional.empty(), false, false);
   }
 
   /// Checks the membership last, as `NameResolver.requireParty` demands.
@@ -528,7 +532,7 @@ public final class Queries {
 
   // ---- rooms
 
-  OkPayload answer(ClientRequest.RoomRead read, Login login) throws RequestRefused {
+  OkPayload answer(ClientRequest.RoomRead read, Login login) throws RequestRejectedException {
     return switch (read) {
       case ClientRequest.Rooms rooms -> rooms(rooms, login);
       case ClientRequest.Members members -> members(members, login);
@@ -563,7 +567,8 @@ public final class Queries {
     return new OkPayload.Rooms(rooms, page.more());
   }
 
-  private OkPayload members(ClientRequest.Members request, Login login) throws RequestRefused {
+  private OkPayload members(ClientRequest.Members request, Login login)
+      throws RequestRejectedException {
     long room = names.room(request.room(), login);
     Page<MemberRow> page = reads.members(room, request.after(), request.limit());
     // An account that may join may also list the members.
@@ -585,12 +590,12 @@ public final class Queries {
     return new OkPayload.Members(members, page.more());
   }
 
-  private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRefused {
+  private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRejectedException {
     long room = names.room(request.room(), login);
     Page<BanRow> page = reads.bans(room, request.after(), request.limit());
     RoomMember self = names.requireMember(room, request.room(), login);
     if (self.role().compareTo(RoomRole.MODERATOR) < 0) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only a moderator or an owner of the room can see its bans");
     }
     return new OkPayload.Bans(
@@ -600,11 +605,12 @@ public final class Queries {
         page.more());
   }
 
-  private OkPayload webhooks(ClientRequest.Webhooks request, Login login) throws RequestRefused {
+  private OkPayload webhooks(ClientRequest.Webhooks request, Login login)
+      throws RequestRejectedException {
     long room = names.room(request.room(), login);
     List<Webhook> webhooks = reads.webhooks(room);
     if (names.requireMember(room, request.room(), login).role() != RoomRole.OWNER) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only an owner of the room can see its webhooks");
     }
     return new OkPayload.Webhooks(
@@ -619,13 +625,14 @@ public final class Queries {
             .toList());
   }
 
-  private OkPayload codes(ClientRequest.InviteCodes request, Login login) throws RequestRefused {
+  private OkPayload codes(ClientRequest.InviteCodes request, Login login)
+      throws RequestRejectedException {
     long room = names.room(request.room(), login);
     Page<InviteCodeRow> page =
         reads.inviteCodes(OptionalLong.of(room), request.after(), request.limit());
     RoomMember self = names.requireMember(room, request.room(), login);
     if (self.role() != RoomRole.OWNER) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only an owner of the room can see its invite codes");
     }
     return codes(page);
@@ -714,7 +721,7 @@ public final class Queries {
     Page<Account> page =
         reads.users(
             request.pattern(),
-            request.name().map(NameSyntax::sought).orElse(""),
+            request.name().map(NameSyntax::foldForSearch).orElse(""),
             request.after(),
             request.limit());
     List<String> usernames = page.items().stream().map(Account::username).toList();

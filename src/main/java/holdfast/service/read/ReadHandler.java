@@ -5,7 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.RequestHeader.ReadLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.service.login.LoginHandler;
@@ -123,7 +123,7 @@ public final class ReadHandler {
       ClientRequest.Read request,
       Login login,
       CompletableFuture<Void> writesBefore)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     awaitWrites(writesBefore);
     ClientConnection connection = responder.connection();
     if (connection.acquireReadSlot()) {
@@ -146,7 +146,7 @@ public final class ReadHandler {
   }
 
   private void readNow(Responder responder, ClientRequest.Read request, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     awaitState(request.header());
     consistency.awaitVisible(responder.connection());
     String reader =
@@ -184,9 +184,9 @@ public final class ReadHandler {
   /// Runs a query when it is the turn of `reader`. It must not wait for anything but the read pool
   /// or the QR encoder.
   private <T> T inTurn(String reader, ReadConsistency.Query<T> query)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (!turns.await(reader).join()) {
-      throw new RequestRefused(ErrorCode.BUSY, "too many reads are waiting; try again");
+      throw new RequestRejectedException(ErrorCode.BUSY, "too many reads are waiting; try again");
     }
     try {
       return query.answer();
@@ -196,7 +196,8 @@ public final class ReadHandler {
   }
 
   /// Waits until this server's copy satisfies `min_index` and the read level.
-  private void awaitState(RequestHeader header) throws RequestRefused, InterruptedException {
+  private void awaitState(RequestHeader header)
+      throws RequestRejectedException, InterruptedException {
     if (header.minIndex().isPresent()) {
       consistency.awaitMinIndex(header.minIndex().get());
     }

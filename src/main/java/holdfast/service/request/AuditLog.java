@@ -7,7 +7,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Outcome;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -36,13 +36,13 @@ public final class AuditLog {
 
   /// The work of an operator's request.
   public interface Work {
-    OkPayload run() throws RequestRefused, InterruptedException;
+    OkPayload run() throws RequestRejectedException, InterruptedException;
   }
 
   /// Does the request of an operator or administrator, whom `who` names, and logs it.
   public static OkPayload logged(
       ClientConnection connection, String who, ClientRequest.Operator request, Work work)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     Optional<String> what = description(request);
     try {
       OkPayload reply = work.run();
@@ -52,7 +52,7 @@ public final class AuditLog {
                 log.info("{} from {}: {}: done{}", who, connection.remote(), what.get(), end));
       }
       return reply;
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       Optional<String> end =
           e.code() == ErrorCode.FORBIDDEN
               ? FORBIDDEN.next(connection.origin(), System.nanoTime())
@@ -175,7 +175,7 @@ public final class AuditLog {
   public static void onApplied(
       ClientConnection connection, String username, ClientRequest.Write write, Outcome outcome) {
     String result =
-        outcome instanceof Outcome.Refused refused ? "refused, " + refused.message() : "done";
+        outcome instanceof Outcome.Rejected refused ? "refused, " + refused.message() : "done";
     String who = "%s from %s".formatted(username, connection.remote());
     switch (write) {
       case ClientRequest.Ban ban ->

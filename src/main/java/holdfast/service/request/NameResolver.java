@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RoomTitles;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Room;
@@ -31,14 +31,14 @@ public final class NameResolver {
   }
 
   /// The conversation that `name` (`@account` or `#room`) means for this login.
-  public ConversationId conversation(String name, Login login) throws RequestRefused {
+  public ConversationId conversation(String name, Login login) throws RequestRejectedException {
     return name.startsWith("#")
         ? ConversationId.room(room(name, login))
         : ConversationId.direct(login.account(), account(name.substring(1)));
   }
 
   /// The conversation `name`, if this login may write there.
-  public ConversationId place(String name, Login login) throws RequestRefused {
+  public ConversationId place(String name, Login login) throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
     requireParty(conversation, name, login);
     return conversation;
@@ -48,7 +48,7 @@ public final class NameResolver {
   /// `name`. What is read for the answer must be read before this check: an account that was
   /// removed from a room in between must not get what was written there since.
   public void requireParty(ConversationId conversation, String name, Login login)
-      throws RequestRefused {
+      throws RequestRejectedException {
     if (conversation.isRoom()) {
       requireMember(conversation.roomId(), name, login);
     }
@@ -57,7 +57,7 @@ public final class NameResolver {
   /// The conversation of a message that is looked up next. Non-members of a private room are
   /// refused here, so that they do not learn which messages exist. For a public room, a missing
   /// message is reported before the missing membership.
-  public ConversationId placeOfMessage(String name, Login login) throws RequestRefused {
+  public ConversationId placeOfMessage(String name, Login login) throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
     if (conversation.isRoom()
         && reads.room(conversation.roomId()).map(Room::isPrivate).orElse(false)) {
@@ -66,20 +66,20 @@ public final class NameResolver {
     return conversation;
   }
 
-  public long account(String username) throws RequestRefused {
+  public long account(String username) throws RequestRejectedException {
     Optional<Long> id = nameCache.accountId(username);
     if (id.isEmpty()) {
-      throw new RequestRefused(ErrorCode.NO_SUCH_USER, "no account is named " + username);
+      throw new RequestRejectedException(ErrorCode.NO_SUCH_USER, "no account is named " + username);
     }
     return id.get();
   }
 
   /// The open room `name`. A private one is missing for everybody but its members and those who are
   /// invited, so that nobody else learns that it exists.
-  public long room(String name, Login login) throws RequestRefused {
+  public long room(String name, Login login) throws RequestRejectedException {
     Optional<Long> found = findRoom(name, login);
     if (found.isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.NO_SUCH_ROOM,
           "no room is named %s, or it is private and you are not invited".formatted(name));
     }
@@ -89,8 +89,8 @@ public final class NameResolver {
   /// Resolves the value of a search's `in:` to a conversation's name. Titles are sought among the
   /// login's own rooms only.
   ///
-  /// @throws RequestRefused BAD_REQUEST if several rooms match
-  public String conversationName(String text, Login login) throws RequestRefused {
+  /// @throws RequestRejectedException BAD_REQUEST if several rooms match
+  public String conversationName(String text, Login login) throws RequestRejectedException {
     if (text.startsWith("@") || (text.startsWith("#") && findRoom(text, login).isPresent())) {
       return text;
     }
@@ -100,7 +100,7 @@ public final class NameResolver {
       matches = RoomTitles.containing(text, titles);
     }
     if (matches.size() > 1) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "several rooms match; use one of these: "
               + matches.stream()
@@ -130,21 +130,22 @@ public final class NameResolver {
     return room.filter(_ -> mayKnow).map(Room::id);
   }
 
-  public Message messageAt(ConversationId conversation, long seq) throws RequestRefused {
+  public Message messageAt(ConversationId conversation, long seq) throws RequestRejectedException {
     return reads.messageAt(conversation, seq).orElseThrow(() -> noSuchMessage(seq));
   }
 
   /// The refusal of a `seq` that its conversation does not have.
-  public static RequestRefused noSuchMessage(long seq) {
-    return new RequestRefused(
+  public static RequestRejectedException noSuchMessage(long seq) {
+    return new RequestRejectedException(
         ErrorCode.NO_SUCH_MESSAGE, "the conversation has no message with seq " + seq);
   }
 
   /// As `requireParty`. Returns the login's membership of `room`.
-  public RoomMember requireMember(long room, String name, Login login) throws RequestRefused {
+  public RoomMember requireMember(long room, String name, Login login)
+      throws RequestRejectedException {
     Optional<RoomMember> member = reads.member(room, login.account());
     if (member.isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.NOT_A_MEMBER, "you are not in %s; JOIN_ROOM first".formatted(name));
     }
     return member.get();

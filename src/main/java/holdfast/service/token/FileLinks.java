@@ -1,7 +1,7 @@
 package holdfast.service.token;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
@@ -123,11 +123,12 @@ public final class FileLinks {
 
   /// Returns the file if the account may read its message now.
   ///
-  /// @throws RequestRefused NO_SUCH_MESSAGE if not; BEHIND if this server cannot tell
-  public Granted authorize(Claims claims) throws RequestRefused, InterruptedException {
+  /// @throws RequestRejectedException NO_SUCH_MESSAGE if not; BEHIND if this server cannot tell
+  public Granted authorize(Claims claims) throws RequestRejectedException, InterruptedException {
     return consistency.confirmed(() ->
         granted(claims)
-            .orElseThrow(() -> new RequestRefused(ErrorCode.NO_SUCH_MESSAGE, "no such file")));
+            .orElseThrow(
+                () -> new RequestRejectedException(ErrorCode.NO_SUCH_MESSAGE, "no such file")));
   }
 
   /// Whether the link is a guest's, or was.

@@ -5,7 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.ChatSession;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
@@ -106,14 +106,15 @@ public final class WebhookPosts {
   /// Checks the secret and the limits, and only then reads and posts the text.
   public OkPayload post(
       ClientConnection connection, RequestHeader header, String secret, ChatSession.PostText body)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     // Afterwards this server has every webhook, and what a dead server has posted.
     consistency.confirm(CONFIRM);
     Webhook webhook =
         reads
             .webhook(Webhook.digest(secret))
             .filter(reads::works)
-            .orElseThrow(() -> new RequestRefused(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
+            .orElseThrow(
+                () -> new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
     limits.onPost(webhook.id());
     diskBudget.checkWrite(webhook.by());
     ClientRequest.PostWebhook post = body.read();
@@ -203,7 +204,7 @@ public final class WebhookPosts {
       ClientRequest.PostWebhook post,
       String requestId,
       Digest content)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     RequestKey key = new RequestKey(webhook.account(), Optional.empty(), requestId, content);
     Command.Write command =
         new Command.PostWebhook(
@@ -219,11 +220,11 @@ public final class WebhookPosts {
           connection, RequestHeader.PLAIN, key, command, pending, System.nanoTime());
       try {
         Outcome outcome = pending.await().outcome();
-        if (outcome instanceof Outcome.Refused refused) {
-          throw RequestRefused.of(refused);
+        if (outcome instanceof Outcome.Rejected refused) {
+          throw RequestRejectedException.of(refused);
         }
         return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
-      } catch (RequestRefused e) {
+      } catch (RequestRejectedException e) {
         if (e.code() != ErrorCode.TIMEOUT
             || connection.isClosed()
             || System.nanoTime() - deadline >= 0) {

@@ -5,7 +5,7 @@ import static holdfast.service.write.WriteHandler.UNSTAMPED;
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
 import holdfast.api.RoomRoles;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
@@ -56,7 +56,7 @@ public final class WriteCommands {
   }
 
   public Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return switch (write) {
       case ClientRequest.MessageWrite message -> aboutMessage(message, login, key);
       case ClientRequest.RoomWrite room -> aboutRoom(room, login, key);
@@ -66,7 +66,11 @@ public final class WriteCommands {
           new Command.SetPreference(UNSTAMPED, key, set.name(), set.value());
       case ClientRequest.SetProfile set ->
           new Command.SetProfile(
-              UNSTAMPED, key, set.name(), NameSyntax.sought(set.name().orElse("")), set.face());
+              UNSTAMPED,
+              key,
+              set.name(),
+              NameSyntax.foldForSearch(set.name().orElse("")),
+              set.face());
       case ClientRequest.Block block ->
           new Command.Block(UNSTAMPED, key, names.account(block.username()));
       case ClientRequest.Unblock unblock ->
@@ -75,7 +79,7 @@ public final class WriteCommands {
   }
 
   private Command.Write aboutMessage(ClientRequest.MessageWrite write, Login login, RequestKey key)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     return switch (write) {
       case ClientRequest.Send send -> send(send, login, key);
       case ClientRequest.Edit edit -> {
@@ -118,7 +122,7 @@ public final class WriteCommands {
   }
 
   private Command.Write delete(ClientRequest.Delete delete, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRejectedException {
     ConversationId conversation = names.placeOfMessage(delete.conversation(), login);
     return new Command.Delete(
         UNSTAMPED,
@@ -130,7 +134,8 @@ public final class WriteCommands {
   }
 
   /// The ids of the messages with these seqs, ascending.
-  private List<Long> ids(ConversationId conversation, List<Long> seqs) throws RequestRefused {
+  private List<Long> ids(ConversationId conversation, List<Long> seqs)
+      throws RequestRejectedException {
     TreeSet<Long> messages = new TreeSet<>();
     for (long seq : new TreeSet<>(seqs)) {
       messages.add(names.messageAt(conversation, seq).id());
@@ -139,7 +144,7 @@ public final class WriteCommands {
   }
 
   private Command.Write send(ClientRequest.Send send, Login login, RequestKey key)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     ConversationId conversation;
     Optional<Message> parent = Optional.empty();
     if (send.replyTo().isEmpty()) {
@@ -167,7 +172,7 @@ public final class WriteCommands {
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRejectedException {
     ConversationId conversation = names.conversation(mark.conversation(), login);
     // A seq after the last message means the last message.
     long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
@@ -176,7 +181,7 @@ public final class WriteCommands {
   }
 
   private Command.Write aboutRoom(ClientRequest.RoomWrite write, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRejectedException {
     return switch (write) {
       case ClientRequest.CreateRoom create ->
           new Command.CreateRoom(UNSTAMPED, key, create.room(), create.topic(), create.isPrivate());
@@ -233,7 +238,7 @@ public final class WriteCommands {
               UNSTAMPED,
               key,
               set.uses() == 0
-                  ? InviteCode.ended(set.inviteCode())
+                  ? InviteCode.digestToRevoke(set.inviteCode())
                   : InviteCode.digest(set.inviteCode()),
               names.room(set.room(), login),
               set.uses(),
@@ -242,7 +247,7 @@ public final class WriteCommands {
   }
 
   private Command.Write createGroup(ClientRequest.CreateGroup group, RequestKey key)
-      throws RequestRefused {
+      throws RequestRejectedException {
     List<Long> accounts = new ArrayList<>();
     for (String username : group.usernames()) {
       accounts.add(names.account(username));
@@ -251,14 +256,14 @@ public final class WriteCommands {
   }
 
   private Command.Write setRoom(ClientRequest.SetRoom set, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRejectedException {
     long room = names.room(set.room(), login);
     return new Command.SetRoom(
         UNSTAMPED, key, room, set.title(), set.posting().flatMap(RoomOptions.Posting::of));
   }
 
   private Command.Write pin(String room, long seq, boolean remove, Login login, RequestKey key)
-      throws RequestRefused {
+      throws RequestRejectedException {
     ConversationId conversation = names.placeOfMessage(room, login);
     return new Command.Pin(
         UNSTAMPED, key, conversation.roomId(), names.messageAt(conversation, seq).id(), remove);

@@ -1,6 +1,6 @@
 package holdfast.service.write;
 
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Outcome;
 import holdfast.session.WriteReply;
 import java.util.OptionalInt;
@@ -29,16 +29,16 @@ public final class WriteFuture implements WriteReply {
   }
 
   @Override
-  public void failed(RequestRefused refusal) {
+  public void failed(RequestRejectedException refusal) {
     result.completeExceptionally(refusal);
   }
 
   /// Waits for the outcome, at most `requestTimeout`, after which `PendingWrites` fails the write.
-  public Result await() throws RequestRefused, InterruptedException {
+  public Result await() throws RequestRejectedException, InterruptedException {
     try {
       return result.get();
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof RequestRefused refused) {
+      if (e.getCause() instanceof RequestRejectedException refused) {
         throw refused;
       }
       throw new IllegalStateException("write failed unexpectedly", e.getCause());

@@ -6,7 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
@@ -57,13 +57,13 @@ public final class WriteHandler {
 
   /// Builds a command without its time. May block, and may be called again after a refusal.
   public interface CommandBuilder {
-    Command.Write build(RequestKey key) throws RequestRefused, InterruptedException;
+    Command.Write build(RequestKey key) throws RequestRejectedException, InterruptedException;
   }
 
   /// Issues the token with which a login goes on after a change of its password.
   public interface TokenIssuer {
     String issue(long account, long generation, Login login, boolean isRepeat)
-        throws RequestRefused;
+        throws RequestRejectedException;
   }
 
   public WriteHandler(Node node, Clients clients, TokenIssuer tokens) {
@@ -78,7 +78,7 @@ public final class WriteHandler {
   /// is applied.
   public void submit(
       Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     long begun = System.nanoTime();
     RequestKey key = key(write, login.account(), Optional.empty());
     CompletableFuture<Void> earlier = responder.connection().lastWrite();
@@ -90,7 +90,7 @@ public final class WriteHandler {
         diskBudget.checkWrite(login.account());
       }
       command = resolve(builder, key, earlier);
-    } catch (RequestRefused e) {
+    } catch (RequestRejectedException e) {
       if (!answerRepeat(write, key, reply)) {
         replicaExecutor.failEarly(
             responder.connection().session(), write.header().requestId(), reply, e);
@@ -102,7 +102,8 @@ public final class WriteHandler {
 
   /// Refuses a write that may be retried, in its place among the connection's writes. Does not
   /// check whether it is a repeat.
-  public void refuse(Responder responder, ClientRequest.Write write, RequestRefused refusal) {
+  public void refuse(
+      Responder responder, ClientRequest.Write write, RequestRejectedException refusal) {
     ClientConnection connection = responder.connection();
     RequestKey key = key(write, connection.accountOrZero(), Optional.empty());
     replicaExecutor.failEarly(
@@ -114,7 +115,7 @@ public final class WriteHandler {
 
   /// Answers a repeat of a remembered write. Returns false if it is not one.
   public boolean answerRepeat(Responder responder, ClientRequest.Write write, Login login)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
       return false;
     }
@@ -143,7 +144,7 @@ public final class WriteHandler {
       RequestKey key,
       Command.Write command,
       long begun)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     WriteFuture pending = new WriteFuture();
     submitCommand(connection, header, key, command, pending, begun);
     return pending.await();
@@ -197,12 +198,12 @@ public final class WriteHandler {
   /// which is on its way, or be missing on this server only.
   private Command.Write resolve(
       CommandBuilder builder, RequestKey key, CompletableFuture<Void> earlier)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (!earlier.isDone()) {
       try {
         return builder.build(key);
-      } catch (RequestRefused e) {
-        if (!e.restsOnAbsence()) {
+      } catch (RequestRejectedException e) {
+        if (!e.mayBeCausedByLag()) {
           throw e;
         }
         awaitAnswered(earlier);
@@ -220,7 +221,7 @@ public final class WriteHandler {
 
   /// Answers a repeat with its first outcome, even if something it names no longer exists.
   private boolean answerRepeat(ClientRequest.Write write, RequestKey key, WriteReply reply)
-      throws RequestRefused, InterruptedException {
+      throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
       return false;
     }
@@ -273,7 +274,7 @@ public final class WriteHandler {
       }
 
       @Override
-      public void failed(RequestRefused refusal) {
+      public void failed(RequestRejectedException refusal) {
         if (refusal.code() != ErrorCode.TIMEOUT) {
           // After a timeout it may still be done.
           connection.pendingTokenVoids().remove(key.requestId());
@@ -295,7 +296,7 @@ public final class WriteHandler {
       OptionalInt acked) {
     String index = consistency.indexOf(outcome.id());
     switch (outcome) {
-      case Outcome.Refused refused -> responder.refuse(RequestRefused.of(refused));
+      case Outcome.Rejected refused -> responder.refuse(RequestRejectedException.of(refused));
       case Outcome.Sent sent when write instanceof ClientRequest.Send send ->
           responder.ok(new OkPayload.Sent(send.to(), sent.seq(), sent.time(), index, acked));
       case Outcome.Done done when write instanceof ClientRequest.Register register ->

@@ -1,7 +1,7 @@
 package holdfast.session.limits;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.util.LogThrottle;
 import java.time.Duration;
@@ -126,7 +126,7 @@ public final class DiskBudget {
 
   /// Refuses a write of `account` with LIMIT if its own budget and half of the shared one are used
   /// up.
-  public void checkWrite(long account) throws RequestRefused {
+  public void checkWrite(long account) throws RequestRejectedException {
     Own own = accounts.get(account);
     if (own != null) {
       long now = nowNanos();
@@ -136,16 +136,16 @@ public final class DiskBudget {
   }
 
   /// Refuses a further guest with LIMIT if the budget of all is used up.
-  public void checkGuest() throws RequestRefused {
+  public void checkGuest() throws RequestRejectedException {
     checkNew(guests);
   }
 
   /// Refuses a further account without an invitation with LIMIT if the budget of all is used up.
-  public void checkUninvited() throws RequestRefused {
+  public void checkUninvited() throws RequestRejectedException {
     checkNew(uninvited);
   }
 
-  private void checkNew(Shared shared) throws RequestRefused {
+  private void checkNew(Shared shared) throws RequestRejectedException {
     refuseUnless(shared, shared.bucket().waitMs(nowNanos()));
   }
 
@@ -155,14 +155,14 @@ public final class DiskBudget {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }
 
-  private void refuseUnless(Shared shared, long waitMs) throws RequestRefused {
+  private void refuseUnless(Shared shared, long waitMs) throws RequestRejectedException {
     if (waitMs > 0 && (shared.equals(guests) || diskFree.getAsLong() < Limits.DISK_FREE)) {
       String budget = shared.who() + " have used up their share of the servers' disks";
       shared
           .log()
           .next(System.nanoTime())
           .ifPresent(more -> log.warn("{}: their writes are refused{}", budget, more));
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.LIMIT,
           "%s: repeat it in %d min; %s"
               .formatted(budget, TimeUnit.MILLISECONDS.toMinutes(waitMs) + 1, shared.remedy()),

@@ -1,7 +1,7 @@
 package holdfast.session.limits;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -100,14 +100,14 @@ public final class RateLimits {
   }
 
   /// Counts an EXISTS request, or refuses it with RATE_LIMITED.
-  public void onExists(Allowance allowance) throws RequestRefused {
+  public void onExists(Allowance allowance) throws RequestRejectedException {
     checkNames(allowance);
     allowance.onNameTold();
   }
 
   /// Refuses with RATE_LIMITED a request that might tell that a name is taken, if too many have.
   /// Called before the name is looked up, so that the refusal tells nothing.
-  public void checkNames(Allowance allowance) throws RequestRefused {
+  public void checkNames(Allowance allowance) throws RequestRejectedException {
     long now = System.nanoTime();
     refuseUnless(allowance.exists(now).waitMs(now), "too many names looked up on this connection");
     refuseUnless(
@@ -115,7 +115,7 @@ public final class RateLimits {
   }
 
   /// Counts an invitation by `account`, or refuses it with RATE_LIMITED.
-  public void onInvitation(long account) throws RequestRefused {
+  public void onInvitation(long account) throws RequestRejectedException {
     long now = System.nanoTime();
     if (invitations.size() >= ACCOUNTS_MAX) {
       invitations.clear();
@@ -129,7 +129,7 @@ public final class RateLimits {
   }
 
   /// Counts a change by an administrator, or rejects it with RATE_LIMITED.
-  public void onAdministratorChange(long account) throws RequestRefused {
+  public void onAdministratorChange(long account) throws RequestRejectedException {
     long now = System.nanoTime();
     refuseUnless(
         changes
@@ -140,7 +140,7 @@ public final class RateLimits {
   }
 
   /// Counts a message of the webhook with this id, or refuses it with RATE_LIMITED.
-  public void onPost(String webhook) throws RequestRefused {
+  public void onPost(String webhook) throws RequestRejectedException {
     long now = System.nanoTime();
     if (posts.size() >= ACCOUNTS_MAX) {
       posts.clear();
@@ -155,7 +155,7 @@ public final class RateLimits {
   /// Counts a guest who enters, or refuses them with RATE_LIMITED.
   ///
   /// @param origin the client's address, as `ClientChannel.origin`
-  public void onGuest(String origin) throws RequestRefused {
+  public void onGuest(String origin) throws RequestRejectedException {
     long now = System.nanoTime();
     if (guests.size() >= ADDRESSES_MAX) {
       guests.clear();
@@ -166,9 +166,9 @@ public final class RateLimits {
     refuseUnless(allGuests.take(now), "too many guests at this server");
   }
 
-  private static void refuseUnless(long retryAfterMs, String what) throws RequestRefused {
+  private static void refuseUnless(long retryAfterMs, String what) throws RequestRejectedException {
     if (retryAfterMs > 0) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.RATE_LIMITED, what + "; repeat after retry_after_ms", retryAfterMs);
     }
   }

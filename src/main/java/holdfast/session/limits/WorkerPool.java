@@ -1,7 +1,7 @@
 package holdfast.session.limits;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.transport.budget.FairQueue;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class WorkerPool {
 
   /// Work that returns a `T` or throws an `E`.
   public interface Task<T, E extends Exception> {
-    T run() throws E, RequestRefused;
+    T run() throws E, RequestRejectedException;
   }
 
   /// @param name the name of the threads
@@ -50,9 +50,9 @@ public final class WorkerPool {
   /// after a timeout, so it must be idempotent.
   ///
   /// @param owner the account, address or server for which the work is done
-  /// @throws RequestRefused BUSY if the queue is full, or after the timeout
+  /// @throws RequestRejectedException BUSY if the queue is full, or after the timeout
   public <T, E extends Exception> T call(String owner, Task<T, E> task)
-      throws E, RequestRefused, InterruptedException {
+      throws E, RequestRejectedException, InterruptedException {
     FutureTask<T> future = new FutureTask<>(task::run);
     add(owner, future);
     try {
@@ -82,17 +82,17 @@ public final class WorkerPool {
         }));
   }
 
-  private static RequestRefused busy(String why) {
-    return new RequestRefused(
+  private static RequestRejectedException busy(String why) {
+    return new RequestRejectedException(
         ErrorCode.BUSY, "this server is busy: " + why + "; try again, or use another server");
   }
 
   /// Returns the failure of `task` if it is an `E`, and throws any other.
   @SuppressWarnings({"unchecked", "UnusedVariable"}) // `task` declares the only other checked type
   private static <E extends Exception> E checked(Task<?, E> task, Throwable failure)
-      throws RequestRefused {
+      throws RequestRejectedException {
     return switch (failure) {
-      case RequestRefused e -> throw e;
+      case RequestRejectedException e -> throw e;
       case RuntimeException e -> throw e;
       case Error e -> throw e;
       default -> (E) failure;

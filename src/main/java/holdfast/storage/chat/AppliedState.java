@@ -16,19 +16,19 @@ public final class AppliedState {
       long appliedId,
       byte[] runningDigest,
       long time,
-      Founding founding,
+      ClusterIdentity identity,
       DedupFreeze freeze,
       int commandVersion) {
-    Values with(long newTime, Founding newFounding, DedupFreeze newFreeze, int newVersion) {
+    Values with(long newTime, ClusterIdentity newIdentity, DedupFreeze newFreeze, int newVersion) {
       return new Values(
-          appliedIndex, appliedId, runningDigest, newTime, newFounding, newFreeze, newVersion);
+          appliedIndex, appliedId, runningDigest, newTime, newIdentity, newFreeze, newVersion);
     }
   }
 
   /// What the cluster was founded with; `clusterId` is empty before.
   ///
   /// @param keySalt see `Store.keySalt`
-  private record Founding(String clusterId, byte[] tokenKey, String keySalt) {}
+  private record ClusterIdentity(String clusterId, byte[] tokenKey, String keySalt) {}
 
   private final Sqlite main;
   private Values committed;
@@ -48,7 +48,7 @@ public final class AppliedState {
                     row.getLong(2),
                     row.getBytes(3),
                     row.getLong(4),
-                    new Founding(row.getString(5), row.getBytes(6), row.getString(11)),
+                    new ClusterIdentity(row.getString(5), row.getBytes(6), row.getString(11)),
                     new DedupFreeze(row.getLong(7), row.getLong(8), row.getLong(9)),
                     row.getInt(10)))
             .orElseThrow();
@@ -82,18 +82,18 @@ public final class AppliedState {
   }
 
   public Optional<String> clusterId() {
-    return Optional.of(values.founding.clusterId).filter(id -> !id.isEmpty());
+    return Optional.of(values.identity.clusterId).filter(id -> !id.isEmpty());
   }
 
   public Optional<byte[]> tokenKey() {
-    return clusterId().map(_ -> values.founding.tokenKey.clone());
+    return clusterId().map(_ -> values.identity.tokenKey.clone());
   }
 
   public Optional<String> keySalt() {
-    return clusterId().map(_ -> values.founding.keySalt);
+    return clusterId().map(_ -> values.identity.keySalt);
   }
 
-  public DedupFreeze held() {
+  public DedupFreeze dedupFreeze() {
     return values.freeze;
   }
 
@@ -120,28 +120,28 @@ public final class AppliedState {
             id,
             runningDigest.clone(),
             values.time,
-            values.founding,
+            values.identity,
             values.freeze,
             values.commandVersion);
   }
 
   void setTime(long time) {
     Check.that(time >= values.time, "time %d after %d", time, values.time);
-    values = values.with(time, values.founding, values.freeze, values.commandVersion);
+    values = values.with(time, values.identity, values.freeze, values.commandVersion);
   }
 
-  void setFounding(String clusterId, byte[] tokenKey) {
-    Check.that(clusterId().isEmpty(), "already founded as %s", values.founding.clusterId);
+  void setClusterIdentity(String clusterId, byte[] tokenKey) {
+    Check.that(clusterId().isEmpty(), "already founded as %s", values.identity.clusterId);
     values =
         values.with(
             values.time,
-            new Founding(clusterId, tokenKey.clone(), clusterId),
+            new ClusterIdentity(clusterId, tokenKey.clone(), clusterId),
             values.freeze,
             values.commandVersion);
   }
 
-  void setHeld(DedupFreeze freeze) {
-    values = values.with(values.time, values.founding, freeze, values.commandVersion);
+  void setDedupFreeze(DedupFreeze freeze) {
+    values = values.with(values.time, values.identity, freeze, values.commandVersion);
   }
 
   int commandVersion() {
@@ -149,7 +149,7 @@ public final class AppliedState {
   }
 
   void setCommandVersion(int version) {
-    values = values.with(values.time, values.founding, values.freeze, version);
+    values = values.with(values.time, values.identity, values.freeze, version);
   }
 
   void addTimeline(long firstId) {
@@ -168,13 +168,13 @@ public final class AppliedState {
           .with(values.appliedIndex, values.appliedId)
           .set(3, values.runningDigest)
           .set(4, values.time)
-          .set(5, values.founding.clusterId)
-          .set(6, values.founding.tokenKey)
+          .set(5, values.identity.clusterId)
+          .set(6, values.identity.tokenKey)
           .set(7, values.freeze.id())
           .set(8, values.freeze.since())
           .set(9, values.freeze.until())
           .set(10, (long) values.commandVersion)
-          .set(11, values.founding.keySalt)
+          .set(11, values.identity.keySalt)
           .set(12, appliedTerm)
           .update();
     }

@@ -46,7 +46,7 @@ public sealed class ChatRows permits AccountRelations {
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
   /// The columns that `readMessage` reads: see `ACCOUNT_COLUMNS`. The query must select no others.
-  static final String MESSAGE_NOW = "*";
+  static final String MESSAGE_COLUMNS = "*";
 
   // The number of columns before schema version 3.
   private static final int ACCOUNT_COLUMNS_BEFORE_3 = 10;
@@ -140,9 +140,10 @@ public sealed class ChatRows permits AccountRelations {
   }
 
   /// Returns true, or fails: a message for one name must not go to another.
-  private boolean requireName(String found, String asked) {
-    if (!asked.equals(found)) {
-      throw new DiskFailedException(main.file(), "row and index disagree about the name " + asked);
+  private boolean requireName(String found, String expected) {
+    if (!expected.equals(found)) {
+      throw new DiskFailedException(
+          main.file(), "row and index disagree about the name " + expected);
     }
     return true;
   }
@@ -227,7 +228,7 @@ public sealed class ChatRows permits AccountRelations {
   }
 
   public Optional<Message> message(long id) {
-    return main.query("SELECT " + MESSAGE_NOW + " FROM message WHERE id = ?")
+    return main.query("SELECT " + MESSAGE_COLUMNS + " FROM message WHERE id = ?")
         .with(id)
         .first(ChatRows::readMessage);
   }

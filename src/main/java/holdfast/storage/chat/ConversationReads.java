@@ -116,13 +116,13 @@ public final class ConversationReads {
     boolean forward = after.isPresent();
     Page<Long> seqs =
         forward
-            ? messageRows.shownUp(
+            ? messageRows.visibleAscending(
                 account,
                 conversation,
                 Math.max(Math.min(after.getAsLong(), last), 0) + 1,
                 last,
                 limit)
-            : messageRows.shownDown(
+            : messageRows.visibleDescending(
                 account,
                 conversation,
                 before.isPresent() ? Math.min(Math.max(before.getAsLong(), 1) - 1, last) : last,
@@ -195,9 +195,9 @@ public final class ConversationReads {
         : LongStream.rangeClosed(from, to).mapToObj(seq -> idOf(conversation, seq)).toList();
   }
 
-  /// A conversation in the list. `place` determines its order: the id of its last message or, for a
-  /// room without messages, of the command by which the account joined. No two are equal.
-  private record Entry(ConversationId conversation, long place, long lastSeq, long readSeq) {
+  /// A conversation in the list. `sortKey` determines its order: the id of its last message or, for
+  /// a room without messages, of the command by which the account joined. No two are equal.
+  private record Entry(ConversationId conversation, long sortKey, long lastSeq, long readSeq) {
     long unread() {
       return Math.max(0, lastSeq - readSeq);
     }
@@ -211,7 +211,7 @@ public final class ConversationReads {
       Optional<TimelineReads.Filter> filter) {
     TimelineReads timelines = new TimelineReads(main, index, account);
     List<Entry> entries = entries(account);
-    entries.sort(Comparator.comparingLong(Entry::place).reversed());
+    entries.sort(Comparator.comparingLong(Entry::sortKey).reversed());
     int begin = after.isPresent() ? indexAfter(entries, after.get()) : 0;
     boolean hides = messageRows.hidesAny(account);
     List<ConversationRow> found = new ArrayList<>();
@@ -239,10 +239,13 @@ public final class ConversationReads {
     } else if (entry.lastSeq() > 0) {
       last =
           hides
-              ? messageRows.shownDown(account, conversation, entry.lastSeq(), 1).items().stream()
+              ? messageRows
+                  .visibleDescending(account, conversation, entry.lastSeq(), 1)
+                  .items()
+                  .stream()
                   .findFirst()
                   .flatMap(seq -> messageAt(conversation, seq))
-              : messages.indexed(conversation, entry.lastSeq(), entry.place());
+              : messages.indexed(conversation, entry.lastSeq(), entry.sortKey());
     }
     long mentions =
         conversation.isRoom() && entry.unread() > 0
@@ -287,41 +290,45 @@ public final class ConversationReads {
   }
 
   /// A conversation with a message whose id is at least `from`, and its newest message.
-  record News(ConversationId conversation, IndexRows.Head head, long from) {}
+  record UpdatedConversation(ConversationId conversation, IndexRows.Head head, long from) {}
 
   /// The account's direct conversations and `rooms` that have a message with an id of at least
   /// `from`; of a room, also of at least the id that `rooms` has for it.
-  List<News> newsSince(long account, Map<Long, Long> rooms, long from) {
-    List<News> news = new ArrayList<>();
+  List<UpdatedConversation> updatedSince(long account, Map<Long, Long> rooms, long from) {
+    List<UpdatedConversation> updated = new ArrayList<>();
     rooms.forEach((room, joined) -> {
       ConversationId conversation = ConversationId.room(room);
       index
           .head(conversation)
-          .ifPresent(head -> news.add(new News(conversation, head, Math.max(from, joined))));
+          .ifPresent(head ->
+              updated.add(new UpdatedConversation(conversation, head, Math.max(from, joined))));
     });
     for (ConversationId direct : index.directs(account, Integer.MAX_VALUE)) {
-      index.head(direct).ifPresent(head -> news.add(new News(direct, head, from)));
+      index
+          .head(direct)
+          .ifPresent(head -> updated.add(new UpdatedConversation(direct, head, from)));
     }
-    news.removeIf(some -> some.head.lastId() < some.from);
-    return news;
+    updated.removeIf(some -> some.head.lastId() < some.from);
+    return updated;
   }
 
   /// The ids of the first `max` wanted messages of these conversations, up to the id `to`. Messages
   /// of other conversations cost nothing.
-  SortedSet<Long> firstMessages(List<News> conversations, long to, int max) {
+  SortedSet<Long> firstMessages(List<UpdatedConversation> conversations, long to, int max) {
     SortedSet<Long> found = new TreeSet<>();
-    for (News news : conversations) {
-      addIds(news, to, max, found);
+    for (UpdatedConversation updated : conversations) {
+      addIds(updated, to, max, found);
     }
     return found;
   }
 
-  private void addIds(News news, long to, int max, SortedSet<Long> found) {
-    if (news.from > to || (found.size() == max && news.from > found.getLast())) {
+  private void addIds(UpdatedConversation updated, long to, int max, SortedSet<Long> found) {
+    if (updated.from > to || (found.size() == max && updated.from > found.getLast())) {
       return;
     }
-    long first = firstSeqFrom(news.conversation, news.head, news.from);
-    for (long id : ids(news.conversation, first, Math.min(news.head.lastSeq(), first + max - 1))) {
+    long first = firstSeqFrom(updated.conversation, updated.head, updated.from);
+    for (long id :
+        ids(updated.conversation, first, Math.min(updated.head.lastSeq(), first + max - 1))) {
       if (id > to || (found.size() == max && id > found.getLast())) {
         return;
       }

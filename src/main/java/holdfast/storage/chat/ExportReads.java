@@ -40,7 +40,7 @@ public final class ExportReads {
     List<Message> found =
         main.query(
                 "SELECT "
-                    + ChatRows.MESSAGE_NOW
+                    + ChatRows.MESSAGE_COLUMNS
                     + " FROM message AS m WHERE id > ?1 AND id <= ?2 AND (sender = ?3"
                     + " OR (low > 0 AND (low = ?3 OR high = ?3))"
                     + " OR (low = 0 AND EXISTS (SELECT 1 FROM room_member AS r WHERE r.room = m.high"

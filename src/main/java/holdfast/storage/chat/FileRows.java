@@ -32,7 +32,7 @@ public final class FileRows {
   public record Usage(long stored, long recent) {}
 
   /// A file that takes space, with the id, sender and time of its message.
-  public record Held(long message, long account, long time, Attachment file) {}
+  public record LiveFile(long message, long account, long time, Attachment file) {}
 
   public FileRows(Sqlite main) {
     this.main = main;
@@ -58,7 +58,7 @@ public final class FileRows {
   public Optional<Message> message(String id) {
     return main.query(
             "SELECT "
-                + ChatRows.MESSAGE_NOW
+                + ChatRows.MESSAGE_COLUMNS
                 + " FROM message WHERE id = (SELECT id FROM file WHERE file = ?)")
         .set(1, id)
         .first(ChatRows::readMessage);
@@ -115,16 +115,16 @@ public final class FileRows {
 
   /// Those of `files` that a message names. Reads all messages with files, and so does not rely on
   /// the index by id.
-  public Set<StoredFile> named(Set<StoredFile> files) {
-    Set<StoredFile> named = new HashSet<>();
+  public Set<StoredFile> referenced(Set<StoredFile> files) {
+    Set<StoredFile> referenced = new HashSet<>();
     main.query("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
         .visit(row -> {
           Attachment.stored(FilesColumn.decode(row.getString(1))).stream()
               .filter(files::contains)
-              .forEach(named::add);
+              .forEach(referenced::add);
           return true;
         });
-    return named;
+    return referenced;
   }
 
   /// The first two characters of the ids of all files.
@@ -147,13 +147,13 @@ public final class FileRows {
 
   public Usage usage(long account, long recentSince) {
     LongAdder stored = new LongAdder();
-    visitHeld(
+    visitLive(
         OptionalLong.of(account),
         Long.MAX_VALUE,
         Long.MAX_VALUE,
-        held -> {
-          if (!isImported(held.message())) {
-            held.file().stored().forEach(file -> stored.add(StoredFile.charge(file.size())));
+        live -> {
+          if (!isImported(live.message())) {
+            live.file().stored().forEach(file -> stored.add(StoredFile.charge(file.size())));
           }
           return true;
         });
@@ -177,8 +177,8 @@ public final class FileRows {
   /// @param account only those of this sender
   /// @param beforeId only those of messages with a lower id
   /// @param beforeTime only those sent earlier
-  public void visitHeld(
-      OptionalLong account, long beforeId, long beforeTime, Predicate<Held> visitor) {
+  public void visitLive(
+      OptionalLong account, long beforeId, long beforeTime, Predicate<LiveFile> visitor) {
     main.query(
             "SELECT file.id, account, file.time, files FROM file CROSS JOIN message USING (id)"
                 + " WHERE part = 0 AND file.id < ?1 AND file.time < ?2 AND "
@@ -188,7 +188,8 @@ public final class FileRows {
         .visit(row -> {
           for (Attachment file : FilesColumn.decode(row.getString(4))) {
             if (!file.removed()
-                && !visitor.test(new Held(row.getLong(1), row.getLong(2), row.getLong(3), file))) {
+                && !visitor.test(
+                    new LiveFile(row.getLong(1), row.getLong(2), row.getLong(3), file))) {
               return false;
             }
           }

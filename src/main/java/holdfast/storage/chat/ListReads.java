@@ -26,7 +26,7 @@ public final class ListReads {
   private static final Pattern STARS = Pattern.compile("\\*+");
 
   /// Selects announcements that have not ended.
-  static final String ANNOUNCED_STILL = "(until = 0 OR until > (SELECT time FROM state))";
+  static final String ANNOUNCEMENT_ACTIVE = "(until = 0 OR until > (SELECT time FROM state))";
 
   private static final String HAS_REAL_NAME =
       "id IN (SELECT account FROM profile WHERE instr(folded, ?6) > 0)";
@@ -60,7 +60,7 @@ public final class ListReads {
   /// See `Reads.inviteCodes`.
   public Page<InviteCodeRow> inviteCodes(OptionalLong room, Optional<String> after, int limit) {
     PreparedQuery query = main.query(inviteCodes(room.isPresent() ? "c.room = ?3 AND" : ""));
-    query.set(1, after.map(InviteCode::numberOf).orElse(Long.MIN_VALUE)).set(2, limit + 1);
+    query.set(1, after.map(InviteCode::digestHighOf).orElse(Long.MIN_VALUE)).set(2, limit + 1);
     if (room.isPresent()) {
       query.set(3, room.getAsLong());
     }
@@ -115,7 +115,7 @@ public final class ListReads {
   public List<ChatEvent.Announced> announcementsSince(long time, int limit) {
     return main.query(
             "SELECT id, time, text FROM announcement WHERE time > ? AND "
-                + ANNOUNCED_STILL
+                + ANNOUNCEMENT_ACTIVE
                 + " ORDER BY id DESC LIMIT ?")
         .with(time, limit)
         .list(row -> new ChatEvent.Announced(row.getLong(1), 0, row.getLong(2), row.getString(3)))
@@ -135,7 +135,7 @@ public final class ListReads {
   /// @param match the condition for accounts that match `folded`, which is parameter 6
   private Page<Account> accounts(
       String match, String pattern, String folded, Optional<String> after, int limit) {
-    if (fitsNothing(pattern)) {
+    if (matchesNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
     PreparedQuery users =
@@ -155,7 +155,7 @@ public final class ListReads {
   }
 
   /// See `Reads.profiles`.
-  public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withFaces) {
+  public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withAvatars) {
     return usernames.stream()
         .flatMap(username ->
             main
@@ -163,7 +163,7 @@ public final class ListReads {
                     "SELECT nullif(p.name, ''), nullif(p.face_id, 0), iif(?2, nullif(p.face, ''), NULL) FROM account a"
                         + " JOIN profile p ON p.account = a.id WHERE a.username = ?3 AND a.disabled = 0"
                         + " AND NOT EXISTS (SELECT 1 FROM block WHERE account = ?1 AND blocked = a.id)")
-                .with(viewer, withFaces ? 1 : 0)
+                .with(viewer, withAvatars ? 1 : 0)
                 .set(3, username)
                 .first(row ->
                     new ProfileRow(
@@ -178,7 +178,7 @@ public final class ListReads {
 
   /// See `Reads.rooms`.
   public Page<RoomRow> rooms(long account, String pattern, Optional<String> after, int limit) {
-    if (fitsNothing(pattern)) {
+    if (matchesNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
     PreparedQuery rooms =
@@ -233,7 +233,7 @@ public final class ListReads {
 
   /// Whether the pattern is longer than any name, not counting its stars. SQLite limits the length
   /// of patterns.
-  private static boolean fitsNothing(String pattern) {
+  private static boolean matchesNothing(String pattern) {
     return pattern.chars().filter(c -> c != '*').count() > NAME_CHARS_MAX;
   }
 

@@ -52,11 +52,11 @@ public final class MentionReads {
     unseen.removeIf(id -> listed(id).isEmpty());
     NavigableSet<Long> ids = unseenOnly ? unseen.headSet(before, false) : newest(before, limit + 1);
     List<Message> found = new ArrayList<>();
-    int lookedAt = 0;
+    int examined = 0;
     int characters = 0;
     long last = before;
     for (long id : ids.descendingSet()) {
-      if (lookedAt++ == limit || characters > Page.TEXTS_MAX) {
+      if (examined++ == limit || characters > Page.TEXTS_MAX) {
         return pageOf(found, unseen, OptionalLong.of(last));
       }
       Optional<Message> message = listed(id);
@@ -90,11 +90,11 @@ public final class MentionReads {
   private NavigableSet<Long> newest(long before, int count) {
     NavigableSet<Long> ids = new TreeSet<>();
     joined.forEach((room, since) -> {
-      for (long whom : List.of(account, ChatState.ALL_MEMBERS)) {
+      for (long mentioned : List.of(account, ChatState.ALL_MEMBERS)) {
         main.query(
                 "SELECT id FROM mention INDEXED BY mention_of_account"
                     + " WHERE account = ? AND room = ? AND id < ? ORDER BY seq DESC LIMIT ?")
-            .with(whom, room, before, count)
+            .with(mentioned, room, before, count)
             .visit(row -> {
               long id = row.getLong(1);
               if (id < since || (ids.size() == count && id < ids.first())) {

@@ -36,7 +36,7 @@ final class MessageRows {
   private static final List<MessageFlag> FLAGS = List.of(MessageFlag.values());
 
   private static final String HIDDEN = " FROM message_change WHERE kind = 2 AND account = ?1";
-  private static final String HIDDEN_THERE = HIDDEN + " AND low = ?2 AND high = ?3";
+  private static final String HIDDEN_IN_CONVERSATION = HIDDEN + " AND low = ?2 AND high = ?3";
   private static final String REACTIONS =
       "SELECT id, message, emoji, account FROM reaction WHERE message ";
 
@@ -59,7 +59,7 @@ final class MessageRows {
   }
 
   boolean isHidden(long account, ConversationId conversation, long seq) {
-    return main.query("SELECT EXISTS (SELECT 1" + HIDDEN_THERE + " AND seq = ?4)")
+    return main.query("SELECT EXISTS (SELECT 1" + HIDDEN_IN_CONVERSATION + " AND seq = ?4)")
             .with(account, conversation.low(), conversation.high(), seq)
             .number()
         != 0;
@@ -67,7 +67,7 @@ final class MessageRows {
 
   /// The seqs from `first` to `last` that the account has hidden.
   List<Long> hidden(long account, ConversationId conversation, long first, long last) {
-    return main.query("SELECT seq" + HIDDEN_THERE + " AND seq BETWEEN ?4 AND ?5")
+    return main.query("SELECT seq" + HIDDEN_IN_CONVERSATION + " AND seq BETWEEN ?4 AND ?5")
         .with(account, conversation.low(), conversation.high(), first, last)
         .list(row -> row.getLong(1));
   }
@@ -79,38 +79,39 @@ final class MessageRows {
 
   int hiddenCount(long account, ConversationId conversation) {
     return (int)
-        main.query("SELECT count(*)" + HIDDEN_THERE)
+        main.query("SELECT count(*)" + HIDDEN_IN_CONVERSATION)
             .with(account, conversation.low(), conversation.high())
             .number();
   }
 
   /// The seqs from `from` up to `last` that the account has not hidden, ascending.
-  Page<Long> shownUp(long account, ConversationId conversation, long from, long last, int limit) {
-    Shown shown = new Shown(from, last, 1, limit + 1);
-    main.query("SELECT seq" + HIDDEN_THERE + " AND seq >= ?4 ORDER BY seq")
+  Page<Long> visibleAscending(
+      long account, ConversationId conversation, long from, long last, int limit) {
+    VisibleSeqs visible = new VisibleSeqs(from, last, 1, limit + 1);
+    main.query("SELECT seq" + HIDDEN_IN_CONVERSATION + " AND seq >= ?4 ORDER BY seq")
         .with(account, conversation.low(), conversation.high(), from)
-        .visit(row -> shown.goOnTo(row.getLong(1)));
-    return shown.page();
+        .visit(row -> visible.advancePast(row.getLong(1)));
+    return visible.page();
   }
 
   /// The seqs from `from` down to 1 that the account has not hidden, descending.
-  Page<Long> shownDown(long account, ConversationId conversation, long from, int limit) {
-    Shown shown = new Shown(from, 1, -1, limit + 1);
-    main.query("SELECT seq" + HIDDEN_THERE + " AND seq <= ?4 ORDER BY seq DESC")
+  Page<Long> visibleDescending(long account, ConversationId conversation, long from, int limit) {
+    VisibleSeqs visible = new VisibleSeqs(from, 1, -1, limit + 1);
+    main.query("SELECT seq" + HIDDEN_IN_CONVERSATION + " AND seq <= ?4 ORDER BY seq DESC")
         .with(account, conversation.low(), conversation.high(), from)
-        .visit(row -> shown.goOnTo(row.getLong(1)));
-    return shown.page();
+        .visit(row -> visible.advancePast(row.getLong(1)));
+    return visible.page();
   }
 
   /// Collects the seqs between hidden ones, up to one more than the page needs.
-  private static final class Shown {
+  private static final class VisibleSeqs {
     private final List<Long> seqs = new ArrayList<>();
     private final long last;
     private final int step;
     private final int wanted;
     private long next;
 
-    Shown(long first, long last, int step, int wanted) {
+    VisibleSeqs(long first, long last, int step, int wanted) {
       this.next = first;
       this.last = last;
       this.step = step;
@@ -118,7 +119,7 @@ final class MessageRows {
     }
 
     /// Adds the seqs before the next hidden one. Returns whether more are needed.
-    boolean goOnTo(long hidden) {
+    boolean advancePast(long hidden) {
       takeUntil(hidden);
       next = next == hidden ? hidden + step : next;
       return seqs.size() < wanted && (last - next) * step >= 0;

@@ -69,37 +69,37 @@ public final class MissedEventsScan {
     }
     EventFilter filter = new EventFilter(account, rows.joined(account));
     long end = timelines.idAt(EntryId.indexOf(afterId) + SCAN_IDS_MAX);
-    Stretch stretch = new Stretch(afterId, afterPart, Math.min(upToId, end));
-    readMessages(filter, stretch, limit);
-    readChanges(filter, stretch, limit);
-    readMarks(filter, stretch, limit);
-    readRoomEvents(filter, stretch, limit);
-    readAnnouncements(stretch, limit);
-    return stretch.page(upToId, limit);
+    ScanRange range = new ScanRange(afterId, afterPart, Math.min(upToId, end));
+    readMessages(filter, range, limit);
+    readChanges(filter, range, limit);
+    readMarks(filter, range, limit);
+    readRoomEvents(filter, range, limit);
+    readAnnouncements(range, limit);
+    return range.page(upToId, limit);
   }
 
-  private void readMessages(EventFilter filter, Stretch stretch, int limit) {
+  private void readMessages(EventFilter filter, ScanRange range, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
-    long from = stretch.fromWhole();
-    List<ConversationReads.News> news =
-        conversations.newsSince(filter.account(), filter.joined(), from);
+    long from = range.fromWhole();
+    List<ConversationReads.UpdatedConversation> updated =
+        conversations.updatedSince(filter.account(), filter.joined(), from);
     SequencedCollection<Long> found =
-        (long) news.size() * rowsPerConversation < stretch.to - from
-            ? conversations.firstMessages(news, stretch.to, rowsMax)
+        (long) updated.size() * rowsPerConversation < range.to - from
+            ? conversations.firstMessages(updated, range.to, rowsMax)
             : main.query(
                     "SELECT id FROM message WHERE id BETWEEN ?1 AND ?2 AND (low = ?3 OR high = ?3"
                         + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5)))) ORDER BY id LIMIT ?4")
-                .with(from, stretch.to, filter.account(), rowsMax)
+                .with(from, range.to, filter.account(), rowsMax)
                 .set(5, rooms(filter))
                 .list(row -> row.getLong(1));
     if (found.size() == rowsMax) {
-      stretch.completeTo(found.getLast());
+      range.limitTo(found.getLast());
     }
     boolean hides = messageRows.hidesAny(filter.account());
     int characters = 0;
     for (long id : found) {
       if (characters > TEXTS_MAX) {
-        stretch.completeTo(id - 1);
+        range.limitTo(id - 1);
         break;
       }
       Optional<Message> verified = messages.withId(id);
@@ -111,14 +111,14 @@ public final class MissedEventsScan {
           hides && messageRows.isHidden(filter.account(), message.conversation(), message.seq());
       if (!hidden && filter.accepts(message.conversation(), message.id())) {
         characters += message.text().length();
-        stretch.events.add(
+        range.events.add(
             ChatEvent.MessageSent.of(
                 message, threads.rootSeq(message), messageRows.notified(message)));
       }
     }
   }
 
-  private void readChanges(EventFilter filter, Stretch stretch, int limit) {
+  private void readChanges(EventFilter filter, ScanRange range, int limit) {
     int rowsMax = limit + PARTS_MAX;
     List<MessageChange> found =
         main.query(
@@ -128,18 +128,18 @@ public final class MissedEventsScan {
                     + " AND (low = ?3 OR high = ?3"
                     + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5))))"
                     + " ORDER BY id, part LIMIT ?4")
-            .with(stretch.fromUnfinished(), stretch.to, filter.account(), rowsMax)
+            .with(range.fromUnfinished(), range.to, filter.account(), rowsMax)
             .set(5, rooms(filter))
             .list(MessageRows::readChange);
     if (found.size() == rowsMax) {
       // The rows of the last command may be incomplete.
-      stretch.completeTo(found.getLast().id() - 1);
+      range.limitTo(found.getLast().id() - 1);
     }
     int from = 0;
     int characters = 0;
     while (from < found.size()) {
       if (characters > TEXTS_MAX) {
-        stretch.completeTo(found.get(from).id() - 1);
+        range.limitTo(found.get(from).id() - 1);
         break;
       }
       int to = from + 1;
@@ -151,7 +151,7 @@ public final class MissedEventsScan {
       }
       if (filter.accepts(found.get(from).conversation(), found.get(from).id())) {
         Optional<ChatEvent> event = eventOf(found.subList(from, to));
-        event.ifPresent(stretch.events::add);
+        event.ifPresent(range.events::add);
         if (event.isPresent() && event.get() instanceof ChatEvent.MessageEdited edited) {
           characters += edited.text().length();
         }
@@ -213,13 +213,13 @@ public final class MissedEventsScan {
     };
   }
 
-  private void readMarks(EventFilter filter, Stretch stretch, int limit) {
+  private void readMarks(EventFilter filter, ScanRange range, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.ReadMoved> found =
         main.query(
                 "SELECT id, low, high, account, seq FROM mark WHERE id BETWEEN ?1 AND ?2"
                     + " AND (low = ?3 OR high = ?3 OR account = ?3) ORDER BY id LIMIT ?4")
-            .with(stretch.fromWhole(), stretch.to, filter.account(), rowsMax)
+            .with(range.fromWhole(), range.to, filter.account(), rowsMax)
             .list(row ->
                 new ChatEvent.ReadMoved(
                     row.getLong(1),
@@ -228,27 +228,27 @@ public final class MissedEventsScan {
                     row.getLong(4),
                     row.getLong(5)));
     if (found.size() == rowsMax) {
-      stretch.completeTo(found.getLast().id());
+      range.limitTo(found.getLast().id());
     }
     for (ChatEvent.ReadMoved mark : found) {
       if (filter.accepts(mark)) {
-        stretch.events.add(mark);
+        range.events.add(mark);
       }
     }
   }
 
-  private void readRoomEvents(EventFilter filter, Stretch stretch, int limit) {
+  private void readRoomEvents(EventFilter filter, ScanRange range, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.RoomChanged> found =
         main.query(
                 ROOM_EVENTS
                     + " WHERE (id, part) > (?1, ?6) AND id <= ?2 AND (account = ?5"
                     + " OR room IN (SELECT value FROM json_each(?3))) ORDER BY id, part LIMIT ?4")
-            .with(stretch.from, stretch.to)
+            .with(range.from, range.to)
             .set(3, rooms(filter))
             .set(4, rowsMax)
             .set(5, filter.account())
-            .set(6, stretch.fromPart)
+            .set(6, range.fromPart)
             .list(MissedEventsScan::readRoomEvent);
     if (found.size() == rowsMax) {
       // The events of the last command may be incomplete: a deleted account leaves many rooms at
@@ -259,29 +259,29 @@ public final class MissedEventsScan {
           main.query(ROOM_EVENTS + " WHERE id = ?1 ORDER BY part")
               .with(last)
               .list(MissedEventsScan::readRoomEvent));
-      stretch.completeTo(last);
+      range.limitTo(last);
     }
     for (ChatEvent.RoomChanged event : found) {
       if (filter.accepts(event)) {
-        stretch.events.add(event);
+        range.events.add(event);
       }
     }
   }
 
-  private void readAnnouncements(Stretch stretch, int limit) {
+  private void readAnnouncements(ScanRange range, int limit) {
     int rowsMax = limit + ROWS_EXTRA;
     List<ChatEvent.Announced> found =
         main.query(
                 "SELECT id, time, text FROM announcement WHERE id BETWEEN ? AND ? AND "
-                    + ListReads.ANNOUNCED_STILL
+                    + ListReads.ANNOUNCEMENT_ACTIVE
                     + " ORDER BY id LIMIT ?")
-            .with(stretch.fromWhole(), stretch.to, rowsMax)
+            .with(range.fromWhole(), range.to, rowsMax)
             .list(row ->
                 new ChatEvent.Announced(row.getLong(1), 0, row.getLong(2), row.getString(3)));
     if (found.size() == rowsMax) {
-      stretch.completeTo(found.getLast().id());
+      range.limitTo(found.getLast().id());
     }
-    stretch.events.addAll(found);
+    range.events.addAll(found);
   }
 
   /// The account's rooms, as a parameter for SQL.
@@ -302,13 +302,13 @@ public final class MissedEventsScan {
   }
 
   /// The range of the log that one call reads, with the events found in it.
-  private static final class Stretch {
+  private static final class ScanRange {
     private final long from;
     private final int fromPart;
     private long to;
     private final List<ChatEvent> events = new ArrayList<>();
 
-    Stretch(long from, int fromPart, long to) {
+    ScanRange(long from, int fromPart, long to) {
       this.from = from;
       this.fromPart = fromPart;
       this.to = to;
@@ -325,7 +325,7 @@ public final class MissedEventsScan {
     }
 
     /// Limits the range, because one kind of row was read no further than `id`.
-    void completeTo(long id) {
+    void limitTo(long id) {
       to = Math.min(to, id);
     }
 

@@ -9,10 +9,10 @@ import java.util.List;
 /// direct message, those who are mentioned, and those who want all messages of a room's timeline.
 public final class PushReads {
   /// Messages that one call looks at.
-  private static final int SLICE = 1_000;
+  private static final int SLICE_MESSAGES_MAX = 1_000;
 
   /// Messages that `lastBefore` goes back.
-  private static final int BACK_MAX = 10_000;
+  private static final int LOOKBACK_MESSAGES_MAX = 10_000;
 
   private final Sqlite main;
 
@@ -37,7 +37,7 @@ public final class PushReads {
     }
     long end =
         main.query("SELECT id FROM message WHERE id > ? AND id <= ? ORDER BY id LIMIT 1 OFFSET ?")
-            .with(after, upTo, SLICE - 1)
+            .with(after, upTo, SLICE_MESSAGES_MAX - 1)
             .first(row -> row.getLong(1))
             .orElse(upTo);
     List<Receiver> found =
@@ -89,7 +89,7 @@ public final class PushReads {
     return main.query(
             "SELECT coalesce(min(id) - 1, ?1) FROM (SELECT id, time FROM message WHERE id <= ?1"
                 + " ORDER BY id DESC LIMIT ?3) WHERE time >= ?2")
-        .with(upTo, time, BACK_MAX)
+        .with(upTo, time, LOOKBACK_MESSAGES_MAX)
         .number();
   }
 }

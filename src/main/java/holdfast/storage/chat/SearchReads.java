@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 /// limited; a search that reaches a limit returns where to continue.
 public final class SearchReads {
   /// The maximum number of messages checked for one page.
-  static final int LOOKED_AT_MAX = 2_000;
+  static final int EXAMINED_MAX = 2_000;
 
   /// The maximum number of ids outside the index that one page covers.
   static final long SCAN_IDS_MAX = 16_384;
@@ -35,9 +35,9 @@ public final class SearchReads {
 
   /// The first range of ids that the index is asked about. It limits the work for words that are in
   /// most messages; the following ranges grow.
-  static final long STRETCH_IDS = 32_768;
+  static final long FIRST_RANGE_IDS = 32_768;
 
-  private static final int STRETCH_GROWTH = 2;
+  private static final int RANGE_GROWTH = 2;
 
   /// The maximum number of ids in one answer of the index.
   private static final int BATCH = 128;
@@ -47,7 +47,9 @@ public final class SearchReads {
   private static final int EDITED_MAX = 1_000;
 
   private static final String SCAN =
-      "SELECT " + ChatRows.MESSAGE_NOW + " FROM message WHERE id > ?1 AND id <= ?2 AND deleted = 0";
+      "SELECT "
+          + ChatRows.MESSAGE_COLUMNS
+          + " FROM message WHERE id > ?1 AND id <= ?2 AND deleted = 0";
   private static final String SCAN_ONE = SCAN + " AND low = ?3 AND high = ?4 ORDER BY id DESC";
   private static final String SCAN_ALL =
       SCAN
@@ -120,13 +122,13 @@ public final class SearchReads {
 
     private final long deadline = System.nanoTime() + NANOS_MAX;
     private final List<Message> found = new ArrayList<>();
-    private int lookedAt;
+    private int examined;
 
     /// Characters of the texts of `found`.
     private int characters;
 
     /// Whether this page made progress, which it must on a slow machine, too.
-    private boolean wentOn;
+    private boolean madeProgress;
 
     /// Everything from this id on was searched; 0: everything.
     private long reached;
@@ -161,7 +163,7 @@ public final class SearchReads {
         reached = end == 0 ? 0 : end + 1;
         scan.visit(row -> {
           Message message = ChatRows.readMessage(row);
-          look(message);
+          examine(message);
           // Asked once: time passes.
           boolean ends = isFull();
           if (ends) {
@@ -169,7 +171,7 @@ public final class SearchReads {
           }
           return !ends;
         });
-        wentOn = true;
+        madeProgress = true;
       }
       return !isFull() && end == low;
     }
@@ -177,9 +179,9 @@ public final class SearchReads {
     /// Searches with the index up to `top`, and checks the `changed` messages, too.
     void find(String expression, long top, NavigableSet<Long> changed) {
       long high = newestUpTo(top);
-      long stretch = STRETCH_IDS;
+      long range = FIRST_RANGE_IDS;
       while (high > 0 && !isFull()) {
-        long low = Math.max(0, high - stretch);
+        long low = Math.max(0, high - range);
         NavigableSet<Long> ids = new TreeSet<>(changed.subSet(low, false, high, true));
         List<Long> batch =
             index
@@ -195,13 +197,13 @@ public final class SearchReads {
           low = batch.getLast() - 1;
           ids = new TreeSet<>(ids.tailSet(low, false));
         } else {
-          stretch *= STRETCH_GROWTH;
+          range *= RANGE_GROWTH;
         }
         ids.addAll(batch);
         high = newestUpTo(low);
-        wentOn = true;
+        madeProgress = true;
         for (long id : ids.descendingSet()) {
-          rows.message(id).ifPresent(this::look);
+          rows.message(id).ifPresent(this::examine);
           if (isFull()) {
             high = id - 1;
             break;
@@ -217,9 +219,9 @@ public final class SearchReads {
       return main.query("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?").with(id).number();
     }
 
-    private void look(Message message) {
-      lookedAt++;
-      wentOn = true;
+    private void examine(Message message) {
+      examined++;
+      madeProgress = true;
       if (!message.deleted()
           && maySee(message.conversation())
           && sender.map(only -> only == message.sender()).orElse(true)
@@ -232,17 +234,17 @@ public final class SearchReads {
       }
     }
 
-    private boolean maySee(ConversationId place) {
+    private boolean maySee(ConversationId other) {
       return conversation.isPresent()
-          ? conversation.get().equals(place)
-          : place.isRoom() ? rooms.contains(place.roomId()) : place.isDirectOf(account);
+          ? conversation.get().equals(other)
+          : other.isRoom() ? rooms.contains(other.roomId()) : other.isDirectOf(account);
     }
 
     private boolean isFull() {
       return found.size() > limit
           || characters > Page.TEXTS_MAX
-          || lookedAt >= LOOKED_AT_MAX
-          || (wentOn && System.nanoTime() > deadline);
+          || examined >= EXAMINED_MAX
+          || (madeProgress && System.nanoTime() > deadline);
     }
 
     SearchPage page() {

@@ -1,8 +1,8 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
-import holdfast.chat.dedup.RememberedRequest;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -12,7 +12,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
@@ -95,8 +95,8 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
-  public void setFounding(String clusterId, byte[] tokenKey) {
-    state.setFounding(clusterId, tokenKey);
+  public void setClusterIdentity(String clusterId, byte[] tokenKey) {
+    state.setClusterIdentity(clusterId, tokenKey);
   }
 
   @Override
@@ -111,12 +111,12 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public DedupFreeze dedupFreeze() {
-    return state.held();
+    return state.dedupFreeze();
   }
 
   @Override
   public void setDedupFreeze(DedupFreeze freeze) {
-    state.setHeld(freeze);
+    state.setDedupFreeze(freeze);
   }
 
   @Override
@@ -143,8 +143,8 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void addAccount(Account account) {
     Check.that(!account.isSso(), "account %d is added with an identity", account.id());
-    names.forget(account.username());
-    accounts.forget(account.id());
+    names.invalidate(account.username());
+    accounts.invalidate(account.id());
     main.query(
             "INSERT INTO account(id, username, password_hash, generation, created, last_seen, deleted,"
                 + " disabled, reset, uninvited) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
@@ -174,27 +174,27 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void freeName(long account, String newName) {
-    names.forget(account(account).orElseThrow().username());
-    names.forget(newName);
-    mustChange(updateAccount(account, "username = ?2").set(2, newName));
+    names.invalidate(account(account).orElseThrow().username());
+    names.invalidate(newName);
+    updateOneRow(updateAccount(account, "username = ?2").set(2, newName));
     removeBlocksAgainst(account);
   }
 
   @Override
   public void setGeneration(long account, long generation) {
-    mustChange(updateAccount(account, "generation = ?2").set(2, generation));
+    updateOneRow(updateAccount(account, "generation = ?2").set(2, generation));
   }
 
   @Override
   public void setLastSeen(long account, long time) {
-    mustChange(updateAccount(account, "last_seen = ?2").set(2, time));
+    updateOneRow(updateAccount(account, "last_seen = ?2").set(2, time));
   }
 
   @Override
   public void setIdentity(long account, Identity identity) {
     if (Schema.isAtLeast(main, Schema.VERSION_1_2)) {
       setPassword(account, Account.SSO_PASSWORD_HASH);
-      mustChange(updateAccount(account, "identity = ?2").set(2, identity.text()));
+      updateOneRow(updateAccount(account, "identity = ?2").set(2, identity.text()));
     } else {
       setPassword(account, identity.credential());
     }
@@ -212,12 +212,12 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setDisabled(long account, long time) {
-    mustChange(updateAccount(account, "disabled = ?2").set(2, time));
+    updateOneRow(updateAccount(account, "disabled = ?2").set(2, time));
   }
 
   @Override
   public void setInvited(long account) {
-    mustChange(updateAccount(account, "uninvited = 0"));
+    updateOneRow(updateAccount(account, "uninvited = 0"));
   }
 
   @Override
@@ -232,13 +232,13 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void deleteAccount(long account, long time) {
     setPassword(account, "", time, 0);
-    blockers.forget(account);
+    blockers.invalidate(account);
     removeAllOf(account);
   }
 
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
     String noIdentity = Schema.isAtLeast(main, Schema.VERSION_1_2) ? ", identity = ''" : "";
-    mustChange(
+    updateOneRow(
         updateAccount(account, "password_hash = ?2, deleted = ?3, reset = ?4" + noIdentity)
             .set(2, passwordHash)
             .set(3, deleted)
@@ -252,13 +252,13 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addBlock(long account, long blocked) {
-    blockers.forget(account);
+    blockers.invalidate(account);
     super.addBlock(account, blocked);
   }
 
   @Override
   public void removeBlock(long account, long blocked) {
-    blockers.forget(account);
+    blockers.invalidate(account);
     super.removeBlock(account, blocked);
   }
 
@@ -269,7 +269,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addRoom(Room room) {
-    rooms.forget(room.id());
+    rooms.invalidate(room.id());
     main.query(
             "INSERT INTO room(id, name, topic, private, closed, members) VALUES (?, ?, ?, ?, ?, 0)")
         .set(1, room.id())
@@ -282,7 +282,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void closeRoom(long room, long time) {
-    mustChange(updateRoom(room, "closed = ?2").set(2, time));
+    updateOneRow(updateRoom(room, "closed = ?2").set(2, time));
     removeAllFrom(room);
   }
 
@@ -301,7 +301,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setRoomOptions(long room, RoomOptions options) {
-    roomOptions.forget(room);
+    roomOptions.invalidate(room);
     main.query("INSERT OR REPLACE INTO room_option(room, title, posting) VALUES (?, ?, ?)")
         .set(1, room)
         .set(2, options.title())
@@ -311,18 +311,18 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setTopic(long room, String topic) {
-    mustChange(updateRoom(room, "topic = ?2").set(2, topic));
+    updateOneRow(updateRoom(room, "topic = ?2").set(2, topic));
   }
 
   @Override
   public void setPrivate(long room, boolean isPrivate) {
-    mustChange(updateRoom(room, "private = ?2").set(2, isPrivate ? 1 : 0));
+    updateOneRow(updateRoom(room, "private = ?2").set(2, isPrivate ? 1 : 0));
   }
 
   @Override
   public void setPins(long room, List<Long> seqs) {
     String text = seqs.stream().map(Object::toString).collect(Collectors.joining(" "));
-    mustChange(updateRoom(room, "pins = ?2").set(2, text));
+    updateOneRow(updateRoom(room, "pins = ?2").set(2, text));
   }
 
   @Override
@@ -332,29 +332,30 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void addMember(RoomMember member) {
-    members.forget(new MemberKey(member.room(), member.account()));
+    members.invalidate(new MemberKey(member.room(), member.account()));
     main.query("INSERT INTO room_member(room, account, role, joined) VALUES (?, ?, ?, ?)")
         .with(member.room(), member.account(), ChatRows.codeOf(member.role()), member.joined())
         .update();
-    countMembers(member.room(), 1);
+    adjustMemberCount(member.room(), 1);
   }
 
   @Override
   public void removeMember(long room, long account) {
-    members.forget(new MemberKey(room, account));
-    mustChange(
+    members.invalidate(new MemberKey(room, account));
+    updateOneRow(
         main.query("DELETE FROM room_member WHERE room = ? AND account = ?").with(room, account));
-    countMembers(room, -1);
+    adjustMemberCount(room, -1);
   }
 
-  private void countMembers(long room, int more) {
-    mustChange(main.query("UPDATE room SET members = members + ? WHERE id = ?").with(more, room));
+  private void adjustMemberCount(long room, int delta) {
+    updateOneRow(
+        main.query("UPDATE room SET members = members + ? WHERE id = ?").with(delta, room));
   }
 
   @Override
   public void setRole(long room, long account, RoomRole role) {
-    members.forget(new MemberKey(room, account));
-    mustChange(
+    members.invalidate(new MemberKey(room, account));
+    updateOneRow(
         main.query("UPDATE room_member SET role = ? WHERE room = ? AND account = ?")
             .with(ChatRows.codeOf(role), room, account));
   }
@@ -475,7 +476,7 @@ public final class SqliteChatState extends AccountRelations {
   /// same time uses these to find rows that it must copy again.
   @Override
   public void editMessage(long message, String text, long edited) {
-    mustChange(
+    updateOneRow(
         main.query("UPDATE message SET text = ?, edited = ? WHERE id = ?")
             .set(1, text)
             .set(2, edited)
@@ -489,7 +490,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void setFiles(long message, List<Attachment> newFiles) {
-    mustChange(
+    updateOneRow(
         main.query("UPDATE message SET files = ? WHERE id = ?")
             .set(1, FilesColumn.encode(newFiles))
             .set(2, message));
@@ -497,7 +498,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void deleteMessage(long message) {
-    mustChange(
+    updateOneRow(
         main.query("UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?")
             .with(message));
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
@@ -511,7 +512,7 @@ public final class SqliteChatState extends AccountRelations {
           index.dropBefore(purged.conversation(), purged.seq());
           replies.remove(purged.conversation(), purged.seq());
         });
-    mustChange(main.query("DELETE FROM message WHERE id = ?").with(message));
+    updateOneRow(main.query("DELETE FROM message WHERE id = ?").with(message));
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
@@ -544,7 +545,7 @@ public final class SqliteChatState extends AccountRelations {
 
   @Override
   public void removeReaction(Reaction reaction) {
-    mustChange(
+    updateOneRow(
         main.query("DELETE FROM reaction WHERE message = ? AND id = ?")
             .with(reaction.message(), reaction.id()));
   }
@@ -614,7 +615,7 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
-  public void addRequest(RememberedRequest request, Outcome outcome) {
+  public void addRequest(DedupEntry request, Outcome outcome) {
     PreparedQuery add =
         main.query(
                 "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low,"
@@ -629,7 +630,7 @@ public final class SqliteChatState extends AccountRelations {
                 request.payload().low());
     switch (outcome) {
       case Outcome.Done(long _) -> add.set(8, "").set(9, "");
-      case Outcome.Refused(long _, Refusal code, String message) ->
+      case Outcome.Rejected(long _, RejectionCode code, String message) ->
           add.set(8, code.name()).set(9, message);
       case Outcome.Sent sent -> Check.that(false, "%s is remembered by its message", sent);
     }
@@ -643,11 +644,12 @@ public final class SqliteChatState extends AccountRelations {
         .first(row ->
             row.getString(1).isEmpty()
                 ? new Outcome.Done(id)
-                : new Outcome.Refused(id, Refusal.valueOf(row.getString(1)), row.getString(2)));
+                : new Outcome.Rejected(
+                    id, RejectionCode.valueOf(row.getString(1)), row.getString(2)));
   }
 
   @Override
-  public long newestRequests(long since, int limit, Consumer<RememberedRequest> into) {
+  public long newestRequests(long since, int limit, Consumer<DedupEntry> into) {
     return DedupTableLoader.load(main, since, limit, into);
   }
 
@@ -667,22 +669,22 @@ public final class SqliteChatState extends AccountRelations {
 
   /// A statement that changes an account. `assignments` has the parameters from 2 on.
   private PreparedQuery updateAccount(long account, String assignments) {
-    accounts.forget(account);
+    accounts.invalidate(account);
     return main.query("UPDATE account SET " + assignments + " WHERE id = ?1").with(account);
   }
 
   /// A statement that changes a room. `assignments` has the parameters from 2 on.
   private PreparedQuery updateRoom(long room, String assignments) {
-    rooms.forget(room);
+    rooms.invalidate(room);
     return main.query("UPDATE room SET " + assignments + " WHERE id = ?1").with(room);
   }
 
-  private static void mustChange(PreparedQuery query) {
+  private static void updateOneRow(PreparedQuery query) {
     Check.that(query.update() == 1, "the row to change is missing");
   }
 
   /// An LRU cache of rows by key for the replica thread, because rules look up the same accounts
-  /// for every message. The code that changes a row must call `forget`, and `clear` after a
+  /// for every message. The code that changes a row must call `invalidate`, and `clear` after a
   /// rollback.
   private static final class RowCache<K, V> {
     private final Map<K, Optional<V>> rows;
@@ -711,7 +713,7 @@ public final class SqliteChatState extends AccountRelations {
       return row;
     }
 
-    void forget(K key) {
+    void invalidate(K key) {
       rows.remove(key);
     }
 

@@ -26,7 +26,7 @@ public final class ThreadReads {
   static final int REPLIERS_MAX = 8;
 
   /// The number of a thread's newest replies among which the repliers are found.
-  static final int REPLIERS_AMONG = 200;
+  static final int REPLIER_WINDOW = 200;
 
   private final Sqlite main;
   private final IndexRows index;
@@ -99,7 +99,7 @@ public final class ThreadReads {
   /// Returns the last reply of each of the latest repliers, newest first.
   private List<Message> latestReplies(Message root) {
     return replies
-        .lastOfEachSender(root.conversation(), root.seq(), REPLIERS_AMONG, REPLIERS_MAX)
+        .lastOfEachSender(root.conversation(), root.seq(), REPLIER_WINDOW, REPLIERS_MAX)
         .stream()
         .flatMap(seq -> reply(root, seq).stream())
         .toList();

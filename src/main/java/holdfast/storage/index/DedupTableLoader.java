@@ -2,7 +2,7 @@ package holdfast.storage.index;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.sqlite.PreparedQuery;
@@ -18,13 +18,13 @@ public final class DedupTableLoader {
   private DedupTableLoader() {}
 
   /// See `ChatState.newestRequests`.
-  public static long load(Sqlite main, long since, int limit, Consumer<RememberedRequest> into) {
+  public static long load(Sqlite main, long since, int limit, Consumer<DedupEntry> into) {
     // Times never decrease with ascending ids, across both tables.
     long recent = Math.max(firstSince(main, "message", since), firstSince(main, "request", since));
     // Uses the number of ids as an upper bound. An exact count would need a second scan.
     boolean allFit = newest(main, recent, Long.MAX_VALUE, 0) - oldest(main, recent) < limit;
     long from = allFit ? recent : Math.max(recent, newest(main, recent, Long.MAX_VALUE, limit) + 1);
-    Consumer<RememberedRequest> ordered = new InOrder(main.number("SELECT time FROM state"), into);
+    Consumer<DedupEntry> ordered = new InOrder(main.number("SELECT time FROM state"), into);
     main.query(
             """
             SELECT id, time, sender, payload_high, payload_low, 1, request_id, 0 FROM message
@@ -44,25 +44,25 @@ public final class DedupTableLoader {
 
   /// Passes requests on with ascending ids and times, as the table requires. One wrong bit in a row
   /// would otherwise end every start.
-  private static final class InOrder implements Consumer<RememberedRequest> {
+  private static final class InOrder implements Consumer<DedupEntry> {
     private final long timeMax;
-    private final Consumer<RememberedRequest> into;
+    private final Consumer<DedupEntry> into;
     private long lastId;
     private long lastTime;
 
     /// @param clusterTime the time of the last command; 0: unknown
-    InOrder(long clusterTime, Consumer<RememberedRequest> into) {
+    InOrder(long clusterTime, Consumer<DedupEntry> into) {
       this.timeMax = clusterTime > 0 ? clusterTime : Long.MAX_VALUE;
       this.into = into;
     }
 
     @Override
-    public void accept(RememberedRequest request) {
+    public void accept(DedupEntry request) {
       if (request.id() > lastId) {
         lastId = request.id();
         lastTime = Math.max(lastTime, Math.min(request.time(), timeMax));
         into.accept(
-            new RememberedRequest(
+            new DedupEntry(
                 lastId, lastTime, request.principal(), request.key(), request.payload()));
       }
     }
@@ -110,18 +110,17 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  private static RememberedRequest requestOf(RawRow row) throws SQLException {
+  private static DedupEntry requestOf(RawRow row) throws SQLException {
     long id = row.integer(1);
     long time = row.integer(2);
     long principal = row.integer(3);
     Digest payload = new Digest(row.integer(4), row.integer(5));
     boolean isMessage = row.integer(6) != 0;
     return isMessage
-        ? RememberedRequest.of(
+        ? DedupEntry.of(
             id,
             time,
             new RequestKey(principal, Optional.empty(), new String(row.bytes(7), UTF_8), payload))
-        : new RememberedRequest(
-            id, time, principal, new Digest(row.integer(7), row.integer(8)), payload);
+        : new DedupEntry(id, time, principal, new Digest(row.integer(7), row.integer(8)), payload);
   }
 }

@@ -36,7 +36,7 @@ public final class SearchTerms {
     for (String found : SearchWords.of(Message.searchedText(text, files))) {
       String word = SearchWords.indexed(found);
       document.append(word).append(' ');
-      String beginning = SearchWords.beginning(word, BEGINNING_CHARACTERS);
+      String beginning = SearchWords.prefix(word, BEGINNING_CHARACTERS);
       if (length(beginning) == BEGINNING_CHARACTERS) {
         document.append(BEGINNING).append(beginning).append(' ');
       }
@@ -65,7 +65,7 @@ public final class SearchTerms {
         if (i < last || !term.prefix()) {
           all.add(quoted(word));
         } else if (length(word) >= BEGINNING_CHARACTERS) {
-          all.add(quoted(BEGINNING + SearchWords.beginning(word, BEGINNING_CHARACTERS)));
+          all.add(quoted(BEGINNING + SearchWords.prefix(word, BEGINNING_CHARACTERS)));
         }
       }
     }

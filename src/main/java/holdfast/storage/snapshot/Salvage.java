@@ -4,7 +4,7 @@ import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.RunningDigest;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.EntryId;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.IndexCheck;
@@ -71,7 +71,7 @@ public final class Salvage {
               "request",
               "refused requests whose reason is lost",
               "UPDATE request SET code = '%s' WHERE code <> '' AND code NOT IN %s"
-                  .formatted(Refusal.BAD_REQUEST, namesOf(Refusal.values()))),
+                  .formatted(RejectionCode.BAD_REQUEST, namesOf(RejectionCode.values()))),
           new Repair(
               "room_option",
               "rooms that have lost who may post in them, now archived",

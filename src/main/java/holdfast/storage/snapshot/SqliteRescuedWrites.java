@@ -165,11 +165,11 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   private static Command.Write voidingUnknownSession(Command.Write command, ChatMachine machine) {
     RequestKey key = command.request();
     if (command instanceof Command.EndSession end
-        && !machine.knowsSession(key.account(), end.session())) {
+        && !machine.hasLoginSession(key.account(), end.session())) {
       return new Command.LogoutAll(end.time(), key);
     }
     if (command instanceof Command.EndAccountSession end
-        && !machine.knowsSession(end.account(), end.session())) {
+        && !machine.hasLoginSession(end.account(), end.session())) {
       return new Command.LogoutAll(
           end.time(),
           new RequestKey(
@@ -194,7 +194,7 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
       return isCut || timelines.get().isLost(id) ? Optional.empty() : Optional.of(id);
     }
     return presentKey(made.get(), machine)
-        .flatMap(machine::remembered)
+        .flatMap(machine::findEarlier)
         .flatMap(SqliteRescuedWrites::made);
   }
 
@@ -205,15 +205,15 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         id -> id < made.oldId() ? presentId(id, made, machine) : Optional.empty());
   }
 
-  private static Optional<Long> made(ChatMachine.Remembered remembered) {
+  private static Optional<Long> made(ChatMachine.EarlierRequest remembered) {
     return switch (remembered) {
-      case ChatMachine.Remembered.First(Outcome outcome) ->
+      case ChatMachine.EarlierRequest.Duplicate(Outcome outcome) ->
           switch (outcome) {
             case Outcome.Done(long id) -> Optional.of(id);
             case Outcome.Sent sent -> Optional.of(sent.id());
-            case Outcome.Refused _ -> Optional.empty();
+            case Outcome.Rejected _ -> Optional.empty();
           };
-      case ChatMachine.Remembered.OtherContent() -> Optional.empty();
+      case ChatMachine.EarlierRequest.Conflict() -> Optional.empty();
     };
   }
 

@@ -2,7 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
@@ -156,8 +156,7 @@ final class TimelineMove {
   }
 
   private static Digest keyOf(LogEntry entry, Command.Write write) {
-    return RememberedRequest.of(
-            EntryId.of(entry.term(), entry.index()), write.time(), write.request())
+    return DedupEntry.of(EntryId.of(entry.term(), entry.index()), write.time(), write.request())
         .key();
   }
 

@@ -355,7 +355,7 @@ public final class ConnectionBudget {
     }
 
     @Override
-    public synchronized void trust(long newUser) {
+    public synchronized void markAuthenticated(long newUser) {
       user = newUser;
       if (!isTrusted) {
         isTrusted = true;
@@ -376,7 +376,7 @@ public final class ConnectionBudget {
     }
 
     @Override
-    public boolean isTrusted() {
+    public boolean isAuthenticated() {
       return isTrusted;
     }
 

@@ -172,7 +172,7 @@ public final class TlsPort {
         largestRecord = length;
       }
       if (handshake.isEmpty()) {
-        pace.onLine(0, reservation.isTrusted());
+        pace.onLine(0, reservation.isAuthenticated());
         return in.read(bytes, offset, length);
       }
       processors.release();

@@ -59,7 +59,7 @@ final class DedupFreezeTest {
     others(1);
     assertTrue(isRemembered("before"));
     assertTrue(isRemembered("meanwhile"));
-    assertTrue(chat.apply(note("meanwhile")).repeat());
+    assertTrue(chat.apply(note("meanwhile")).duplicate());
   }
 
   @Test
@@ -83,7 +83,7 @@ final class DedupFreezeTest {
     chat.pass(1);
     others(1);
     assertFalse(isRemembered("meanwhile"));
-    assertFalse(chat.apply(note("meanwhile")).repeat());
+    assertFalse(chat.apply(note("meanwhile")).duplicate());
   }
 
   @Test
@@ -102,7 +102,7 @@ final class DedupFreezeTest {
   @Test
   void aMembershipThatChangesNothingKeepsTheFreeze() {
     members(false);
-    assertEquals(DedupFreeze.NOTHING, chat.state.dedupFreeze());
+    assertEquals(DedupFreeze.NONE, chat.state.dedupFreeze());
     members(true);
     DedupFreeze freeze = chat.state.dedupFreeze();
     assertEquals(new DedupFreeze(3, chat.now(), 0), freeze);
@@ -134,6 +134,6 @@ final class DedupFreezeTest {
   }
 
   private boolean isFull() {
-    return chat.machine().isMemoryFull();
+    return chat.machine().isDedupTableFull();
   }
 }

@@ -25,21 +25,21 @@ final class RequestTableTest {
   /// too many came after it.
   private static final class Model {
     private final ChatLimits limits;
-    private final List<RememberedRequest> all = new ArrayList<>();
-    private DedupFreeze freeze = DedupFreeze.NOTHING;
+    private final List<DedupEntry> all = new ArrayList<>();
+    private DedupFreeze freeze = DedupFreeze.NONE;
 
     Model(ChatLimits limits) {
       this.limits = limits;
     }
 
-    List<RememberedRequest> all() {
+    List<DedupEntry> all() {
       return all;
     }
 
     Optional<RequestTable.Hit> find(Digest key, Digest payload, long now) {
       long newer = 0;
       for (int i = all.size() - 1; i >= 0; i--) {
-        RememberedRequest request = all.get(i);
+        DedupEntry request = all.get(i);
         if (request.key().equals(key)) {
           return isKept(request, newer, now)
               ? Optional.of(new RequestTable.Hit(request.id(), request.payload().equals(payload)))
@@ -50,8 +50,8 @@ final class RequestTableTest {
       return Optional.empty();
     }
 
-    private boolean isKept(RememberedRequest request, long newer, long now) {
-      return request.time() >= freeze.rememberedSince(now, limits.requestAgeMs())
+    private boolean isKept(DedupEntry request, long newer, long now) {
+      return request.time() >= freeze.retentionStart(now, limits.requestAgeMs())
           && newer < limits.requestsKept();
     }
 
@@ -67,9 +67,9 @@ final class RequestTableTest {
     RequestTable rebuilt(long now) {
       RequestTable table = new RequestTable(limits);
       table.setFreeze(freeze);
-      long since = freeze.rememberedSince(now, limits.requestAgeMs());
-      List<RememberedRequest> recent = all.stream().filter(r -> r.time() >= since).toList();
-      List<RememberedRequest> kept =
+      long since = freeze.retentionStart(now, limits.requestAgeMs());
+      List<DedupEntry> recent = all.stream().filter(r -> r.time() >= since).toList();
+      List<DedupEntry> kept =
           recent.subList(Math.max(0, recent.size() - limits.requestsKept()), recent.size());
       table.fill(into -> {
         kept.forEach(into);
@@ -107,8 +107,8 @@ final class RequestTableTest {
           // A member goes outside, or all are inside again.
           model.freeze =
               model.freeze.outside()
-                  ? model.freeze.allInSince(now, limits.requestAgeMs())
-                  : model.freeze.outsideSince(step + 1, now);
+                  ? model.freeze.onAllInside(now, limits.requestAgeMs())
+                  : model.freeze.onMemberOutside(step + 1, now);
           table.setFreeze(model.freeze);
           continue;
         }
@@ -117,13 +117,13 @@ final class RequestTableTest {
         Optional<RequestTable.Hit> expected = model.find(key, payload, now);
         assertEquals(expected, table.find(key, payload, now), "seed " + seed + " step " + step);
         if (expected.isEmpty()) {
-          RememberedRequest request = new RememberedRequest(step + 1, now, principal, key, payload);
+          DedupEntry request = new DedupEntry(step + 1, now, principal, key, payload);
           model.all().add(request);
           table.add(request);
         }
         assertTrue(table.size() <= total);
       }
-      for (RememberedRequest request : model.all()) {
+      for (DedupEntry request : model.all()) {
         assertEquals(
             model.find(request.key(), request.payload(), now),
             model.rebuilt(now).find(request.key(), request.payload(), now),
@@ -135,13 +135,13 @@ final class RequestTableTest {
   @Test
   void requestsMustBeAddedInLogOrder() {
     RequestTable table = new RequestTable(ChatLimits.defaults());
-    table.add(new RememberedRequest(2, 10, 1, new Digest(1, 1), new Digest(1, 1)));
+    table.add(new DedupEntry(2, 10, 1, new Digest(1, 1), new Digest(1, 1)));
     assertThrows(
         Check.Broken.class,
-        () -> table.add(new RememberedRequest(2, 10, 1, new Digest(1, 2), new Digest(1, 1))));
+        () -> table.add(new DedupEntry(2, 10, 1, new Digest(1, 2), new Digest(1, 1))));
     assertThrows(
         Check.Broken.class,
-        () -> table.add(new RememberedRequest(3, 9, 1, new Digest(1, 2), new Digest(1, 1))));
+        () -> table.add(new DedupEntry(3, 9, 1, new Digest(1, 2), new Digest(1, 1))));
   }
 
   @Test
@@ -150,8 +150,7 @@ final class RequestTableTest {
     ChatLimits limits = new ChatLimits(1_000, total, 1, 1);
     RequestTable table = new RequestTable(limits);
     for (int i = 1; i <= 3 * total; i++) {
-      table.add(
-          new RememberedRequest(i, 0, i % 500, Digest.of(Digest.bytesOf(i)), new Digest(i, i)));
+      table.add(new DedupEntry(i, 0, i % 500, Digest.of(Digest.bytesOf(i)), new Digest(i, i)));
     }
     assertEquals(total, table.size());
     for (int i = 1; i <= 3 * total; i++) {
@@ -161,7 +160,7 @@ final class RequestTableTest {
     }
     for (int i = 0; i < total; i++) {
       table.add(
-          new RememberedRequest(
+          new DedupEntry(
               4L * total + i, 5_000, 1, Digest.of(Digest.bytesOf(-i)), new Digest(5, 5)));
     }
     assertEquals(
@@ -179,7 +178,7 @@ final class RequestTableTest {
     RequestTable table = new RequestTable(ChatLimits.defaults());
     for (int i = 0; i < keys.size(); i++) {
       assertEquals(Optional.empty(), table.find(keys.get(i), DIGEST, 1));
-      table.add(new RememberedRequest(i + 1, 1, 1, keys.get(i), DIGEST));
+      table.add(new DedupEntry(i + 1, 1, 1, keys.get(i), DIGEST));
     }
     for (int i = 0; i < keys.size(); i++) {
       assertEquals(
@@ -192,14 +191,14 @@ final class RequestTableTest {
     ChatLimits limits = new ChatLimits(1_000, 100_000, 1, 1);
     RequestTable table = new RequestTable(limits);
     for (int i = 1; i <= 100_000; i++) {
-      table.add(new RememberedRequest(i, 0, 1, Digest.of(Digest.bytesOf(i)), DIGEST));
+      table.add(new DedupEntry(i, 0, 1, Digest.of(Digest.bytesOf(i)), DIGEST));
     }
     int before = table.size();
-    table.add(new RememberedRequest(200_000, 5_000, 1, new Digest(1, 1), DIGEST));
+    table.add(new DedupEntry(200_000, 5_000, 1, new Digest(1, 1), DIGEST));
     assertTrue(before - table.size() < 100, "all of them went at once");
     for (int i = 1; i <= 2_000; i++) {
       assertEquals(Optional.empty(), table.find(Digest.of(Digest.bytesOf(i)), DIGEST, 5_000));
-      table.add(new RememberedRequest(200_000 + i, 5_000, 1, new Digest(i, -1), DIGEST));
+      table.add(new DedupEntry(200_000 + i, 5_000, 1, new Digest(i, -1), DIGEST));
     }
     assertEquals(2_001, table.size());
   }
@@ -209,13 +208,13 @@ final class RequestTableTest {
     // Each starts a new chunk, so that places wrap around to 0.
     long far = EntryId.of(1L << EntryId.TERM_BITS, 1);
     long year = 365L * 24 * 60 * 60 * 1000;
-    int requests = 3 * (RequestRing.PLACE_MAX / 4_096) / 2;
+    int requests = 3 * (RequestRing.SLOT_MAX / 4_096) / 2;
     RequestTable table = new RequestTable(new ChatLimits(1_000 * year, 3, 1, 1));
     for (int i = 1; i <= requests; i++) {
       boolean byTime = i % 2 == 0;
       long id = byTime ? i * far - far + 1 : i * far;
       long time = (i / 2) * year;
-      table.add(new RememberedRequest(id, time, 7, key(0, i), new Digest(0, i)));
+      table.add(new DedupEntry(id, time, 7, key(0, i), new Digest(0, i)));
       assertEquals(
           Optional.of(new RequestTable.Hit(id, true)),
           table.find(key(0, i), new Digest(0, i), time));

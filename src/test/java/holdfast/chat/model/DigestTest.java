@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /// computes their input independently, piece by piece.
 class DigestTest {
   private static final int ROUNDS = 2_000;
-  private static final List<Refusal> REFUSALS = List.copyOf(EnumSet.allOf(Refusal.class));
+  private static final List<RejectionCode> REFUSALS =
+      List.copyOf(EnumSet.allOf(RejectionCode.class));
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final MessageDigest sha = Digest.sha256();
@@ -80,10 +81,10 @@ class DigestTest {
         yield new Outcome.Sent(id, new ConversationId(low, high), seq, time);
       }
       default -> {
-        Refusal code = REFUSALS.get(random.nextInt(REFUSALS.size()));
+        RejectionCode code = REFUSALS.get(random.nextInt(REFUSALS.size()));
         addNumbers(3, id);
         code.name().chars().forEach(c -> sha.update(new byte[] {(byte) (c >>> 8), (byte) c}));
-        yield new Outcome.Refused(id, code, "");
+        yield new Outcome.Rejected(id, code, "");
       }
     };
   }

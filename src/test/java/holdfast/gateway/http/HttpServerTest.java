@@ -133,7 +133,7 @@ final class HttpServerTest {
     Socket first = connect(false);
     send(first, GET);
     // A stranger would give way to a new connection after some seconds.
-    waiting.get().connection().memory().trust(1);
+    waiting.get().connection().memory().markAuthenticated(1);
     // A rejected connection has two seconds, which a handshake on a busy machine may exceed.
     String answer =
         await().ignoreExceptions().until(() -> ask(connect(true), GET), text -> !text.isEmpty());
@@ -176,11 +176,11 @@ final class HttpServerTest {
     server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
     send(connect(false), "GET / HTTP/1.1\nHost: localhost\n\n");
     ClientEndPoint connection = waiting.get().connection();
-    connection.memory().trust(1);
+    connection.memory().markAuthenticated(1);
     connection.sweep(System.nanoTime());
-    assertTrue(connection.memory().isTrusted());
+    assertTrue(connection.memory().isAuthenticated());
     waiting.get().respondText(200, "ok");
-    await().until(() -> !connection.memory().isTrusted());
+    await().until(() -> !connection.memory().isAuthenticated());
   }
 
   @Test

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
@@ -46,7 +46,7 @@ final class CommandVersionsTest {
   }
 
   private Optional<String> refusal(byte[] command) {
-    return versions.refusal(command).map(RequestRefused::getMessage);
+    return versions.refusal(command).map(RequestRejectedException::getMessage);
   }
 
   @Test

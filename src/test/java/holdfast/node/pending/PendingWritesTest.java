@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.MemoryChatState;
 import holdfast.chat.model.ChatLimits;
@@ -46,7 +46,7 @@ class PendingWritesTest {
       new PendingWrites(
           () -> machine,
           body ->
-              Optional.of(new RequestRefused(ErrorCode.UNKNOWN_TYPE, "upgrade server 3"))
+              Optional.of(new RequestRejectedException(ErrorCode.UNKNOWN_TYPE, "upgrade server 3"))
                   .filter(
                       _ -> !isUpgraded && new String(body, StandardCharsets.UTF_8).equals("new")),
           new PendingWrites.Channel() {
@@ -56,7 +56,7 @@ class PendingWritesTest {
             }
 
             @Override
-            public Optional<RequestRefused> refusal() {
+            public Optional<RequestRejectedException> refusal() {
               return Optional.empty();
             }
 
@@ -96,7 +96,7 @@ class PendingWritesTest {
     }
 
     @Override
-    public void failed(RequestRefused refusal) {
+    public void failed(RequestRejectedException refusal) {
       sentences.add(refusal.getMessage());
     }
   }
@@ -123,7 +123,7 @@ class PendingWritesTest {
       }
 
       @Override
-      public void failed(RequestRefused refusal) {
+      public void failed(RequestRejectedException refusal) {
         failures.add(requestId + " " + refusal.code());
         sentences.add(refusal.getMessage());
       }
@@ -132,7 +132,10 @@ class PendingWritesTest {
 
   private void failEarly(String requestId, ErrorCode code) {
     pendingWrites.failEarly(
-        session, Optional.of(requestId), replyTo(requestId), new RequestRefused(code, "no"));
+        session,
+        Optional.of(requestId),
+        replyTo(requestId),
+        new RequestRejectedException(code, "no"));
   }
 
   /// First no primary confirms that the room is absent, then one does.
@@ -176,7 +179,9 @@ class PendingWritesTest {
   void withoutAReadIndexACommandThatSeemsTooNewKeepsItsPlace() {
     submit("new", 0);
     submit("b", 0);
-    readIndexes.getFirst().completeExceptionally(new RequestRefused(ErrorCode.BEHIND, "behind"));
+    readIndexes
+        .getFirst()
+        .completeExceptionally(new RequestRejectedException(ErrorCode.BEHIND, "behind"));
     pendingWrites.sendHeld();
     submit("c", 0);
     assertEquals(List.of("b BUSY", "new BUSY", "c BUSY"), failures);

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
@@ -76,7 +76,7 @@ final class ProposalsTest {
             }
 
             @Override
-            public Optional<RequestRefused> refusal() {
+            public Optional<RequestRejectedException> refusal() {
               return Optional.empty();
             }
 
@@ -222,7 +222,7 @@ final class ProposalsTest {
           }
 
           @Override
-          public void failed(RequestRefused refusal) {
+          public void failed(RequestRejectedException refusal) {
             told.add(refusal.code().name());
           }
         };

@@ -73,7 +73,7 @@ final class ReplicaHeartbeatTest {
             Map.of());
     ClusterView stalled = view.stalled(12_900_000_000L);
     assertEquals(Optional.empty(), stalled.primary());
-    assertEquals(List.of(own.asNotUp()), stalled.servers());
+    assertEquals(List.of(own.asUnreachable()), stalled.servers());
     assertFalse(stalled.servers().getFirst().up());
     assertEquals(0, stalled.failuresTolerated());
     assertTrue(stalled.why().orElseThrow().contains("blocked for 12 s"));

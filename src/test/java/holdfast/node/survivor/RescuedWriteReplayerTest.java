@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
@@ -60,7 +60,7 @@ final class RescuedWriteReplayerTest {
   private final List<PendingWrite> submitted = new ArrayList<>();
 
   private boolean open = true;
-  private Optional<RequestRefused> refusal = Optional.empty();
+  private Optional<RequestRejectedException> refusal = Optional.empty();
 
   private final PendingWrites.Channel channel =
       new PendingWrites.Channel() {
@@ -70,7 +70,7 @@ final class RescuedWriteReplayerTest {
         }
 
         @Override
-        public Optional<RequestRefused> refusal() {
+        public Optional<RequestRejectedException> refusal() {
           return refusal;
         }
 
@@ -156,7 +156,7 @@ final class RescuedWriteReplayerTest {
     replayer.write();
     List<ApplyResult> applied = loser.follow(winner);
     for (int i = 0; i < applied.size(); i++) {
-      pendingWrites.onApplied(logged[i].key, applied.get(i).outcome(), applied.get(i).repeat());
+      pendingWrites.onApplied(logged[i].key, applied.get(i).outcome(), applied.get(i).duplicate());
     }
   }
 
@@ -244,7 +244,7 @@ final class RescuedWriteReplayerTest {
   @Test
   void failedWriteIsTriedAgainAfterAPause() throws Exception {
     lose(note("one"), note("two"));
-    refusal = Optional.of(new RequestRefused(ErrorCode.DISK_FULL, "not done"));
+    refusal = Optional.of(new RequestRejectedException(ErrorCode.DISK_FULL, "not done"));
     long before = System.nanoTime();
     pass(before);
     long after = System.nanoTime();
@@ -261,7 +261,8 @@ final class RescuedWriteReplayerTest {
   @Test
   void writeThatNotAllMembersCanReadWaitsForTheirUpgrade() throws Exception {
     lose(note("one"), note("two"));
-    refusal = Optional.of(new RequestRefused(ErrorCode.UNKNOWN_TYPE, "server 3 is older"));
+    refusal =
+        Optional.of(new RequestRejectedException(ErrorCode.UNKNOWN_TYPE, "server 3 is older"));
     pass(System.nanoTime());
     waits(2, 0);
     refusal = Optional.empty();
@@ -401,9 +402,9 @@ final class RescuedWriteReplayerTest {
     commit();
     pass(System.nanoTime());
     stale.applied(new Outcome.Done(9), true, OptionalInt.empty());
-    stale.failed(new RequestRefused(ErrorCode.BAD_REQUEST, "no"));
+    stale.failed(new RequestRejectedException(ErrorCode.BAD_REQUEST, "no"));
     assertFalse(replayer.hasRows());
-    stale.failed(new RequestRefused(ErrorCode.BUSY, "later"));
+    stale.failed(new RequestRejectedException(ErrorCode.BUSY, "later"));
     assertFalse(replayer.isIdle(), "write two must still be in progress");
     waits(1, 0);
     commit(log());

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -30,17 +30,18 @@ final class MemberRequestsTest {
         hasSecret);
   }
 
-  private RequestRefused refusal(ChangeResult result) {
+  private RequestRejectedException refusal(ChangeResult result) {
     return assertThrows(
-        RequestRefused.class, () -> requests(result, false).answer(new MemberChange.Remove(THREE)));
+        RequestRejectedException.class,
+        () -> requests(result, false).answer(new MemberChange.Remove(THREE)));
   }
 
   @Test
   void refusedChangeIsBadRequestAndUnknownOutcomeIsTimeout() {
-    RequestRefused refused = refusal(new ChangeResult.Refused("too few"));
+    RequestRejectedException refused = refusal(new ChangeResult.Refused("too few"));
     assertEquals(ErrorCode.BAD_REQUEST, refused.code());
     assertEquals("too few", refused.getMessage());
-    RequestRefused unknown = refusal(new ChangeResult.Unknown("there is no primary"));
+    RequestRejectedException unknown = refusal(new ChangeResult.Unknown("there is no primary"));
     assertEquals(ErrorCode.TIMEOUT, unknown.code());
     assertEquals("there is no primary", unknown.getMessage());
   }
@@ -52,9 +53,10 @@ final class MemberRequestsTest {
         new MemberChange.Replace(
             THREE, new Member(new ServerId(6), "2001:db8::6", 8091, 8081, false, Optional.empty()));
     for (MemberChange change : List.of(move, replace)) {
-      RequestRefused refused =
+      RequestRejectedException refused =
           assertThrows(
-              RequestRefused.class, () -> requests(new ChangeResult.Done(), false).answer(change));
+              RequestRejectedException.class,
+              () -> requests(new ChangeResult.Done(), false).answer(change));
       assertEquals(ErrorCode.BAD_REQUEST, refused.code());
       assertEquals(List.of(), asked, "not submitted to the primary");
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,7 +34,7 @@ final class HashingThreadTest {
             } else {
               hashing.check(origin, () -> done.add(origin));
             }
-          } catch (RequestRefused e) {
+          } catch (RequestRejectedException e) {
             refused.add(e.code());
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -69,7 +69,7 @@ final class HashingThreadTest {
                   go.await();
                   return true;
                 });
-          } catch (RequestRefused e) {
+          } catch (RequestRejectedException e) {
             refused.add(e.code());
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

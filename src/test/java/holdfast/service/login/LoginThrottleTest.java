@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +51,8 @@ final class LoginThrottleTest {
   }
 
   private void assertRefused(String origin) {
-    RequestRefused refused =
-        assertThrows(RequestRefused.class, () -> throttle.begin("alice", origin));
+    RequestRejectedException refused =
+        assertThrows(RequestRejectedException.class, () -> throttle.begin("alice", origin));
     assertEquals(ErrorCode.RATE_LIMITED, refused.code());
   }
 
@@ -95,7 +95,7 @@ final class LoginThrottleTest {
                 fiveAtOnce.await();
                 attempt.failed();
                 return ErrorCode.BAD_CREDENTIALS;
-              } catch (RequestRefused e) {
+              } catch (RequestRejectedException e) {
                 return e.code();
               }
             }));
@@ -141,7 +141,7 @@ final class LoginThrottleTest {
       guess("name " + i, 1, "attacker");
     }
     // Its table is full now.
-    assertThrows(RequestRefused.class, () -> throttle.begin("one more name", "attacker"));
+    assertThrows(RequestRejectedException.class, () -> throttle.begin("one more name", "attacker"));
     assertRefused("attacker");
     now += TimeUnit.SECONDS.toNanos(61);
     logIn("one more name", "attacker");

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.protocol.PushService;
 import java.math.BigInteger;
@@ -132,6 +132,6 @@ final class WebPushTest {
   }
 
   private ErrorCode refusal(Subscription subscription) {
-    return assertThrows(RequestRefused.class, () -> webPush.check(subscription)).code();
+    return assertThrows(RequestRejectedException.class, () -> webPush.check(subscription)).code();
   }
 }

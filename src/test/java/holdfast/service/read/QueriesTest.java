@@ -13,7 +13,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.ConversationId;
@@ -76,7 +76,7 @@ final class QueriesTest {
               new PageBudget(1 << 18));
       Optional<String> before = Optional.empty();
       int collected = 0;
-      OkPayload.Found page;
+      OkPayload.SearchResults page;
       do {
         page = search(real, before, PAGE - collected);
         collected += page.messages().size();
@@ -151,14 +151,15 @@ final class QueriesTest {
             new PageBudget(1_000));
     ClientRequest.History history =
         new ClientRequest.History(RequestHeader.PLAIN, "#r", Optional.empty(), Optional.empty(), 5);
-    RequestRefused refused = assertThrows(RequestRefused.class, () -> real.answer(history, BOB));
+    RequestRejectedException refused =
+        assertThrows(RequestRejectedException.class, () -> real.answer(history, BOB));
     assertEquals(ErrorCode.NOT_A_MEMBER, refused.code());
   }
 
-  private static OkPayload.Found search(Queries queries, Optional<String> before, int limit)
-      throws RequestRefused {
+  private static OkPayload.SearchResults search(Queries queries, Optional<String> before, int limit)
+      throws RequestRejectedException {
     ClientRequest.Search search =
         new ClientRequest.Search(RequestHeader.PLAIN, "hotel", Optional.empty(), before, limit);
-    return (OkPayload.Found) queries.answer(search, BOB);
+    return (OkPayload.SearchResults) queries.answer(search, BOB);
   }
 }

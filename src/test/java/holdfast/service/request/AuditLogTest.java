@@ -12,7 +12,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
 import holdfast.api.UserAdmin;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
@@ -72,14 +72,14 @@ final class AuditLogTest {
     try (LogLines lines = new LogLines(AuditLog.class)) {
       for (int i = 0; i < 900; i++) {
         assertThrows(
-            RequestRefused.class,
+            RequestRejectedException.class,
             () ->
                 AuditLog.logged(
                     administrator,
                     "administrator anna",
                     new UserAdmin.DisableAccount(RequestHeader.PLAIN, "root"),
                     () -> {
-                      throw new RequestRefused(ErrorCode.FORBIDDEN, "no");
+                      throw new RequestRejectedException(ErrorCode.FORBIDDEN, "no");
                     }));
         AuditLog.logged(operator, "operator", user, OkPayload.Empty::new);
       }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,9 +34,9 @@ final class DiskBudgetTest {
   }
 
   private static long refusedForMs(Executable request) {
-    RequestRefused refused = assertThrows(RequestRefused.class, request);
+    RequestRejectedException refused = assertThrows(RequestRejectedException.class, request);
     assertEquals(ErrorCode.LIMIT, refused.code());
-    return refused.answer().retryAfterMs().orElseThrow();
+    return refused.response().retryAfterMs().orElseThrow();
   }
 
   @Test
@@ -63,7 +63,7 @@ final class DiskBudgetTest {
         try {
           budget.checkWrite(hog);
           write(guest(hog), MB / 10);
-        } catch (RequestRefused refused) {
+        } catch (RequestRejectedException refused) {
           assertEquals(ErrorCode.LIMIT, refused.code());
         }
       }
@@ -100,8 +100,8 @@ final class DiskBudgetTest {
         budget.checkWrite(1);
         write(guest(1), MB);
         written += MB;
-      } catch (RequestRefused refused) {
-        now += refused.answer().retryAfterMs().orElseThrow();
+      } catch (RequestRejectedException refused) {
+        now += refused.response().retryAfterMs().orElseThrow();
       }
     }
     assertTrue(written > 200 * MB && written < 260 * MB, written + " bytes");

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import org.junit.jupiter.api.Test;
 
 /// What is limited whatever the settings say.
@@ -14,9 +14,9 @@ final class RateLimitsTest {
   private final RateLimits limits = new RateLimits();
 
   private static void assertLimited(Limited limited) {
-    RequestRefused refused =
+    RequestRejectedException refused =
         assertThrows(
-            RequestRefused.class,
+            RequestRejectedException.class,
             () -> {
               for (int i = 0; i < MANY; i++) {
                 limited.run();
@@ -26,7 +26,7 @@ final class RateLimitsTest {
   }
 
   private interface Limited {
-    void run() throws RequestRefused;
+    void run() throws RequestRejectedException;
   }
 
   @Test
@@ -36,7 +36,7 @@ final class RateLimitsTest {
       limits.checkNames(prober);
       prober.onNameTold();
     });
-    assertThrows(RequestRefused.class, () -> limits.onExists(prober));
+    assertThrows(RequestRejectedException.class, () -> limits.onExists(prober));
     limits.onExists(limits.allowance("home"));
   }
 

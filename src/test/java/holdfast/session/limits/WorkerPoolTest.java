@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +36,8 @@ final class WorkerPoolTest {
 
   private static void assertBusy(WorkerPool pool, String owner) {
     assertEquals(
-        ErrorCode.BUSY, assertThrows(RequestRefused.class, () -> pool.call(owner, () -> 1)).code());
+        ErrorCode.BUSY,
+        assertThrows(RequestRejectedException.class, () -> pool.call(owner, () -> 1)).code());
   }
 
   @Test

@@ -40,7 +40,7 @@ public final class ChatModel {
   public ApplyResult apply(Command command) {
     lastId++;
     ApplyResult applied = machine.apply(lastId, command);
-    if (!applied.repeat() && state.account(lastId).isPresent()) {
+    if (!applied.duplicate() && state.account(lastId).isPresent()) {
       accounts.add(lastId);
     }
     if (state.room(lastId).isPresent()) {
@@ -72,7 +72,7 @@ public final class ChatModel {
           changed.account() == account
               || isShared(ConversationId.room(changed.room()), account, event);
       case ChatEvent.Announced _ -> true;
-      case ChatEvent.TokensVoided _ -> false;
+      case ChatEvent.TokensRevoked _ -> false;
     };
   }
 
@@ -92,8 +92,8 @@ public final class ChatModel {
   }
 
   /// The answer of a machine that was never restarted.
-  public Optional<ChatMachine.Remembered> remembered(RequestKey key) {
-    return machine.remembered(key);
+  public Optional<ChatMachine.EarlierRequest> remembered(RequestKey key) {
+    return machine.findEarlier(key);
   }
 
   public MemoryChatState state() {
@@ -147,7 +147,7 @@ public final class ChatModel {
 
   /// Requests before this time are forgotten. The rows of some may be purged.
   public long rememberedSince() {
-    return state.dedupFreeze().rememberedSince(state.time(), StoreBench.LIMITS.requestAgeMs());
+    return state.dedupFreeze().retentionStart(state.time(), StoreBench.LIMITS.requestAgeMs());
   }
 
   public List<Message> messagesOf(ConversationId conversation) {
@@ -389,7 +389,7 @@ public final class ChatModel {
           ChatEvent.ReadMoved _,
           ChatEvent.RoomChanged _,
           ChatEvent.Announced _,
-          ChatEvent.TokensVoided _ ->
+          ChatEvent.TokensRevoked _ ->
           Optional.of(event);
     };
   }

@@ -2,7 +2,7 @@ package holdfast.storage.index;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.RequestKey;
@@ -39,14 +39,14 @@ final class DedupTableLoaderTest {
   }
 
   private static void check(
-      Sqlite main, List<RememberedRequest> all, RandomGenerator random, String where) {
+      Sqlite main, List<DedupEntry> all, RandomGenerator random, String where) {
     long lastTime = all.isEmpty() ? 0 : all.getLast().time();
     for (int i = 0; i < 8; i++) {
       long since = i == 0 ? Long.MIN_VALUE : random.nextLong(lastTime + 2);
       int limit = i < 2 ? Integer.MAX_VALUE : 1 + random.nextInt(all.size() + 2);
       int old = (int) all.stream().filter(request -> request.time() < since).count();
       int first = Math.max(old, all.size() - limit);
-      List<RememberedRequest> found = new ArrayList<>();
+      List<DedupEntry> found = new ArrayList<>();
       long before = DedupTableLoader.load(main, since, limit, found::add);
       assertEquals(all.subList(first, all.size()), found, where);
       assertEquals(first == 0 ? 0 : all.get(first - 1).id(), before, where);
@@ -55,8 +55,8 @@ final class DedupTableLoaderTest {
 
   /// Stores and returns random requests with ids a few apart and sometimes a new timeline. Several
   /// often have the same time.
-  private static List<RememberedRequest> stored(Sqlite main, int count, RandomGenerator random) {
-    List<RememberedRequest> all = new ArrayList<>();
+  private static List<DedupEntry> stored(Sqlite main, int count, RandomGenerator random) {
+    List<DedupEntry> all = new ArrayList<>();
     long id = 0;
     long time = random.nextInt(3);
     for (int i = 0; i < count; i++) {
@@ -70,7 +70,7 @@ final class DedupTableLoaderTest {
     return all;
   }
 
-  private static RememberedRequest message(Sqlite main, long id, long time) {
+  private static DedupEntry message(Sqlite main, long id, long time) {
     RequestKey key = new RequestKey(id % 5, Optional.empty(), "q" + id, new Digest(id, ~id));
     main.query(
             "INSERT INTO message(id, sender, time, payload_high, payload_low, request_id, low, high,"
@@ -78,15 +78,15 @@ final class DedupTableLoaderTest {
         .with(id, key.account(), time, id, ~id)
         .set(6, key.requestId())
         .update();
-    return RememberedRequest.of(id, time, key);
+    return DedupEntry.of(id, time, key);
   }
 
-  private static RememberedRequest request(Sqlite main, long id, long time) {
+  private static DedupEntry request(Sqlite main, long id, long time) {
     main.query(
             "INSERT INTO request(id, time, principal, key_high, key_low, payload_high, payload_low,"
                 + " code, message) VALUES (?, ?, ?, ?, ?, ?, ?, '', '')")
         .with(id, time, -id, ~id, id, id, 7)
         .update();
-    return new RememberedRequest(id, time, -id, new Digest(~id, id), new Digest(id, 7));
+    return new DedupEntry(id, time, -id, new Digest(~id, id), new Digest(id, 7));
   }
 }

@@ -325,7 +325,7 @@ final class MigrationTest {
   }
 
   private void refused(Command command) {
-    assertInstanceOf(Outcome.Refused.class, bench.write(command).outcome());
+    assertInstanceOf(Outcome.Rejected.class, bench.write(command).outcome());
   }
 
   private RequestKey key(long account) {

@@ -267,7 +267,7 @@ final class SnapshotStreamTest {
         SqliteStore receiver = StoreBench.open(temp.resolve("receiver"), SETTINGS)) {
       source.store.begin();
       StoreBench.append(source.store, List.of(StoreBench.entry(1, StoreBench.TERM, "found")));
-      source.store.chat().setFounding("one", new byte[32]);
+      source.store.chat().setClusterIdentity("one", new byte[32]);
       source.store.setApplied(1, EntryId.of(StoreBench.TERM, 1), new byte[32]);
       source.store.commit();
       Snapshots snapshots = receiver.snapshots();

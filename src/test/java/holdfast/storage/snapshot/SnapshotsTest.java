@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import holdfast.chat.Command;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.ConversationId;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
@@ -80,9 +80,9 @@ final class SnapshotsTest {
           store.reads().conversations(account, Optional.empty(), 200).items());
       assertEquals(model.state().roomsOf(account), store.reads().roomsOf(account));
     }
-    List<RememberedRequest> remembered = new ArrayList<>();
+    List<DedupEntry> remembered = new ArrayList<>();
     store.chat().newestRequests(model.rememberedSince(), 1_000, remembered::add);
-    List<RememberedRequest> expected = new ArrayList<>();
+    List<DedupEntry> expected = new ArrayList<>();
     model.state().newestRequests(model.rememberedSince(), 1_000, expected::add);
     assertEquals(expected, remembered);
   }

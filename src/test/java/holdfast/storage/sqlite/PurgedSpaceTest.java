@@ -9,7 +9,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.SnapshotCourier;
@@ -137,10 +137,10 @@ final class PurgedSpaceTest {
     purge();
     ConversationId notes = ConversationId.direct(ALICE, ALICE);
     for (int i = 0; i < 2; i++) {
-      Outcome.Refused refused =
+      Outcome.Rejected refused =
           assertInstanceOf(
-              Outcome.Refused.class, bench.write(send(notes, Optional.of(last - 1))).outcome());
-      assertEquals(Refusal.FORGOTTEN, refused.code());
+              Outcome.Rejected.class, bench.write(send(notes, Optional.of(last - 1))).outcome());
+      assertEquals(RejectionCode.FORGOTTEN, refused.code());
       bench.reopen();
     }
   }

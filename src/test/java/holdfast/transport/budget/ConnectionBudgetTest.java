@@ -27,7 +27,7 @@ final class ConnectionBudgetTest {
 
   private ConnectionBudget.Reservation member(String origin, String name) {
     ConnectionBudget.Reservation reservation = open(origin, name);
-    reservation.trust(++users);
+    reservation.markAuthenticated(++users);
     return reservation;
   }
 
@@ -131,7 +131,7 @@ final class ConnectionBudgetTest {
     }
     assertFalse(budget.makeRoom("home"), "nobody has many");
     for (int i = 0; i <= ConnectionBudget.USER_CONNECTIONS; i++) {
-      open("school", "attack").trust(7_000);
+      open("school", "attack").markAuthenticated(7_000);
     }
     assertTrue(budget.makeRoom("home"));
     assertEquals(Set.of("attack"), Set.copyOf(closed));
@@ -143,7 +143,7 @@ final class ConnectionBudgetTest {
     member("school", "pupil").add(MB);
     for (int i = 0; i < 100; i++) {
       ConnectionBudget.Reservation reservation = open("school", "attack");
-      reservation.trust(7_000);
+      reservation.markAuthenticated(7_000);
       reservation.add(100_000);
     }
     assertEquals(Set.of("attack"), Set.copyOf(closed));

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.util.CaseMapping;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -32,8 +32,9 @@ record ContentType(Kind kind, Charset charset, String boundary) {
 
   /// Parses a header, which may be empty.
   ///
-  /// @throws RequestRefused UNKNOWN_TYPE if the media type or the charset is not supported
-  static ContentType parse(String header) throws RequestRefused {
+  /// @throws RequestRejectedException UNKNOWN_TYPE if the media type or the charset is not
+  ///   supported
+  static ContentType parse(String header) throws RequestRejectedException {
     Map<String, String> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     try {
       // Jetty returns null for a header without a media type, such as `;`.
@@ -44,12 +45,12 @@ record ContentType(Kind kind, Charset charset, String boundary) {
           Charset.forName(Objects.requireNonNullElse(parameters.get("charset"), UTF_8.name())),
           Objects.requireNonNullElse(parameters.get("boundary"), ""));
     } catch (IllegalArgumentException | NoSuchElementException e) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.UNKNOWN_TYPE, "Content-Type is malformed or has an unknown charset: use UTF-8");
     }
   }
 
-  private static Kind kindOf(String type) throws RequestRefused {
+  private static Kind kindOf(String type) throws RequestRejectedException {
     return switch (type) {
       case "", "application/x-www-form-urlencoded", "application/octet-stream" -> Kind.UNSPECIFIC;
       case "multipart/form-data" -> Kind.MULTIPART;
@@ -57,7 +58,7 @@ record ContentType(Kind kind, Charset charset, String boundary) {
       case String text when text.startsWith("text/") && !text.matches("text/(html|xml)") ->
           Kind.TEXT;
       default ->
-          throw new RequestRefused(
+          throw new RequestRejectedException(
               ErrorCode.UNKNOWN_TYPE,
               "this Content-Type cannot be shown as text: send text/plain, JSON or a form");
     };
@@ -65,8 +66,8 @@ record ContentType(Kind kind, Charset charset, String boundary) {
 
   /// Decodes text. A byte order mark of UTF-16, which PowerShell writes, overrides UTF-8.
   ///
-  /// @throws RequestRefused BAD_REQUEST if the bytes are not valid in the charset
-  String decode(byte[] bytes) throws RequestRefused {
+  /// @throws RequestRejectedException BAD_REQUEST if the bytes are not valid in the charset
+  String decode(byte[] bytes) throws RequestRejectedException {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     char first = bytes.length < Character.BYTES ? 0 : buffer.getChar(0);
     boolean isUtf16 = first == '\ufeff' || first == '\ufffe';
@@ -79,8 +80,8 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     }
   }
 
-  RequestRefused invalidText() {
-    return new RequestRefused(
+  RequestRejectedException invalidText() {
+    return new RequestRejectedException(
         ErrorCode.BAD_REQUEST,
         "the body is not valid %s: send text, and name its charset in Content-Type"
             .formatted(charset.name()));

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.io.ByteArrayOutputStream;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -55,8 +55,8 @@ record Form(Map<String, String> fields, List<String> files) {
 
   /// Decodes a URL-encoded form. Returns empty if the text is not one.
   ///
-  /// @throws RequestRefused BAD_REQUEST if a value is not valid in the charset
-  static Optional<Form> urlEncoded(String text, ContentType type) throws RequestRefused {
+  /// @throws RequestRejectedException BAD_REQUEST if a value is not valid in the charset
+  static Optional<Form> urlEncoded(String text, ContentType type) throws RequestRejectedException {
     String[] pairs = text.split("&", FIELDS_MAX + 1);
     boolean isForm =
         text.startsWith(PAYLOAD + "=")
@@ -84,11 +84,11 @@ record Form(Map<String, String> fields, List<String> files) {
 
   /// Decodes a `multipart/form-data` body.
   ///
-  /// @throws RequestRefused if it is malformed or incomplete, or a field is not text
-  static Form multipart(byte[] body, ContentType type) throws RequestRefused {
+  /// @throws RequestRejectedException if it is malformed or incomplete, or a field is not text
+  static Form multipart(byte[] body, ContentType type) throws RequestRejectedException {
     Parts parts = new Parts();
     if (type.boundary().length() > BOUNDARY_CHARACTERS_MAX) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "the multipart boundary has over %d characters".formatted(BOUNDARY_CHARACTERS_MAX));
     }
@@ -98,7 +98,7 @@ record Form(Map<String, String> fields, List<String> files) {
       parser.parse(Content.Chunk.from(ByteBuffer.wrap(body), true));
     }
     if (!parts.isComplete) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "the multipart body is incomplete, does not match its boundary, or has over %d parts"
               .formatted(FIELDS_MAX));

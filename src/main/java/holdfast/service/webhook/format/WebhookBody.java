@@ -5,7 +5,7 @@ import static holdfast.service.webhook.format.Texts.prefixed;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.service.webhook.format.ContentType.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,13 +33,14 @@ public final class WebhookBody {
 
   /// Returns the message for a body. Its text is valid for POST_WEBHOOK.
   ///
-  /// @throws RequestRefused UNKNOWN_TYPE (HTTP 415) if the media type, charset or encoding is not
-  ///   supported; BAD_REQUEST if the body is malformed or has no text
-  public static WebhookMessage read(WebhookHeaders headers, byte[] body) throws RequestRefused {
+  /// @throws RequestRejectedException UNKNOWN_TYPE (HTTP 415) if the media type, charset or
+  ///   encoding is not supported; BAD_REQUEST if the body is malformed or has no text
+  public static WebhookMessage read(WebhookHeaders headers, byte[] body)
+      throws RequestRejectedException {
     String encoding = headers.contentEncoding();
     // Some scripts put the charset here. Only compression makes a body unreadable.
     if (encoding.matches("(?i).*\\b(gzip|deflate|br|zstd|compress)\\b.*")) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.UNKNOWN_TYPE, "compressed bodies are not supported: omit Content-Encoding");
     }
     ContentType type = ContentType.parse(headers.contentType());
@@ -56,10 +57,11 @@ public final class WebhookBody {
         Texts.shortened(text, ClientRequest.TEXT_CHARACTERS_MAX), message.notifiesRoom());
   }
 
-  private static WebhookMessage multipart(WebhookHeaders headers, Form form) throws RequestRefused {
+  private static WebhookMessage multipart(WebhookHeaders headers, Form form)
+      throws RequestRejectedException {
     WebhookMessage message = form(headers, form);
     if (message.text().isEmpty() && !form.files().isEmpty()) {
-      throw new RequestRefused(
+      throw new RequestRejectedException(
           ErrorCode.UNKNOWN_TYPE, "a webhook cannot post files: send a field named text");
     }
     return new WebhookMessage(
@@ -68,7 +70,7 @@ public final class WebhookBody {
   }
 
   private static WebhookMessage singlePart(WebhookHeaders headers, ContentType type, String content)
-      throws RequestRefused {
+      throws RequestRejectedException {
     Matcher unencoded = UNENCODED_PAYLOAD.matcher(content);
     if (unencoded.lookingAt()) {
       return textOrJson(headers, Kind.JSON, content.substring(unencoded.end()));
@@ -78,7 +80,8 @@ public final class WebhookBody {
       Optional<Form> form = Form.urlEncoded(content, type);
       WebhookMessage message = form.isPresent() ? form(headers, form.get()) : WebhookMessage.of("");
       if (hasPayload && form.isEmpty()) {
-        throw new RequestRefused(ErrorCode.BAD_REQUEST, "the field payload is not URL-encoded");
+        throw new RequestRejectedException(
+            ErrorCode.BAD_REQUEST, "the field payload is not URL-encoded");
       }
       // Otherwise it is a text that resembles a form, such as `load=9`.
       if (hasPayload || !message.text().isEmpty()) {
@@ -88,7 +91,8 @@ public final class WebhookBody {
     return textOrJson(headers, type.kind(), content);
   }
 
-  private static WebhookMessage form(WebhookHeaders headers, Form form) throws RequestRefused {
+  private static WebhookMessage form(WebhookHeaders headers, Form form)
+      throws RequestRejectedException {
     Optional<String> wrapped = form.wrapped();
     return wrapped.isPresent()
         ? textOrJson(headers, Kind.UNSPECIFIC, wrapped.get().strip())
@@ -97,13 +101,13 @@ public final class WebhookBody {
 
   /// Reads valid JSON whatever its declared type, since many senders label it `text/plain`.
   private static WebhookMessage textOrJson(WebhookHeaders headers, Kind kind, String content)
-      throws RequestRefused {
+      throws RequestRejectedException {
     boolean looksLikeJson = JSON_START.matcher(content).lookingAt();
     Optional<List<Json>> events =
         looksLikeJson || kind == Kind.JSON ? Json.parse(content) : Optional.empty();
     if (events.isEmpty()) {
       if (looksLikeJson && kind != Kind.TEXT) {
-        throw new RequestRefused(
+        throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
             "the body is not valid JSON, or is too complex; send plain text as text/plain");
       }
@@ -145,8 +149,8 @@ public final class WebhookBody {
     return new WebhookMessage(OtherJson.read(event, slack.text()), slack.notifiesRoom());
   }
 
-  private static RequestRefused noText() {
-    return new RequestRefused(
+  private static RequestRejectedException noText() {
+    return new RequestRejectedException(
         ErrorCode.BAD_REQUEST,
         "the body has no text: send plain text, or JSON with a field text, title or message");
   }

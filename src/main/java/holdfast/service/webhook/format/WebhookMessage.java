@@ -4,7 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.wire.ErrorSentences;
 
 /// The message that a webhook's body stands for.
@@ -18,13 +18,13 @@ public record WebhookMessage(String text, boolean notifiesRoom) {
 
   /// Returns the request that posts this message.
   ///
-  /// @throws RequestRefused BAD_REQUEST if the secret or the text is not valid
+  /// @throws RequestRejectedException BAD_REQUEST if the secret or the text is not valid
   public ClientRequest.PostWebhook toRequest(RequestHeader header, String secret)
-      throws RequestRefused {
+      throws RequestRejectedException {
     try {
       return new ClientRequest.PostWebhook(header, secret, text, notifiesRoom);
     } catch (InvalidRequestException e) {
-      throw new RequestRefused(ErrorCode.BAD_REQUEST, ErrorSentences.of(e));
+      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, ErrorSentences.of(e));
     }
   }
 }

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader;
-import holdfast.api.service.RequestRefused;
+import holdfast.api.service.RequestRejectedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -28,7 +28,8 @@ final class WebhookBodyTest {
   private static final String MULTIPART = "Content-Type: multipart/form-data; boundary=\"b\"";
 
   /// Reads a body with headers of the form `Name: value`.
-  private static WebhookMessage read(byte[] body, String... headers) throws RequestRefused {
+  private static WebhookMessage read(byte[] body, String... headers)
+      throws RequestRejectedException {
     return WebhookBody.read(WebhookHeaders.of(name -> header(name, headers)), body);
   }
 
@@ -40,12 +41,12 @@ final class WebhookBodyTest {
         .findFirst();
   }
 
-  private static String text(String body, String... headers) throws RequestRefused {
+  private static String text(String body, String... headers) throws RequestRejectedException {
     return read(body.getBytes(UTF_8), headers).text();
   }
 
   private static ErrorCode refusal(byte[] body, String... headers) {
-    return assertThrows(RequestRefused.class, () -> read(body, headers)).code();
+    return assertThrows(RequestRejectedException.class, () -> read(body, headers)).code();
   }
 
   private static String part(String disposition, String content) {

@@ -5,16 +5,16 @@ import holdfast.api.OkPayload;
 import java.util.OptionalLong;
 
 /// The answer to a request.
-public sealed interface Answer {
+public sealed interface Response {
   /// It was done.
-  record Ok(OkPayload payload) implements Answer {}
+  record Ok(OkPayload payload) implements Response {}
 
   /// It was refused. Also tells a client what concerns no request, such as the end of its login.
   ///
   /// @param message a sentence for people
   /// @param retryAfterMs when to repeat the request, if the service knows
-  record Refused(ErrorCode code, String message, OptionalLong retryAfterMs) implements Answer {
-    public Refused(ErrorCode code, String message) {
+  record Rejected(ErrorCode code, String message, OptionalLong retryAfterMs) implements Response {
+    public Rejected(ErrorCode code, String message) {
       this(code, message, OptionalLong.empty());
     }
   }

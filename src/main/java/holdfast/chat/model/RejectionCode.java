@@ -1,7 +1,7 @@
 package holdfast.chat.model;
 
 /// Why a command of the log changed nothing. The names equal the protocol's error codes.
-public enum Refusal {
+public enum RejectionCode {
   BAD_REQUEST,
   FORGOTTEN,
   NOT_LOGGED_IN,

@@ -11,10 +11,10 @@ import holdfast.chat.model.RequestKey;
 ///   derived from the username
 /// @param key digest of principal and request_id
 /// @param payload digest of the request's content
-public record RememberedRequest(long id, long time, long principal, Digest key, Digest payload) {
+public record DedupEntry(long id, long time, long principal, Digest key, Digest payload) {
   /// The record of `request`, which the command `id` carried at `time`.
-  public static RememberedRequest of(long id, long time, RequestKey request) {
-    return new RememberedRequest(id, time, principalOf(request), keyOf(request), request.payload());
+  public static DedupEntry of(long id, long time, RequestKey request) {
+    return new DedupEntry(id, time, principalOf(request), keyOf(request), request.payload());
   }
 
   /// The account's id, or for REGISTER the top bit and 63 bits of the name's digest.

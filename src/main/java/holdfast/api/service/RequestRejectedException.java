@@ -5,29 +5,30 @@ import holdfast.chat.model.Outcome;
 import java.util.OptionalLong;
 
 /// Thrown where a request is refused. This is an expected outcome, so it has no stack trace.
-public final class RequestRefused extends Exception {
+public final class RequestRejectedException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final ErrorCode code;
   private final long retryAfterMs;
 
-  public RequestRefused(ErrorCode code, String message) {
+  public RequestRejectedException(ErrorCode code, String message) {
     this(code, message, -1);
   }
 
-  public RequestRefused(ErrorCode code, String message, long retryAfterMs) {
+  public RequestRejectedException(ErrorCode code, String message, long retryAfterMs) {
     super(message, null, false, false);
     this.code = code;
     this.retryAfterMs = retryAfterMs;
   }
 
   /// The refusal of a write by the chat's rules.
-  public static RequestRefused of(Outcome.Refused refused) {
-    return new RequestRefused(ErrorCode.valueOf(refused.code().name()), refused.message());
+  public static RequestRejectedException of(Outcome.Rejected rejected) {
+    return new RequestRejectedException(
+        ErrorCode.valueOf(rejected.code().name()), rejected.message());
   }
 
-  public static RequestRefused shuttingDown() {
-    return new RequestRefused(
+  public static RequestRejectedException shuttingDown() {
+    return new RequestRejectedException(
         ErrorCode.SHUTTING_DOWN, "this server is stopping; repeat the request at another server");
   }
 
@@ -36,8 +37,8 @@ public final class RequestRefused extends Exception {
   }
 
   /// What the client is told.
-  public Answer.Refused answer() {
-    return new Answer.Refused(
+  public Response.Rejected response() {
+    return new Response.Rejected(
         code,
         getMessage(),
         retryAfterMs < 0 ? OptionalLong.empty() : OptionalLong.of(retryAfterMs));
@@ -45,7 +46,7 @@ public final class RequestRefused extends Exception {
 
   /// Whether the refusal depends on something being absent or outdated. A server that may lag must
   /// confirm a read index before it sends such a refusal (PROTOCOL, Any server).
-  public boolean restsOnAbsence() {
+  public boolean mayBeCausedByLag() {
     return switch (code) {
       case NO_SUCH_USER,
           NO_SUCH_ROOM,

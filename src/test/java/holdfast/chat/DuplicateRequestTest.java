@@ -5,18 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatMachine.ApplyResult;
-import holdfast.chat.ChatMachine.Remembered;
-import holdfast.chat.dedup.RememberedRequest;
+import holdfast.chat.ChatMachine.EarlierRequest;
+import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Refusal;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class RepeatedRequestTest {
+final class DuplicateRequestTest {
   private static final long AGE_MS = 1_000;
   private static final int KEPT = 5;
 
@@ -41,7 +41,7 @@ final class RepeatedRequestTest {
   void aRepeatedRefusalStaysEvenIfItsReasonIsGone() {
     RequestKey request = ChatBench.request(bob, "j", "join");
     ApplyResult first = chat.apply(new Command.JoinRoom(chat.now(), request, 4));
-    assertEquals(Refusal.NO_SUCH_ROOM, ChatBench.refusal(first));
+    assertEquals(RejectionCode.NO_SUCH_ROOM, ChatBench.refusal(first));
     chat.create(alice, "#den");
     ApplyResult again = chat.apply(new Command.JoinRoom(chat.now(), request, 4));
     assertEquals(new ApplyResult(first.outcome(), true, List.of()), again);
@@ -51,10 +51,10 @@ final class RepeatedRequestTest {
   void anotherContentUnderTheSameRequestIdIsRefused() {
     send(alice, "a", "hi");
     ApplyResult other = send(alice, "a", "ho");
-    assertEquals(Refusal.BAD_REQUEST, ChatBench.refusal(other));
+    assertEquals(RejectionCode.BAD_REQUEST, ChatBench.refusal(other));
     assertEquals(chat.lastId(), other.outcome().id());
     assertEquals(1, chat.state.lastSeq(direct));
-    assertTrue(send(alice, "a", "hi").repeat());
+    assertTrue(send(alice, "a", "hi").duplicate());
   }
 
   @Test
@@ -67,22 +67,23 @@ final class RepeatedRequestTest {
   void aRepeatedRegistrationIsRecognizedByItsUsername() {
     RequestKey ofAlice = ChatBench.registration("alice", "r");
     assertEquals(
-        Optional.of(new Remembered.First(new Outcome.Done(alice))), chat.remembered(ofAlice));
+        Optional.of(new EarlierRequest.Duplicate(new Outcome.Done(alice))),
+        chat.remembered(ofAlice));
     assertEquals(Optional.empty(), chat.remembered(ChatBench.registration("carol", "r")));
-    assertTrue(RememberedRequest.of(1, 1, ofAlice).principal() < 0);
+    assertTrue(DedupEntry.of(1, 1, ofAlice).principal() < 0);
     assertNotEquals(
-        RememberedRequest.of(1, 1, ofAlice).principal(),
-        RememberedRequest.of(1, 1, ChatBench.registration("bob", "r")).principal());
+        DedupEntry.of(1, 1, ofAlice).principal(),
+        DedupEntry.of(1, 1, ChatBench.registration("bob", "r")).principal());
   }
 
   @Test
   void remembersRequestsBeforeTheyAreProposed() {
     ApplyResult first = send(alice, "a", "hi");
     assertEquals(
-        Optional.of(new Remembered.First(first.outcome())),
+        Optional.of(new EarlierRequest.Duplicate(first.outcome())),
         chat.remembered(ChatBench.request(alice, "a", "hi")));
     assertEquals(
-        Optional.of(new Remembered.OtherContent()),
+        Optional.of(new EarlierRequest.Conflict()),
         chat.remembered(ChatBench.request(alice, "a", "ho")));
     assertEquals(Optional.empty(), chat.remembered(ChatBench.request(alice, "b", "hi")));
   }
@@ -91,7 +92,7 @@ final class RepeatedRequestTest {
   void aRequestIsForgottenAfterItsAgeInCommandTime() {
     send(alice, "a", "hi");
     chat.pass(AGE_MS);
-    assertTrue(send(alice, "a", "hi").repeat());
+    assertTrue(send(alice, "a", "hi").duplicate());
     chat.pass(1);
     assertEquals(new Outcome.Sent(5, direct, 2, chat.now()), send(alice, "a", "hi").outcome());
   }
@@ -103,7 +104,7 @@ final class RepeatedRequestTest {
       send(alice, "a", "ho");
       send(alice, "a", "hi");
     }
-    assertTrue(send(alice, "a", "hi").repeat());
+    assertTrue(send(alice, "a", "hi").duplicate());
   }
 
   @Test
@@ -112,7 +113,7 @@ final class RepeatedRequestTest {
     for (int i = 0; i < KEPT - 1; i++) {
       chat.account("user" + i);
     }
-    assertTrue(send(alice, "a", "hi").repeat());
+    assertTrue(send(alice, "a", "hi").duplicate());
     chat.account("one-more");
     assertEquals(2, ((Outcome.Sent) send(alice, "a", "hi").outcome()).seq());
   }
@@ -124,7 +125,7 @@ final class RepeatedRequestTest {
     chat.restart();
     assertEquals(new ApplyResult(first.outcome(), true, List.of()), send(alice, "a", "hi"));
     assertEquals(
-        Optional.of(new Remembered.First(refused.outcome())),
+        Optional.of(new EarlierRequest.Duplicate(refused.outcome())),
         chat.remembered(ChatBench.request(alice, "own-" + refused.outcome().id(), "")));
   }
 
@@ -149,14 +150,14 @@ final class RepeatedRequestTest {
     for (int i = 0; i < KEPT - 1; i++) {
       send(bob, "other " + i, "ho");
     }
-    assertTrue(sendSince(known, "a").repeat());
+    assertTrue(sendSince(known, "a").duplicate());
     send(bob, "one more", "ho");
-    assertEquals(Refusal.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
     assertEquals(KEPT + 1, chat.state.lastSeq(direct), "not sent again");
     // The refusal is an outcome like any other.
     chat.restart();
-    assertTrue(sendSince(known, "a").repeat());
-    assertEquals(Refusal.FORGOTTEN, ChatBench.refusal(sendSince(known, "never sent before")));
+    assertTrue(sendSince(known, "a").duplicate());
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "never sent before")));
     // What was forgotten cannot be an attempt that was made later.
     assertTrue(sendSince(first + 2, "b").outcome() instanceof Outcome.Sent);
   }
@@ -166,10 +167,10 @@ final class RepeatedRequestTest {
     long known = chat.lastId();
     long first = sendSince(known, "a").outcome().id();
     chat.pass(AGE_MS + 1);
-    assertEquals(Optional.empty(), chat.machine().forgotten(since(known, request("a"))));
+    assertEquals(Optional.empty(), chat.machine().checkForgotten(since(known, request("a"))));
     send(bob, "time goes on", "ho");
-    assertTrue(chat.machine().forgotten(since(known, request("a"))).isPresent());
-    assertEquals(Refusal.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
+    assertTrue(chat.machine().checkForgotten(since(known, request("a"))).isPresent());
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(known, "a")));
     assertTrue(sendSince(first, "b").outcome() instanceof Outcome.Sent, "nothing came between");
   }
 
@@ -185,6 +186,6 @@ final class RepeatedRequestTest {
     for (int i = 0; i < KEPT; i++) {
       send(bob, "other " + i, "ho");
     }
-    assertEquals(Refusal.FORGOTTEN, ChatBench.refusal(sendSince(0, "c")));
+    assertEquals(RejectionCode.FORGOTTEN, ChatBench.refusal(sendSince(0, "c")));
   }
 }
