@@ -28,7 +28,7 @@ All commands; `./setup_distributed.sh COMMAND --help` says more:
 
   this machine    up down restart supervise status health open chat demo server
   the cluster     add join remove replace move transfer certificate found survivor
-  data            backup restore check dump import export
+  data            backup restore check import export
   people          user registration
   the program     build       only build
                   package     a release in target/package: archive, Debian package, SBOM, licences, checksums

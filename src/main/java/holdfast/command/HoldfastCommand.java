@@ -66,7 +66,6 @@ public final class HoldfastCommand implements Runnable {
           BackupCommand.class,
           RestoreCommand.class,
           CheckCommand.class,
-          DumpCommand.class,
           ImportCommand.class,
           ExportCommand.class,
           UserCommand.class,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.RawClient;
+import holdfast.storage.RawSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Operators' commands as separate processes: transfer, backup, check, dump, restore, supervise.
+/// Operators' commands as separate processes: transfer, backup, check, restore, supervise.
 @Tag("slow")
 final class OperatorsIT {
   private static final String ROOM = "#ledger";
@@ -72,14 +73,12 @@ final class OperatorsIT {
         int before = writers.acknowledged();
         Commands.ok(servers, "backup", "--server", "3", "monday.backup");
         writers.awaitMore(20);
-        String dump = Commands.ok(servers, "dump", "--file", "monday.backup", "--json");
-        long inBackup = dump.lines().filter(line -> line.contains("\"type\":\"message\"")).count();
+        long inBackup = RawSql.countMessages(servers.folder().resolve("monday.backup"));
         assertTrue(inBackup >= before, inBackup + " messages, " + before + " were acknowledged");
         writers.stop();
         String checked = Commands.ok(servers, "check");
         assertTrue(checked.endsWith("all servers are intact and equal\n"), checked);
-        long inServer =
-            Commands.ok(servers, "dump", "--server", "2", "--conversation", ROOM).lines().count();
+        long inServer = messages(servers, 2);
         assertTrue(inServer >= inBackup, inServer + " on server 2, " + inBackup + " in the backup");
 
         assertEquals(
@@ -116,11 +115,8 @@ final class OperatorsIT {
   }
 
   /// Counts the messages in a server's database file, whether it runs or not.
-  private static long messages(ServerProcesses servers, int number) throws Exception {
-    return Commands.ok(servers, "dump", "--server", Integer.toString(number), "--json")
-        .lines()
-        .filter(line -> line.contains("\"type\":\"message\""))
-        .count();
+  private static long messages(ServerProcesses servers, int number) {
+    return RawSql.countMessages(servers.directory(number).resolve("holdfast.db"));
   }
 
   @Tag("nightly")

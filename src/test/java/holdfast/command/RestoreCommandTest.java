@@ -10,7 +10,7 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.protocol.FileClient;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
-import holdfast.storage.ChatDump;
+import holdfast.storage.RawSql;
 import holdfast.storage.chat.AdminReads;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ImportRows;
@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,17 +137,10 @@ final class RestoreCommandTest {
     named.forEach(line -> assertTrue(printed.toString().contains(line), printed::toString));
     assertArrayEquals(bytes, Files.readAllBytes(database));
     assertEquals(0, run(machine, "restore", database.toString(), "--yes"), printed::toString);
-    List<ChatDump.StoredMessage> restored = new ArrayList<>();
-    try (ChatDump dump = ChatDump.open(database)) {
-      dump.messages(Optional.empty(), restored::add);
-    }
-    assertEquals(messages, restored.size());
+    assertEquals(messages, RawSql.countMessages(database));
     assertEquals(
         lost,
-        restored.stream()
-            .filter(one -> !one.text().startsWith("<"))
-            .map(ChatDump.StoredMessage::seq)
-            .toList());
+        RawSql.longs(database, "SELECT seq FROM message WHERE text NOT LIKE '<%' ORDER BY id"));
     assertFalse(Salvage.isNeeded(database));
   }
 

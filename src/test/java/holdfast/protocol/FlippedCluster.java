@@ -11,7 +11,7 @@ import holdfast.protocol.TestServers.Person;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.server.StartException;
-import holdfast.storage.ChatDump;
+import holdfast.storage.RawSql;
 import holdfast.storage.sqlite.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,9 +88,8 @@ final class FlippedCluster {
                 cluster.textsAt(each).containsAll(cluster.texts) && cluster.deliversFiles(each));
       }
       servers.endAll();
-      try (ChatDump dump = ChatDump.open(cluster.directory(1).resolve(DataDirectory.MAIN))) {
-        cluster.clusterId = dump.summary().clusterId();
-      }
+      Path database = cluster.directory(1).resolve(DataDirectory.MAIN);
+      cluster.clusterId = RawSql.strings(database, "SELECT cluster_id FROM state").getFirst();
       copy(servers.config().dataDir(), cluster.original);
       return cluster;
     }

@@ -188,7 +188,7 @@ class TidyTest {
         noClasses()
             .that()
             .haveNameNotMatching(
-                ".*\\.(Emoji|EmojiList|EmojiNames|ErrorSentences|Workspace|SavedSessions|Script|DumpCommand)(\\$.*)?")
+                ".*\\.(Emoji|EmojiList|EmojiNames|ErrorSentences|Workspace|SavedSessions|Script)(\\$.*)?")
             .should()
             .callMethod(JsonMapper.class, "shared")
             .orShould()

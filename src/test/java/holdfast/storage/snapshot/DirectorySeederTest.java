@@ -13,9 +13,9 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
-import holdfast.storage.ChatDump;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.RandomChat;
+import holdfast.storage.RawSql;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreBench;
 import holdfast.storage.StoreSettings;
@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,27 +115,26 @@ final class DirectorySeederTest {
           stateFile,
           temp.resolve("new"),
           DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(middle)));
-      List<Long> before = new ArrayList<>();
-      List<Long> after = new ArrayList<>();
-      try (ChatDump old = ChatDump.open(temp.resolve("backup"));
-          ChatDump corrected = ChatDump.open(temp.resolve("new/holdfast.db"))) {
-        assertEquals(middle, corrected.summary().time());
-        old.messages(Optional.empty(), message -> before.add(Math.min(middle, message.time())));
-        old.accounts(account -> before.add(Math.min(middle, account.created())));
-        corrected.messages(Optional.empty(), message -> after.add(message.time()));
-        corrected.accounts(account -> after.add(account.created()));
-      }
+      List<Long> before =
+          times(temp.resolve("backup")).stream().map(time -> Math.min(middle, time)).toList();
+      List<Long> after = times(temp.resolve("new/holdfast.db"));
+      assertEquals(
+          List.of(middle), RawSql.longs(temp.resolve("new/holdfast.db"), "SELECT time FROM state"));
       assertTrue(before.contains(middle), "some are later");
       assertEquals(before, after);
     }
   }
 
-  private static List<String> accounts(Path directory) throws StoreException {
-    List<String> names = new ArrayList<>();
-    try (ChatDump stored = ChatDump.open(directory.resolve("holdfast.db"))) {
-      stored.accounts(account -> names.add(account.username()));
-    }
-    return names;
+  private static List<Long> times(Path database) {
+    List<Long> times =
+        new ArrayList<>(RawSql.longs(database, "SELECT time FROM message ORDER BY id"));
+    times.addAll(RawSql.longs(database, "SELECT created FROM account ORDER BY id"));
+    return times;
+  }
+
+  private static List<String> accounts(Path directory) {
+    return RawSql.strings(
+        directory.resolve("holdfast.db"), "SELECT username FROM account ORDER BY username");
   }
 
   @Test
@@ -264,32 +264,22 @@ final class DirectorySeederTest {
   }
 
   @Test
-  void messagesCanBeDumpedWhileTheServerRuns() throws Exception {
+  void documentedSqlQueriesWorkOnBackupsAndLiveDatabases() throws Exception {
+    List<String> queries =
+        Pattern.compile("sqlite3 .*\"(SELECT[^\"]+)\"")
+            .matcher(Files.readString(Path.of("docs/OPERATING.md")))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    assertEquals(2, queries.size());
     try (StoreBench source = source()) {
-      try (ChatDump stored = ChatDump.open(temp.resolve("source/holdfast.db"))) {
-        assertEquals("c0ffee", stored.summary().clusterId());
-        assertEquals(COMMANDS, stored.summary().appliedIndex());
-        assertEquals(model.accountIds().size(), accounts(temp.resolve("source")).size());
-        List<ChatDump.StoredMessage> messages = new ArrayList<>();
-        stored.messages(Optional.empty(), messages::add);
-        long[] counted = {0};
-        stored.conversations(conversation -> {
-          counted[0] += conversation.messages();
-          List<ChatDump.StoredMessage> own = new ArrayList<>();
-          stored.messages(Optional.of(conversation.name()), own::add);
-          if (conversation.name().startsWith("@")) {
-            assertEquals(conversation.messages(), own.size());
-            assertEquals(conversation.lastSeq(), own.getLast().seq());
-          }
-        });
-        assertEquals(messages.size(), counted[0]);
-        assertEquals(StateFile.verified(backup(source).file()).messages(), messages.size());
-        assertFalse(messages.stream().anyMatch(message -> message.conversation().contains("?")));
-        List<String> rooms = new ArrayList<>();
-        stored.rooms(room -> rooms.add(room.name()));
-        assertFalse(rooms.isEmpty());
+      StateFile backup = backup(source);
+      for (Path database : List.of(backup.file(), temp.resolve("source/holdfast.db"))) {
+        assertFalse(RawSql.strings(database, queries.getFirst()).isEmpty());
+        List<String> conversations = RawSql.strings(database, queries.getLast());
+        assertEquals(backup.messages(), conversations.size());
+        assertTrue(conversations.stream().allMatch(name -> name.matches("#.+|@.+ @.+")));
       }
     }
-    assertThrows(StoreException.class, () -> ChatDump.open(temp.resolve("source/search.db")));
   }
 }

@@ -16,7 +16,6 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
 import holdfast.replication.log.SnapshotPart;
-import holdfast.storage.ChatDump;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SnapshotCourier;
 import holdfast.storage.SqliteStore;
@@ -145,12 +144,6 @@ final class MigrationTest {
     assertEquals(ORIGINAL_TIME + 1, added.sentAt());
     assertTrue(added.isImported() && added.broadcast());
     assertEquals(Optional.of(added), bench.reads().messageAt(room, seq));
-    List<Long> dumped = new ArrayList<>();
-    try (ChatDump dump = ChatDump.open(bench.store.main.file())) {
-      dump.messages(Optional.empty(), message -> dumped.add(message.time()));
-    }
-    assertEquals(ORIGINAL_TIME, dumped.getFirst());
-    assertEquals(ORIGINAL_TIME + 1, dumped.getLast());
   }
 
   @Test

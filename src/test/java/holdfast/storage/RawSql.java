@@ -1,0 +1,28 @@
+package holdfast.storage;
+
+import holdfast.storage.sqlite.Sqlite;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Runs SQL queries on a database file or a backup without modifying it. The server may be running.
+public final class RawSql {
+  private static final int CACHE_KIB = 1_024;
+
+  private RawSql() {}
+
+  /// Returns the first column of the query's result.
+  public static List<String> strings(Path database, String query) {
+    try (Sqlite sqlite = Sqlite.openUntouched(database, CACHE_KIB)) {
+      return sqlite.prepare(query).list(row -> row.getString(1));
+    }
+  }
+
+  /// Returns the first column of the query's result as numbers.
+  public static List<Long> longs(Path database, String query) {
+    return strings(database, query).stream().map(Long::valueOf).toList();
+  }
+
+  public static long countMessages(Path database) {
+    return longs(database, "SELECT count(*) FROM message").getFirst();
+  }
+}
