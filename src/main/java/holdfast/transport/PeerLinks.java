@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import holdfast.util.LogThrottle;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
@@ -222,9 +223,6 @@ public final class PeerLinks implements AutoCloseable {
   /// How long a server that asks to join waits for the answer.
   static final Duration JOIN_MAX = Duration.ofSeconds(12);
 
-  /// At most one warning about strangers in this time.
-  private static final long WARNING_NANOS = 1_000_000_000L;
-
   private final Settings settings;
   private final Supplier<PeerIdentity> identity;
   private final Handler handler;
@@ -233,8 +231,13 @@ public final class PeerLinks implements AutoCloseable {
   private final Map<Integer, InboundLink> inbound = new ConcurrentHashMap<>();
   private final ConnectionBudget strangers = budget(Runtime.getRuntime().maxMemory());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final RepeatedLines warnings = new RepeatedLines();
-  private final AtomicLong nextWarning = new AtomicLong(System.nanoTime());
+
+  /// Logs each distinct warning about unauthenticated connections at most once per hour.
+  private final LogThrottle repeatedWarnings = new LogThrottle(Duration.ofHours(1), 1, 64);
+
+  /// Limits all of these warnings together to one per second.
+  private final LogThrottle allWarnings = new LogThrottle(Duration.ofSeconds(1));
+
   private volatile Optional<Listener> listener = Optional.empty();
   private volatile boolean closed;
 
@@ -467,12 +470,9 @@ public final class PeerLinks implements AutoCloseable {
 
   private void warn(String message) {
     long now = System.nanoTime();
-    long next = nextWarning.get();
-    Optional<String> line = warnings.next(message, now);
-    if (line.isPresent()
-        && now - next >= 0
-        && nextWarning.compareAndSet(next, now + WARNING_NANOS)) {
-      log.warn("{}", line.get());
+    Optional<String> suffix = repeatedWarnings.next(message, now);
+    if (suffix.isPresent() && allWarnings.next(now).isPresent()) {
+      log.warn("{}{}", message, suffix.get());
     }
   }
 

@@ -1,31 +1,85 @@
 package holdfast.util;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
-/// Limits a log line that may come often to one in a time, and counts the omitted ones.
-/// Thread-safe.
+/// Rate-limits a log statement, and counts the lines that it suppresses. Thread-safe.
+///
+/// The limit can apply per key, such as a client's address, so that a flood from one source does
+/// not hide the lines of the others. The number of keys is bounded, and further keys share one
+/// limit.
 public final class LogThrottle {
-  private final long pauseNanos;
-  private boolean logged;
-  private long loggedNanos;
-  private long omitted;
+  /// Maximum interval of the shared limit, so that a flood of keys hides a new key only briefly.
+  private static final long OVERFLOW_INTERVAL_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
-  public LogThrottle(Duration pause) {
-    this.pauseNanos = pause.toNanos();
+  private final long intervalNanos;
+  private final int linesMax;
+  private final int keysMax;
+  private final Map<String, Window> windows = new HashMap<>();
+
+  /// Shared by the keys that do not fit into `windows`.
+  private final Window overflow;
+
+  /// Allows one line per `interval`.
+  public LogThrottle(Duration interval) {
+    this(interval, 1, 1);
   }
 
-  /// Returns the end of the line, which states how many were omitted since the last one. Empty if
-  /// this line must be omitted, too.
-  public synchronized Optional<String> next(long nowNanos) {
-    if (logged && nowNanos - loggedNanos < pauseNanos) {
-      omitted++;
-      return Optional.empty();
+  /// Allows `linesMax` lines per key and `interval`, and tracks at most `keysMax` keys at a time.
+  public LogThrottle(Duration interval, int linesMax, int keysMax) {
+    this.intervalNanos = interval.toNanos();
+    this.linesMax = linesMax;
+    this.keysMax = keysMax;
+    this.overflow = new Window(Math.min(intervalNanos, OVERFLOW_INTERVAL_NANOS_MAX));
+  }
+
+  /// Returns empty if the caller must suppress its line. Otherwise returns a suffix for the line
+  /// with the number of lines suppressed since the previous one, or "" if there were none.
+  public Optional<String> next(long nowNanos) {
+    return next("", nowNanos);
+  }
+
+  /// Like [#next(long)], but counts the line against the limit of `key`.
+  public synchronized Optional<String> next(String key, long nowNanos) {
+    if (!windows.containsKey(key) && windows.size() >= keysMax) {
+      windows.values().removeIf(window -> window.hasExpired(nowNanos));
+      if (windows.size() >= keysMax) {
+        return overflow.next(nowNanos);
+      }
     }
-    String end = omitted == 0 ? "" : "; %d more since the last such line".formatted(omitted);
-    logged = true;
-    loggedNanos = nowNanos;
-    omitted = 0;
-    return Optional.of(end);
+    return windows.computeIfAbsent(key, _ -> new Window(intervalNanos)).next(nowNanos);
+  }
+
+  /// Counts the lines of one interval, which starts with its first line.
+  private final class Window {
+    private final long lengthNanos;
+    private long startNanos;
+    private int lines;
+    private long suppressed;
+
+    Window(long lengthNanos) {
+      this.lengthNanos = lengthNanos;
+    }
+
+    boolean hasExpired(long nowNanos) {
+      return lines == 0 || nowNanos - startNanos >= lengthNanos;
+    }
+
+    Optional<String> next(long nowNanos) {
+      if (hasExpired(nowNanos)) {
+        startNanos = nowNanos;
+        lines = 0;
+      }
+      if (lines == linesMax) {
+        suppressed++;
+        return Optional.empty();
+      }
+      lines++;
+      String suffix = suppressed == 0 ? "" : "; similar lines suppressed: " + suppressed;
+      suppressed = 0;
+      return Optional.of(suffix);
+    }
   }
 }

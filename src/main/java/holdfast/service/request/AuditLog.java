@@ -1,5 +1,6 @@
 package holdfast.service.request;
 
+import java.time.Duration;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.ImportAdmin;
@@ -13,7 +14,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.session.ClientConnection;
-import holdfast.util.LineLimit;
+import holdfast.util.LogThrottle;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,13 +25,13 @@ public final class AuditLog {
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
   /// Lines about forbidden requests from one address.
-  private static final LineLimit FORBIDDEN = new LineLimit(5, 64);
+  private static final LogThrottle FORBIDDEN = new LogThrottle(Duration.ofMinutes(1), 5, 64);
 
   /// Lines about one account's bans.
-  private static final LineLimit MODERATORS = new LineLimit(60, 1_024);
+  private static final LogThrottle MODERATORS = new LogThrottle(Duration.ofMinutes(1), 60, 1_024);
 
   /// Lines about one administrator's reads. Their changes are rate-limited, and all logged.
-  private static final LineLimit READS = new LineLimit(10, 1_024);
+  private static final LogThrottle READS = new LogThrottle(Duration.ofMinutes(1), 10, 1_024);
 
   private AuditLog() {}
 

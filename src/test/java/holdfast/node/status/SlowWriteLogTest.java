@@ -77,7 +77,7 @@ final class SlowWriteLogTest {
     }
     List<String> taken = lines.take();
     assertEquals(2, taken.size(), taken.toString());
-    assertTrue(taken.getLast().endsWith("9 more since the last such line"), taken.getLast());
+    assertTrue(taken.getLast().endsWith("suppressed: 9"), taken.getLast());
   }
 
   private void clientWaits(Replica of, int ms) {
