@@ -142,6 +142,14 @@ public final class HoldfastCommand implements Runnable {
     return line;
   }
 
+  /// Returns true if `name` is the name or an alias of a subcommand.
+  static boolean isCommand(String name) {
+    return SUBCOMMANDS.stream()
+        .map(type -> type.getAnnotation(Command.class))
+        .anyMatch(
+            command -> command.name().equals(name) || List.of(command.aliases()).contains(name));
+  }
+
   /// Returns the commands of the help by their headings.
   static Map<String, Map<String, CommandLine.Help>> groups(CommandLine.Help help) {
     Map<String, Map<String, CommandLine.Help>> groups = new LinkedHashMap<>();

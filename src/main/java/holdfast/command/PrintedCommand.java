@@ -15,11 +15,9 @@ final class PrintedCommand {
   /// The file that the launcher names if the operator names none.
   private static final String DEFAULT_CONFIG = "holdfast.config";
 
-  /// A command within a sentence, as servers write it.
+  /// Messages mark commands, and other literal text, with backquotes.
   private static final Pattern QUOTED =
-      Pattern.compile(
-          "`(?:holdfast )?((?:add|backup|certificate|check|down|found|health|join|move|open|registration|remove|replace|restart|restore|server|status|supervise|survivor|transfer|up|user)"
-              + "(?: [^`]*)?)`");
+      Pattern.compile("`(?:holdfast )?(?<words>(?<name>[^` ]+)[^`]*)`");
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:=@%+,-]+");
 
@@ -34,9 +32,13 @@ final class PrintedCommand {
   public static String in(CommandSpec spec, String text) {
     return QUOTED
         .matcher(text)
-        .replaceAll((MatchResult found) ->
-            Matcher.quoteReplacement(
-                "`" + of(spec, found.group(1).replace(options(spec), "")) + "`"));
+        .replaceAll(match -> Matcher.quoteReplacement(completed(spec, match)));
+  }
+
+  private static String completed(CommandSpec spec, MatchResult match) {
+    return HoldfastCommand.isCommand(match.group("name"))
+        ? "`" + of(spec, match.group("words").replace(options(spec), "")) + "`"
+        : match.group();
   }
 
   /// Who runs this by sudo needs it for the next command, too.

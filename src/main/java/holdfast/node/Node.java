@@ -9,6 +9,7 @@ import holdfast.node.members.ChangeResult;
 import holdfast.node.repair.IndexRepair;
 import holdfast.node.repair.Scrubber;
 import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.session.Clients;
@@ -118,7 +119,7 @@ public final class Node {
   }
 
   /// Warnings about damage to this server's indexes, for STATUS.
-  public List<String> warnings() {
+  public List<Condition> warnings() {
     return indexRepair.warnings(views().current().membership().members().size() == 1);
   }
 

@@ -26,6 +26,7 @@ import holdfast.node.status.Condition;
 import holdfast.node.status.ElectionLog;
 import holdfast.node.status.HealthMonitor;
 import holdfast.node.status.PeerConditions;
+import holdfast.node.status.WarningText;
 import holdfast.node.survivor.RescuedWriteReplayer;
 import holdfast.node.survivor.SurvivorTakeover;
 import holdfast.replication.Effects;
@@ -515,7 +516,7 @@ public final class ReplicaDriver {
     fault.ifPresent(warnings::addFirst);
     List<String> told = new ArrayList<>();
     // For STATUS of this server they are added when it is asked.
-    host.warnings().forEach(text -> told.add(withName(text)));
+    host.warnings().forEach(condition -> told.add(WarningText.forPeers(condition)));
     told.addAll(
         views.publish(
             replica,
@@ -536,10 +537,6 @@ public final class ReplicaDriver {
     return !store.hasState()
         || (diskFull && replica.membership().members().size() > 1)
         || route.isOvertaken();
-  }
-
-  private String withName(String warning) {
-    return warning.startsWith("server ") ? warning : "server %s: %s".formatted(self, warning);
   }
 
   // ---- frames and links

@@ -10,6 +10,7 @@ import holdfast.gateway.metrics.HttpPort;
 import holdfast.gateway.metrics.ServerMetrics;
 import holdfast.node.Node;
 import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
 import holdfast.replication.log.Member;
 import holdfast.service.Services;
 import holdfast.session.ClientConnections;
@@ -38,7 +39,7 @@ final class Gateways {
   private final ClientConnections connections;
 
   /// Why optional ports are not open, for STATUS.
-  private final List<String> closedPorts = new CopyOnWriteArrayList<>();
+  private final List<Condition> closedPorts = new CopyOnWriteArrayList<>();
 
   private volatile Optional<ClientPorts> clientPorts = Optional.empty();
   private volatile Optional<WebPort> webPort = Optional.empty();
@@ -116,16 +117,16 @@ final class Gateways {
 
   private void onClosedPort(String why) {
     log.warn(why);
-    closedPorts.add("server " + own.id() + ": " + why);
+    closedPorts.add(new Condition.PortClosed(own.id(), why));
   }
 
   /// Why optional ports are not open, for STATUS.
-  List<String> warnings() {
+  List<Condition> warnings() {
     return Stream.concat(closedPorts.stream(), webFault().stream()).toList();
   }
 
   /// Why the web port does not work although it should. Never blocks.
-  Optional<String> webFault() {
+  Optional<Condition> webFault() {
     return webPort.flatMap(WebPort::fault);
   }
 

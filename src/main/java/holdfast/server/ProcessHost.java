@@ -4,6 +4,7 @@ import holdfast.api.ServerStats;
 import holdfast.config.ServerConfig;
 import holdfast.node.host.Host;
 import holdfast.node.host.WorkerThread;
+import holdfast.node.status.Condition;
 import holdfast.node.status.ServerStatsProbe;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -32,7 +33,7 @@ final class ProcessHost implements Host {
   private final InstantSource wallClock;
   private final ClientConnections connections;
   private final ServerStatsProbe stats;
-  private final Supplier<List<String>> warnings;
+  private final Supplier<List<Condition>> warnings;
   private final RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
   private final KeySalt ownSalt = KeySalt.ofServer();
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
@@ -44,7 +45,7 @@ final class ProcessHost implements Host {
       InstantSource wallClock,
       ClientConnections connections,
       ServerStatsProbe stats,
-      Supplier<List<String>> warnings) {
+      Supplier<List<Condition>> warnings) {
     this.config = config;
     this.self = self;
     this.wallClock = wallClock;
@@ -121,7 +122,7 @@ final class ProcessHost implements Host {
   }
 
   @Override
-  public List<String> warnings() {
+  public List<Condition> warnings() {
     return warnings.get();
   }
 

@@ -16,6 +16,7 @@ import holdfast.node.host.Workers;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.repair.Scrubber;
 import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
 import holdfast.node.status.ServerStatsProbe;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -337,13 +338,17 @@ public final class Server implements AutoCloseable {
   }
 
   /// Warnings about this server, for STATUS.
-  private List<String> warnings() {
+  private List<Condition> warnings() {
+    List<Condition> certificates =
+        Stream.of(encryption.warning(), acmeOrders.flatMap(AcmeOrders::warning))
+            .flatMap(Optional::stream)
+            .<Condition>map(text -> new Condition.ExternalProblem(own.id(), text))
+            .toList();
     return Stream.of(
-            encryption.warnings(),
-            acmeOrders.flatMap(orders -> orders.warning()).stream().toList(),
+            certificates,
             backups.warnings(views().current()),
             node.warnings(),
-            services.warnings(),
+            services.warnings(own.id()),
             gateways.warnings())
         .flatMap(List::stream)
         .toList();
@@ -351,7 +356,7 @@ public final class Server implements AutoCloseable {
 
   private OkPayload.Status status() {
     OkPayload.Status status = views().shown().status(warnings());
-    return gateways.webFault().map(status::withFaultIfAbsent).orElse(status);
+    return gateways.webFault().map(Condition::text).map(status::withFaultIfAbsent).orElse(status);
   }
 
   /// Whether it knows a primary and has everything that the cluster has committed.

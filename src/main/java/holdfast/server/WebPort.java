@@ -10,6 +10,7 @@ import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
 import holdfast.node.status.ServerHealth;
 import holdfast.replication.log.Member;
 import holdfast.service.Services;
@@ -188,10 +189,10 @@ final class WebPort implements AutoCloseable {
   }
 
   /// Returns why browsers cannot use this port although they should. Never blocks.
-  Optional<String> fault() {
+  Optional<Condition> fault() {
     return closedBecause
         .or(this::failure)
-        .map(why -> "server %s: no web page: %s".formatted(own.id(), why));
+        .map(why -> new Condition.PortClosed(own.id(), "no web page: " + why));
   }
 
   private Optional<String> failure() {

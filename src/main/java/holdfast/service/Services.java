@@ -8,6 +8,8 @@ import holdfast.config.ServerConfig;
 import holdfast.node.Node;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
+import holdfast.node.status.Condition;
+import holdfast.replication.log.ServerId;
 import holdfast.service.admin.AdminHandler;
 import holdfast.service.admin.CertificateOrders;
 import holdfast.service.files.FileService;
@@ -131,13 +133,12 @@ public final class Services {
   }
 
   /// The services' warnings for STATUS.
-  public List<String> warnings() {
-    return Stream.of(
-            push.warning().stream(),
-            provider.flatMap(OidcProvider::warning).stream(),
-            files.warnings().stream())
-        .flatMap(each -> each)
-        .toList();
+  public List<Condition> warnings(ServerId self) {
+    Stream<Condition> external =
+        Stream.of(push.warning(), provider.flatMap(OidcProvider::warning))
+            .flatMap(Optional::stream)
+            .map(text -> new Condition.ExternalProblem(self, text));
+    return Stream.concat(external, files.warnings().stream()).toList();
   }
 
   /// Starts the background work. Only for a server that has its database.

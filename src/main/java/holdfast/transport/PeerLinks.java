@@ -1,12 +1,12 @@
 package holdfast.transport;
 
-import holdfast.util.LogThrottle;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.SecuredSocket;
+import holdfast.util.LogThrottle;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

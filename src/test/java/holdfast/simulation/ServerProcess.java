@@ -8,6 +8,7 @@ import holdfast.node.ReplicaLoop;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.status.ClusterView;
+import holdfast.node.status.Condition;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PrimaryPreference;
@@ -410,7 +411,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
-  public List<String> warnings() {
+  public List<Condition> warnings() {
     return List.of();
   }
 

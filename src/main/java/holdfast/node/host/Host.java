@@ -1,6 +1,7 @@
 package holdfast.node.host;
 
 import holdfast.api.ServerStats;
+import holdfast.node.status.Condition;
 import holdfast.replication.log.Member;
 import holdfast.transport.PeerLinks;
 import java.time.InstantSource;
@@ -34,7 +35,7 @@ public interface Host extends Workers {
   Optional<String> page(Member member);
 
   /// Warnings that the replica thread does not find itself.
-  List<String> warnings();
+  List<Condition> warnings();
 
   /// Any thread: restarts this server with a received snapshot.
   void restart();

@@ -1,13 +1,16 @@
 package holdfast.node.repair;
 
 import holdfast.node.host.Workers;
+import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.index.IndexDamage;
 import holdfast.storage.snapshot.DatabaseTrust;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,28 +90,18 @@ public final class IndexRepair implements Workers.Work {
   /// The warnings for STATUS, for any thread.
   ///
   /// @param isAlone whether the cluster has no other member
-  public List<String> warnings(boolean isAlone) {
-    List<String> warnings = new ArrayList<>();
+  public List<Condition> warnings(boolean isAlone) {
+    List<Condition> warnings = new ArrayList<>();
     if (isConfirmed || store.isSearchIndexLost()) {
-      warnings.add(
-          "server %s has a damaged index, which its next start rebuilds; it restarts by itself if the cluster can spare it"
-              .formatted(self));
+      warnings.add(new Condition.IndexCorrupt(self));
     }
+    Optional<Path> restoreFrom = isAlone ? Optional.of(store.main.file()) : Optional.empty();
     damage
         .fault()
         .filter(_ -> !isConfirmed && trust.damage().isEmpty())
-        .map(fault ->
-            "server %s has a damaged database (%s), and may not show some messages: %s"
-                .formatted(self, fault, advice(isAlone)))
+        .map(fault -> new Condition.IndexMismatch(self, fault, restoreFrom))
         .ifPresent(warnings::add);
     return warnings;
-  }
-
-  private String advice(boolean isAlone) {
-    return isAlone
-        ? "restart it; if this warning returns, stop it and run `restore %s`"
-            .formatted(store.main.file())
-        : "it is repaired once a majority has compared its rows";
   }
 
   @Override

@@ -83,8 +83,9 @@ public record ClusterView(
   /// The payload of STATUS.
   ///
   /// @param ownWarnings warnings about this server, in addition to those about the cluster
-  public OkPayload.Status status(List<String> ownWarnings) {
-    List<String> all = Stream.concat(warnings.stream(), ownWarnings.stream()).toList();
+  public OkPayload.Status status(List<Condition> ownWarnings) {
+    List<String> all =
+        Stream.concat(warnings.stream(), ownWarnings.stream().map(Condition::text)).toList();
     return new OkPayload.Status(
         servers,
         ClusterViews.name(primary),

@@ -33,6 +33,10 @@ public sealed interface Condition {
   /// A condition that only the primary can observe.
   sealed interface SeenByPrimary extends Condition {}
 
+  /// A condition whose text does not start with the server's name. The name is prepended when the
+  /// warning is sent to other servers; see [WarningText].
+  sealed interface Unattributed extends Condition {}
+
   /// ERROR: needs action now. WARN: needs attention within a day. INFO: ends by itself.
   default Level level() {
     return switch (this) {
@@ -164,7 +168,7 @@ public sealed interface Condition {
     }
   }
 
-  record BackupLacksFiles(ServerId server, Path backup, int files) implements Condition {
+  record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {
       return "the backup %s lacks %d files, which server %s does not have: it adds them when it gets them, and the backup is made again until one is complete"
@@ -172,7 +176,7 @@ public sealed interface Condition {
     }
   }
 
-  record BackupFilesFailed(ServerId server, Path backup, String reason) implements Condition {
+  record BackupFilesFailed(ServerId server, Path backup, String reason) implements Unattributed {
     @Override
     public String text() {
       return "the backup %s lacks files: %s".formatted(backup, reason);
@@ -192,7 +196,7 @@ public sealed interface Condition {
   ///
   /// @param age of the newest backup on any server; empty if there is none
   /// @param hour when the daily backup is due, UTC
-  record BackupOverdue(ServerId server, Optional<Duration> age, int hour) implements Condition {
+  record BackupOverdue(ServerId server, Optional<Duration> age, int hour) implements Unattributed {
     @Override
     public String text() {
       return "%s: one is due daily at %02d:00 UTC; the servers' logs say why there is none"
@@ -209,6 +213,99 @@ public sealed interface Condition {
       return "all writes are stopped for the last backup: `restore` creates a new cluster from it, `backup --resume` lets this one take writes again";
     }
   }
+
+  /// An index is corrupt, but the rows are intact.
+  record IndexCorrupt(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s has a corrupt index, which it rebuilds at its next start; it restarts automatically if the cluster can tolerate that"
+          .formatted(server);
+    }
+  }
+
+  /// An index and the rows disagree, and it is not yet known which of them is corrupt.
+  ///
+  /// @param restoreFrom the database file if the cluster has no other member, otherwise empty
+  record IndexMismatch(ServerId server, String fault, Optional<Path> restoreFrom)
+      implements Condition {
+    @Override
+    public String text() {
+      return "server %s has a corrupt database (%s) and may not show some messages: %s"
+          .formatted(
+              server,
+              fault,
+              restoreFrom
+                  .map(
+                      "restart it; if this warning returns, stop it and run `restore %s`"
+                          ::formatted)
+                  .orElse("it will be repaired once a majority of the servers has compared rows"));
+    }
+  }
+
+  // ---- uploaded files
+
+  /// No member has an intact copy of some files.
+  record FilesLost(ServerId server, int files, Path example) implements Condition {
+    @Override
+    public String text() {
+      return "server %s reports %d lost file%s, such as %s: no member has an intact copy. Copy the files from a backup into that directory, or delete their messages"
+          .formatted(server, files, plural(files), example);
+    }
+  }
+
+  record FilesMissing(ServerId server, int files, long bytes, boolean isFetching)
+      implements Condition {
+    @Override
+    public String text() {
+      return String.format(
+          Locale.ROOT,
+          "server %s lacks %d file%s (%.1f MB), %s",
+          server,
+          files,
+          plural(files),
+          bytes / 1e6,
+          isFetching ? "and is fetching them" : "and cannot fetch them now");
+    }
+  }
+
+  record FilesQuarantined(ServerId server, int files) implements Condition {
+    @Override
+    public String text() {
+      return "server %s has quarantined %d file%s that its database contradicts (see its log): run `check`"
+          .formatted(server, files, plural(files));
+    }
+  }
+
+  record NoSpaceForFiles(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s stores no more files: it reserves 1 GiB plus twice its database size of free disk space for the log"
+          .formatted(server);
+    }
+  }
+
+  record FileLimitNear(ServerId server, long percent) implements Unattributed {
+    @Override
+    public String text() {
+      return "files use %d%% of files.limit: raise it on all servers, or see `user files`"
+          .formatted(percent);
+    }
+  }
+
+  // ---- ports and external services
+
+  /// An optional port (web, IRC or metrics) is not open.
+  record PortClosed(ServerId server, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "server %s: %s".formatted(server, reason);
+    }
+  }
+
+  /// A problem with the public certificate, push notifications or single sign-on.
+  ///
+  /// @param text written by the component that talks to the external service
+  record ExternalProblem(ServerId server, String text) implements Unattributed {}
 
   // ---- clocks
 
@@ -576,6 +673,10 @@ public sealed interface Condition {
   }
 
   // ---- phrases
+
+  private static String plural(int count) {
+    return count == 1 ? "" : "s";
+  }
 
   private static String ids(List<ServerId> servers, String separator) {
     return servers.stream().map(ServerId::toString).collect(Collectors.joining(separator));

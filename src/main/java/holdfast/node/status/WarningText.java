@@ -18,6 +18,13 @@ public final class WarningText {
 
   private WarningText() {}
 
+  /// Returns the line that other servers show for `condition`.
+  public static String forPeers(Condition condition) {
+    return condition instanceof Condition.Unattributed
+        ? "server %s: %s".formatted(condition.server(), condition.text())
+        : condition.text();
+  }
+
   /// Joins the warnings of all servers. Empty if there are none.
   static Optional<String> of(List<String> warnings) {
     Map<String, List<String>> byBody = new LinkedHashMap<>();

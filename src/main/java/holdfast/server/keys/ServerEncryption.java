@@ -104,8 +104,8 @@ public final class ServerEncryption implements AutoCloseable {
   }
 
   /// Warnings for STATUS.
-  public List<String> warnings() {
-    return certificates.flatMap(ServerCertificates::warning).stream().toList();
+  public Optional<String> warning() {
+    return certificates.flatMap(ServerCertificates::warning);
   }
 
   @Override

@@ -112,7 +112,7 @@ public final class ScheduledBackups {
   }
 
   /// Warnings for STATUS. For any thread.
-  public List<String> warnings(ClusterView view) {
+  public List<Condition> warnings(ClusterView view) {
     if (folder.isEmpty()) {
       return List.of();
     }
@@ -122,7 +122,6 @@ public final class ScheduledBackups {
             notPruned.get(),
             schedule.warning(clock.millis(), last, view.servers()))
         .flatMap(Optional::stream)
-        .map(Condition::text)
         .toList();
   }
 

@@ -9,6 +9,7 @@ import holdfast.node.ReadConsistency;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
@@ -28,7 +29,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -112,7 +112,7 @@ final class FileKeeper implements Workers.Work {
   /// What this server lacks of the files of all commands up to `asOf`.
   private volatile PeerFrame.FileReport report = new PeerFrame.FileReport(0, 0);
 
-  private volatile List<String> warnings = List.of();
+  private volatile List<Condition> warnings = List.of();
 
   // The rest belongs to the keeper's thread.
 
@@ -265,7 +265,7 @@ final class FileKeeper implements Workers.Work {
     return report;
   }
 
-  List<String> warnings() {
+  List<Condition> warnings() {
     return warnings;
   }
 
@@ -366,50 +366,33 @@ final class FileKeeper implements Workers.Work {
     return Stream.concat(lacking.stream(), unavailable.stream());
   }
 
-  private List<String> presentWarnings() {
-    List<String> found = new ArrayList<>();
+  private List<Condition> presentWarnings() {
+    ServerId self = settings.self();
+    List<Condition> found = new ArrayList<>();
     List<Lacking> all = allLacking().filter(one -> !lost.contains(one.file())).toList();
     if (views.current().isPrimary() && !lost.isEmpty()) {
-      found.add(lostWarning());
+      Path example = directory.path(Collections.min(lost, Comparator.comparing(StoredFile::id)));
+      found.add(new Condition.FilesLost(self, lost.size(), example));
     }
     boolean hasRoom = hasRoom(StoredFile.BYTES_MAX);
     if (all.isEmpty()) {
       completeNanos = System.nanoTime();
     } else if (isDue(completeNanos + LACKING_QUIET_NANOS)) {
-      found.add(
-          String.format(
-              Locale.ROOT,
-              "server %s lacks %d file%s (%.1f MB), %s",
-              settings.self(),
-              all.size(),
-              all.size() == 1 ? "" : "s",
-              all.stream().mapToLong(one -> one.file().size()).sum() / 1e6,
-              unavailable.stream().allMatch(one -> lost.contains(one.file())) && hasRoom
-                  ? "and is fetching them"
-                  : "and cannot fetch them now"));
+      long bytes = all.stream().mapToLong(one -> one.file().size()).sum();
+      boolean isFetching =
+          hasRoom && unavailable.stream().allMatch(one -> lost.contains(one.file()));
+      found.add(new Condition.FilesMissing(self, all.size(), bytes, isFetching));
     }
     if (!putAside.isEmpty()) {
-      found.add(
-          "server %s keeps %d file%s that its database contradicts; its log names them: run `check`"
-              .formatted(settings.self(), putAside.size(), putAside.size() == 1 ? "" : "s"));
+      found.add(new Condition.FilesQuarantined(self, putAside.size()));
     }
     if (!hasRoom && !sentBytes.isEmpty()) {
-      found.add(
-          "server %s stores no more files: it keeps 1 GiB and twice its database free for the log"
-              .formatted(settings.self()));
+      found.add(new Condition.NoSpaceForFiles(self));
     }
     if (views.current().isPrimary() && settings.isNearlyFull(sentBytes())) {
-      found.add(
-          "files use %d%% of files.limit: raise it on all servers, or see `user files`"
-              .formatted(100 * sentBytes() / settings.limitBytes()));
+      found.add(new Condition.FileLimitNear(self, 100 * sentBytes() / settings.limitBytes()));
     }
     return List.copyOf(found);
-  }
-
-  private String lostWarning() {
-    Path example = directory.path(Collections.min(lost, Comparator.comparing(StoredFile::id)));
-    return "server %s reports %d lost file%s, such as %s: no member has an intact copy. Copy the files of a backup into that folder, or delete their messages"
-        .formatted(settings.self(), lost.size(), lost.size() == 1 ? "" : "s", example);
   }
 
   // ---- comparing with the database

@@ -10,6 +10,7 @@ import holdfast.node.ReadConsistency;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.session.limits.WorkerPool;
@@ -173,7 +174,7 @@ public final class FileService {
   }
 
   /// Warnings for STATUS. Does not block.
-  public List<String> warnings() {
+  public List<Condition> warnings() {
     return keeper.warnings();
   }
 

@@ -1,6 +1,5 @@
 package holdfast.service.request;
 
-import java.time.Duration;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.ImportAdmin;
@@ -15,6 +14,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.session.ClientConnection;
 import holdfast.util.LogThrottle;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
