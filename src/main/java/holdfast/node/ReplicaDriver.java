@@ -1,6 +1,5 @@
 package holdfast.node;
 
-import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
@@ -20,13 +19,9 @@ import holdfast.node.pending.RequestRouter;
 import holdfast.node.repair.Scrubber;
 import holdfast.node.repair.SnapshotManager;
 import holdfast.node.status.ClusterStatusTable;
-import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
-import holdfast.node.status.Condition;
 import holdfast.node.status.ElectionLog;
-import holdfast.node.status.HealthMonitor;
 import holdfast.node.status.PeerConditions;
-import holdfast.node.status.WarningText;
 import holdfast.node.survivor.RescuedWriteReplayer;
 import holdfast.node.survivor.SurvivorTakeover;
 import holdfast.replication.Effects;
@@ -85,8 +80,8 @@ public final class ReplicaDriver {
   private final RequestRouter requests;
   private final RescuedWriteReplayer rescueReplayer;
   private final ElectionLog electionLog;
-  private final HealthMonitor health;
   private final PrimaryTransfers transfers;
+  private final StatusPublisher status;
 
   /// Empty in the simulation, whose disks have no tables to read.
   private Optional<Scrubber> scrubber = Optional.empty();
@@ -138,9 +133,9 @@ public final class ReplicaDriver {
     rescueReplayer =
         new RescuedWriteReplayer(store.rescue(), requests.writes(), applier::machine, nanoTime);
     electionLog = new ElectionLog(self, nanoTime, views.elections());
-    health = new HealthMonitor(self, settings.tickNanos());
     transfers =
         new PrimaryTransfers(replica, settings.preference(), this::syncMs, snapshots::suspects);
+    status = new StatusPublisher(settings, store, peers, clients, host, this);
   }
 
   private Replica newCore() {
@@ -188,17 +183,6 @@ public final class ReplicaDriver {
   /// Whether any member may have writes of a lost timeline left to log again.
   private boolean mayRescue() {
     return store.rescue().waiting() > 0 || statusTable.mayRescue(replica);
-  }
-
-  /// What this server reports about itself to the primary.
-  PeerFrame.Report report() {
-    return views.report(
-        replica,
-        applier,
-        clock.wallMs(),
-        store.syncMs(),
-        rescueReplayer.counts(),
-        snapshots.doubt());
   }
 
   // ---- for tasks of other threads
@@ -309,6 +293,22 @@ public final class ReplicaDriver {
     return members;
   }
 
+  SurvivorTakeover takeover() {
+    return takeover;
+  }
+
+  PrimaryRoute route() {
+    return route;
+  }
+
+  StatusPublisher status() {
+    return status;
+  }
+
+  boolean isDiskFull() {
+    return diskFull;
+  }
+
   // ---- called by the replica loop
 
   void add(Event event) {
@@ -395,14 +395,14 @@ public final class ReplicaDriver {
   private void onRoleChanged() {
     role = replica.role();
     requests.onRoleChanged();
-    publish();
-    pushCluster();
+    status.publish();
+    status.pushCluster();
   }
 
   private void onApplyStopped() {
     applyStopped = true;
     events.add(new Event.ApplyStopped());
-    publish();
+    status.publish();
     requests.onApplyStopped();
   }
 
@@ -411,7 +411,7 @@ public final class ReplicaDriver {
     // Entries that were rolled back can no longer be read.
     requests.readIndexes().onApplied(applier.appliedIndex());
     diskFull = true;
-    publish();
+    status.publish();
     transfers.toAnySuccessor().ifPresent(events::add);
     statusTable.linked().forEach(this::tellDisk);
     requests.onDiskFull();
@@ -420,7 +420,7 @@ public final class ReplicaDriver {
   /// The disk has space again.
   void onDiskSpaceFreed() {
     diskFull = false;
-    publish();
+    status.publish();
     statusTable.linked().forEach(this::tellDisk);
   }
 
@@ -460,17 +460,9 @@ public final class ReplicaDriver {
     snapshots.onTime(now).ifPresent(events::add);
     events.addAll(transfers.onTime(diskFull, applyStopped, now));
     stopIfNoCopyCanCome();
-    publish();
+    status.publish();
     members.dropRemovedMembers();
-    pushCluster();
-  }
-
-  private void pushCluster() {
-    ClusterView view = views.current();
-    clients.pushCluster(
-        new ServerEvent.Cluster(
-            ClusterViews.name(view.primary()), view.term(), view.addresses(), view.solo()),
-        view.isPrimary());
+    status.pushCluster();
   }
 
   /// A server without a database stops if no other member has one that this log can complete.
@@ -486,57 +478,6 @@ public final class ReplicaDriver {
 
   private long syncMs(ServerId server) {
     return server.equals(self) ? store.syncMs() : statusTable.syncMs(server);
-  }
-
-  /// Publishes what clients and operators see of the cluster.
-  private void publish() {
-    long now = nanoTime.getAsLong();
-    List<Condition> warnings =
-        health.warnings(replica, host.stats(), store.syncMs(), diskFull, now);
-    if (replica.role() == Role.PRIMARY) {
-      views.onTime(clock.now());
-      warnings.addAll(clock.warnings(replica.membership().voters(), settings.clockSkewMax()));
-      if (applier.machine().isReadOnly()) {
-        warnings.add(new Condition.ReadOnly(self));
-      }
-    }
-    warnings.addAll(members.warnings(now));
-    warnings.addAll(takeover.warnings());
-    warnings.addAll(snapshots.warnings());
-    warnings.addAll(rescueReplayer.warnings(self));
-    store.logEvidence().ifPresent(folder -> warnings.add(new Condition.LogDamaged(self, folder)));
-    if (replica.isInDoubt()) {
-      warnings.addFirst(new Condition.LogInDoubt(self));
-    }
-    if (!store.hasState()) {
-      warnings.addFirst(new Condition.DatabaseLost(self));
-    }
-    Optional<Condition> fault =
-        applier.stopped().map(entry -> new Condition.LogUnreadable(self, entry));
-    fault.ifPresent(warnings::addFirst);
-    List<String> told = new ArrayList<>();
-    // For STATUS of this server they are added when it is asked.
-    host.warnings().forEach(condition -> told.add(WarningText.forPeers(condition)));
-    told.addAll(
-        views.publish(
-            replica,
-            applier,
-            store,
-            rescueReplayer.counts(),
-            founding.whyWaiting(),
-            takeover.advice(),
-            fault,
-            isAvoided(),
-            warnings));
-    statusTable.conditions().tell(told, replica.term(), replica.membership().members(), peers, now);
-  }
-
-  /// Whether clients are better served by another server. If no server can apply the log, they stay
-  /// and can still read.
-  private boolean isAvoided() {
-    return !store.hasState()
-        || (diskFull && replica.membership().members().size() > 1)
-        || route.isOvertaken();
   }
 
   // ---- frames and links

@@ -105,7 +105,8 @@ public final class ReplicaLoop {
     this.replica = driver.core();
     this.applier = driver.applier();
     this.requests = driver.requests();
-    this.messages = new CoreMessageSender(peers, driver.clock(), driver::report, driver.views());
+    this.messages =
+        new CoreMessageSender(peers, driver.clock(), driver.status()::report, driver.views());
     this.nanoTime = host.nanoTime();
     this.tickNanos = settings.tickNanos();
     this.startNanos = nanoTime.getAsLong();

@@ -190,24 +190,24 @@ public final class ClusterViews {
     tokenKey = Optional.of(key);
   }
 
-  /// Publishes the present state for other threads.
+  /// The problems that the node's components have detected.
   ///
-  /// @param rescue counts of writes of lost timelines that this server has to log again
   /// @param waiting why this server has no cluster yet
-  /// @param advice addition to the reason for having no primary
-  /// @param fault see `ClusterView`
-  /// @param avoided see `ClusterView`
-  /// @return the warnings of this server, for the others
-  public List<String> publish(
-      Replica replica,
-      Applier applier,
-      Store store,
-      PeerFrame.Rescue rescue,
+  /// @param advice appended to the reason for having no primary
+  /// @param fault see [ClusterView#fault]
+  /// @param avoided see [ClusterView#avoided]
+  public record Diagnosis(
+      List<Condition> warnings,
       Optional<Condition> waiting,
       Optional<Condition> advice,
       Optional<Condition> fault,
-      boolean avoided,
-      List<Condition> warnings) {
+      boolean avoided) {}
+
+  /// Publishes the current state to other threads, and returns this server's warnings.
+  ///
+  /// @param rescue counts the writes of lost timelines that this server has to replay
+  public List<Condition> publish(
+      Replica replica, Applier applier, Store store, PeerFrame.Rescue rescue, Diagnosis diagnosis) {
     ClusterStatusTable.Own own =
         new ClusterStatusTable.Own(
             replica.last().index(),
@@ -226,12 +226,15 @@ public final class ClusterViews {
     countPrimary(replica);
     int tolerated =
         statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica);
-    List<Condition> all = new ArrayList<>(warnings);
+    List<Condition> all = new ArrayList<>(diagnosis.warnings());
     int awaitingFiles = awaitingFiles(replica, tolerated, all);
-    List<String> texts = all.stream().map(Condition::text).toList();
     Optional<Condition> why =
-        waiting.or(
-            () -> statusTable.why(replica).map(reason -> new Condition.NoPrimary(reason, advice)));
+        diagnosis
+            .waiting()
+            .or(() ->
+                statusTable
+                    .why(replica)
+                    .map(reason -> new Condition.NoPrimary(reason, diagnosis.advice())));
     List<ServerStatus> rows = statusTable.rows(replica, own, nanoTime.getAsLong());
     current =
         new ClusterView(
@@ -248,15 +251,15 @@ public final class ClusterViews {
             awaitingFiles,
             replica.solo(),
             why.map(Condition::text),
-            fault.map(Condition::text),
-            avoided,
+            diagnosis.fault().map(Condition::text),
+            diagnosis.avoided(),
             Stream.concat(
-                    texts.stream(),
+                    all.stream().map(Condition::text),
                     statusTable.conditions().warnings(nanoTime.getAsLong()).stream())
                 .toList(),
             web(current.web(), replica.membership(), rows));
-    log(all, why);
-    return texts;
+    log(new ArrayList<>(all), why);
+    return all;
   }
 
   /// Returns how many of the `tolerated` failures could lose a file. If any could, the primary adds

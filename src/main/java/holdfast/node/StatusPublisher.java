@@ -1,0 +1,136 @@
+package holdfast.node;
+
+import holdfast.api.ServerEvent;
+import holdfast.node.host.Host;
+import holdfast.node.host.NodeSettings;
+import holdfast.node.log.Applier;
+import holdfast.node.status.ClusterView;
+import holdfast.node.status.ClusterViews;
+import holdfast.node.status.Condition;
+import holdfast.node.status.HealthMonitor;
+import holdfast.node.status.WarningText;
+import holdfast.replication.Replica;
+import holdfast.replication.Role;
+import holdfast.replication.log.ServerId;
+import holdfast.session.LocalClients;
+import holdfast.storage.Store;
+import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.Peers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Collects the state and the warnings of the node's components, and publishes them: to other
+/// threads as a [ClusterView], to the other servers as reports and warnings, and to clients as
+/// CLUSTER events. Owned by the replica thread.
+final class StatusPublisher {
+  private final NodeSettings settings;
+  private final ServerId self;
+  private final Store store;
+  private final Peers peers;
+  private final LocalClients clients;
+  private final Host host;
+  private final ReplicaDriver driver;
+  private final Replica replica;
+  private final Applier applier;
+  private final ClusterViews views;
+  private final HealthMonitor health;
+
+  /// @param driver its components must already exist
+  StatusPublisher(
+      NodeSettings settings,
+      Store store,
+      Peers peers,
+      LocalClients clients,
+      Host host,
+      ReplicaDriver driver) {
+    this.settings = settings;
+    this.self = settings.self();
+    this.store = store;
+    this.peers = peers;
+    this.clients = clients;
+    this.host = host;
+    this.driver = driver;
+    this.replica = driver.core();
+    this.applier = driver.applier();
+    this.views = driver.views();
+    this.health = new HealthMonitor(self, settings.tickNanos());
+  }
+
+  /// Returns the report that this server sends to the primary with each heartbeat ack.
+  PeerFrame.Report report() {
+    return views.report(
+        replica,
+        applier,
+        driver.clock().wallMs(),
+        store.syncMs(),
+        driver.rescue().counts(),
+        driver.snapshots().doubt());
+  }
+
+  /// Publishes a new [ClusterView], and sends this server's warnings to the other members.
+  void publish() {
+    long now = host.nanoTime().getAsLong();
+    if (replica.role() == Role.PRIMARY) {
+      views.onTime(driver.clock().now());
+    }
+    Optional<Condition> fault =
+        applier.stopped().map(entry -> new Condition.LogUnreadable(self, entry));
+    ClusterViews.Diagnosis diagnosis =
+        new ClusterViews.Diagnosis(
+            warnings(fault, now),
+            driver.founding().whyWaiting(),
+            driver.takeover().advice(),
+            fault,
+            isAvoided());
+    // The host's warnings are not part of the view: this server adds them to each STATUS response.
+    List<Condition> all = new ArrayList<>(host.warnings());
+    all.addAll(views.publish(replica, applier, store, driver.rescue().counts(), diagnosis));
+    List<String> lines = all.stream().map(WarningText::forPeers).toList();
+    driver.peerConditions().tell(lines, replica.term(), replica.membership().members(), peers, now);
+  }
+
+  /// Notifies the clients if the primary or the members have changed in the published view.
+  void pushCluster() {
+    ClusterView view = views.current();
+    clients.pushCluster(
+        new ServerEvent.Cluster(
+            ClusterViews.name(view.primary()), view.term(), view.addresses(), view.solo()),
+        view.isPrimary());
+  }
+
+  /// Returns the warnings that the replica thread detects, the most serious first.
+  private List<Condition> warnings(Optional<Condition> fault, long now) {
+    List<Condition> warnings = new ArrayList<>();
+    fault.ifPresent(warnings::add);
+    if (!store.hasState()) {
+      warnings.add(new Condition.DatabaseLost(self));
+    }
+    if (replica.isInDoubt()) {
+      warnings.add(new Condition.LogInDoubt(self));
+    }
+    warnings.addAll(
+        health.warnings(replica, host.stats(), store.syncMs(), driver.isDiskFull(), now));
+    if (replica.role() == Role.PRIMARY) {
+      warnings.addAll(
+          driver.clock().warnings(replica.membership().voters(), settings.clockSkewMax()));
+      if (applier.machine().isReadOnly()) {
+        warnings.add(new Condition.ReadOnly(self));
+      }
+    }
+    warnings.addAll(driver.members().warnings(now));
+    warnings.addAll(driver.takeover().warnings());
+    warnings.addAll(driver.snapshots().warnings());
+    warnings.addAll(driver.rescue().warnings(self));
+    store.logEvidence().ifPresent(path -> warnings.add(new Condition.LogDamaged(self, path)));
+    return warnings;
+  }
+
+  /// Returns true if clients should use another server. If no server can apply the log, clients
+  /// stay, because they can still read.
+  private boolean isAvoided() {
+    return !store.hasState()
+        || (driver.isDiskFull() && replica.membership().members().size() > 1)
+        || driver.route().isOvertaken();
+  }
+}
