@@ -210,12 +210,8 @@ public sealed interface ChatEvent {
   record ReadMoved(long id, int part, ConversationId conversation, long account, long seq)
       implements ChatEvent {}
 
-  /// Sent to `account`, which the change concerns, and to everyone who was a member before or after
-  /// it. `by` made the change.
-  ///
-  /// @param detail the new role's name, the new topic, title or posting, the seq of the message, or
-  ///   for a member that left or was kicked, `REASON` and the reason, `BANNED`, if for good, or
-  ///   `GONE`, if the account is deleted; otherwise empty
+  /// The account `by` has changed a room, or the membership of `account`. Sent to `account`, and to
+  /// everyone who was a member before or after the change.
   record RoomChanged(
       long id,
       int part,
@@ -223,23 +219,9 @@ public sealed interface ChatEvent {
       RoomChange change,
       long account,
       long by,
-      String detail,
+      RoomChangeDetail detail,
       long time)
-      implements ChatEvent {
-    public static final String BANNED = "BANNED";
-    public static final String GONE = "GONE";
-
-    /// Begins the reason for leaving, or for a kick.
-    static final String REASON = ":";
-
-    /// The reason for a departure or a kick, if one was given.
-    public Optional<String> reason() {
-      boolean isDeparture = change == RoomChange.LEFT || change == RoomChange.KICKED;
-      return isDeparture && detail.startsWith(REASON)
-          ? Optional.of(detail.substring(REASON.length()))
-          : Optional.empty();
-    }
-  }
+      implements ChatEvent {}
 
   /// Tokens of `account` with an earlier generation are no longer valid. Clients do not get this
   /// event; their connections are logged out.

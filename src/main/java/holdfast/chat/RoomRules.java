@@ -252,13 +252,13 @@ final class RoomRules {
   /// Removes a deleted account from its rooms, in the order of their ids.
   void leaveAll(ChatChange change, long account) {
     for (long room : state.roomsOf(account)) {
-      removeLeaver(change, state.member(room, account).orElseThrow(), ChatEvent.RoomChanged.GONE);
+      removeLeaver(change, state.member(room, account).orElseThrow(), new RoomChangeDetail.AccountDeleted());
     }
   }
 
   /// Removes a member that leaves. If it was the last owner, another member becomes owner; if it
   /// was the last member, the room is closed, unless it is archived or being imported.
-  private void removeLeaver(ChatChange change, RoomMember leaver, String detail) {
+  private void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
     long account = leaver.account();
     Optional<RoomMember> successor = successorOf(leaver);
@@ -424,7 +424,7 @@ final class RoomRules {
     Optional<RoomMember> member = state.member(room, account);
     if (member.isPresent()) {
       removeMember(member.get());
-      emitChange(change, room, RoomChange.KICKED, account, actor, ChatEvent.RoomChanged.BANNED);
+      emitChange(change, room, RoomChange.KICKED, account, actor, new RoomChangeDetail.Banned());
     }
     return change.done();
   }
@@ -483,7 +483,7 @@ final class RoomRules {
     }
     if (!room.get().topic().equals(set.topic())) {
       state.setTopic(set.room(), set.topic());
-      emitChange(change, set.room(), RoomChange.TOPIC, actor, actor, set.topic());
+      emitChange(change, set.room(), RoomChange.TOPIC, actor, actor, new RoomChangeDetail.NewTopic(set.topic()));
     }
     return change.done();
   }
@@ -533,10 +533,10 @@ final class RoomRules {
     RoomOptions old = state.roomOptions(room);
     state.setRoomOptions(room, wanted);
     if (!wanted.title().equals(old.title())) {
-      emitChange(change, room, RoomChange.TITLE, actor, actor, wanted.title());
+      emitChange(change, room, RoomChange.TITLE, actor, actor, new RoomChangeDetail.NewTitle(wanted.title()));
     }
     if (wanted.posting() != old.posting()) {
-      emitChange(change, room, RoomChange.POSTING, actor, actor, wanted.posting().text());
+      emitChange(change, room, RoomChange.POSTING, actor, actor, new RoomChangeDetail.NewPosting(wanted.posting()));
     }
   }
 
@@ -599,7 +599,7 @@ final class RoomRules {
     }
     state.setPins(room, pins);
     RoomChange what = pin.remove() ? RoomChange.UNPINNED : RoomChange.PINNED;
-    emitChange(change, room, what, actor, actor, Long.toString(seq));
+    emitChange(change, room, what, actor, actor, new RoomChangeDetail.PinnedMessage(seq));
     return change.done();
   }
 
@@ -644,19 +644,19 @@ final class RoomRules {
     if (role.compareTo(member.role()) < 0) {
       credentials.onRoleLost(member.room(), member.account());
     }
-    emitChange(change, member.room(), RoomChange.ROLE, member.account(), by, role.name());
+    emitChange(change, member.room(), RoomChange.ROLE, member.account(), by, new RoomChangeDetail.NewRole(role));
   }
 
-  private static String detail(Optional<String> reason) {
-    return reason.map(ChatEvent.RoomChanged.REASON::concat).orElse("");
+  private static RoomChangeDetail detail(Optional<String> reason) {
+    return reason.isPresent() ? new RoomChangeDetail.Reason(reason.get()) : new RoomChangeDetail.None();
   }
 
   private void emitChange(ChatChange change, long room, RoomChange what, long account, long by) {
-    emitChange(change, room, what, account, by, "");
+    emitChange(change, room, what, account, by, new RoomChangeDetail.None());
   }
 
   private void emitChange(
-      ChatChange change, long room, RoomChange what, long account, long by, String detail) {
+      ChatChange change, long room, RoomChange what, long account, long by, RoomChangeDetail detail) {
     state.addRoomEvent(
         change.emit(part ->
             new ChatEvent.RoomChanged(

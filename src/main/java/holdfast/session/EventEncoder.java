@@ -1,5 +1,15 @@
 package holdfast.session;
 
+import holdfast.chat.RoomChangeDetail.Reason;
+import holdfast.chat.RoomChangeDetail.AccountDeleted;
+import holdfast.chat.RoomChangeDetail.Banned;
+import holdfast.chat.RoomChangeDetail.PinnedMessage;
+import holdfast.chat.RoomChangeDetail.NewPosting;
+import holdfast.chat.RoomChangeDetail.NewTitle;
+import holdfast.chat.RoomChangeDetail.NewTopic;
+import holdfast.chat.RoomChangeDetail.NewRole;
+import holdfast.chat.RoomChangeDetail;
+import holdfast.api.RoomRoles;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
@@ -130,15 +140,15 @@ public final class EventEncoder {
         c.change().name().toLowerCase(Locale.ROOT),
         Account.originalName(accountName.apply(c.account())),
         Account.originalName(accountName.apply(c.by())),
-        detail(c, RoomChange.ROLE).map(role -> role.toLowerCase(Locale.ROOT)),
-        detail(c, RoomChange.TOPIC),
-        detail(c, RoomChange.TITLE),
-        detail(c, RoomChange.POSTING),
-        detail(c, RoomChange.PINNED).or(() -> detail(c, RoomChange.UNPINNED)).map(Long::valueOf),
-        c.change() == RoomChange.KICKED && c.detail().equals(RoomChanged.BANNED),
-        c.change() == RoomChange.LEFT && c.detail().equals(RoomChanged.GONE),
+        detail(c, NewRole.class).map(NewRole::role).map(RoomRoles::text),
+        detail(c, NewTopic.class).map(NewTopic::topic),
+        detail(c, NewTitle.class).map(NewTitle::title),
+        detail(c, NewPosting.class).map(changed -> changed.posting().text()),
+        detail(c, PinnedMessage.class).map(PinnedMessage::seq),
+        c.detail() instanceof Banned,
+        c.detail() instanceof AccountDeleted,
         isGuest.test(c.by()),
-        c.reason(),
+        detail(c, Reason.class).map(Reason::text),
         Optional.of(c.time()).filter(time -> time > 0),
         cursor);
   }
@@ -147,8 +157,8 @@ public final class EventEncoder {
     return Optional.of(new SharedEvent(event));
   }
 
-  /// The detail of a change of this kind.
-  private static Optional<String> detail(ChatEvent.RoomChanged changed, RoomChange kind) {
-    return changed.change() == kind ? Optional.of(changed.detail()) : Optional.empty();
+  /// Returns the detail of the change if it has the given type.
+  private static <D extends RoomChangeDetail> Optional<D> detail(ChatEvent.RoomChanged changed, Class<D> type) {
+    return Optional.of(changed.detail()).filter(type::isInstance).map(type::cast);
   }
 }

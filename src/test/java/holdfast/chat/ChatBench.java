@@ -53,7 +53,7 @@ public final class ChatBench {
   /// The event of a change that was made at `START_MS`.
   static ChatEvent.RoomChanged changed(
       long id, int part, long room, ChatEvent.RoomChange change, long account, long by) {
-    return changed(id, part, room, change, account, by, "");
+    return changed(id, part, room, change, account, by, new RoomChangeDetail.None());
   }
 
   static ChatEvent.RoomChanged changed(
@@ -63,7 +63,7 @@ public final class ChatBench {
       ChatEvent.RoomChange change,
       long account,
       long by,
-      String detail) {
+      RoomChangeDetail detail) {
     return new ChatEvent.RoomChanged(id, part, room, change, account, by, detail, START_MS);
   }
 

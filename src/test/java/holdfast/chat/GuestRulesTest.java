@@ -105,7 +105,7 @@ final class GuestRulesTest {
     ApplyResult left = chat.delete(anna);
     ChatEvent.RoomChanged told = (ChatEvent.RoomChanged) left.events().getFirst();
     assertEquals(RoomChange.LEFT, told.change());
-    assertEquals(ChatEvent.RoomChanged.GONE, told.detail());
+    assertEquals(new RoomChangeDetail.AccountDeleted(), told.detail());
     assertTrue(row(anna).isFormerGuest());
     assertEquals("anna", Account.originalName(row(anna).username()));
     assertEquals(Optional.empty(), chat.state.accountNamed("anna"));

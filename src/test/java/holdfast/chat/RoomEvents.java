@@ -9,11 +9,11 @@ public final class RoomEvents {
   /// A change without detail, of which the time is not known.
   public static ChatEvent.RoomChanged changed(
       long id, int part, long room, RoomChange change, long account, long by) {
-    return changed(id, part, room, change, account, by, "");
+    return changed(id, part, room, change, account, by, new RoomChangeDetail.None());
   }
 
   public static ChatEvent.RoomChanged changed(
-      long id, int part, long room, RoomChange change, long account, long by, String detail) {
+      long id, int part, long room, RoomChange change, long account, long by, RoomChangeDetail detail) {
     return new ChatEvent.RoomChanged(id, part, room, change, account, by, detail, 0);
   }
 }

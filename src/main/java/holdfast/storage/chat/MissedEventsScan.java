@@ -290,14 +290,15 @@ public final class MissedEventsScan {
   }
 
   private static ChatEvent.RoomChanged readRoomEvent(ResultSet row) throws SQLException {
+    RoomChange change = RoomChange.valueOf(row.getString(4));
     return new ChatEvent.RoomChanged(
         row.getLong(1),
         row.getInt(2),
         row.getLong(3),
-        RoomChange.valueOf(row.getString(4)),
+        change,
         row.getLong(5),
         row.getLong(6),
-        row.getString(7),
+        RoomDetailColumn.decode(change, row.getString(7)),
         row.getLong(8));
   }
 

@@ -600,7 +600,7 @@ public final class SqliteChatState extends AccountRelations {
                 + " VALUES (?, ?, ?, ?, ?, ?, ?)")
         .with(event.id(), event.part(), event.room(), event.account(), event.by())
         .set(6, event.change().name())
-        .set(7, event.detail())
+        .set(7, RoomDetailColumn.encode(event.detail()))
         .update();
   }
 

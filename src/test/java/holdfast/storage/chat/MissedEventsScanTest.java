@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.RoomChangeDetail;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -335,11 +336,11 @@ final class MissedEventsScanTest {
     store.chat().addMember(new RoomMember(3, 1, RoomRole.OWNER, 3));
     store.chat().addRoomEvent(RoomEvents.changed(3, 0, 3, RoomChange.CREATED, 1, 1));
     store.chat().addRoomEvent(RoomEvents.changed(4, 0, 3, RoomChange.INVITED, 2, 1));
-    store.chat().addRoomEvent(RoomEvents.changed(5, 0, 3, RoomChange.TOPIC, 1, 1, "t"));
+    store.chat().addRoomEvent(RoomEvents.changed(5, 0, 3, RoomChange.TOPIC, 1, 1, new RoomChangeDetail.NewTopic("t")));
     applied(6);
     assertEquals(List.of(4L), ids(page(2, 2, 0, 10)));
     ChatEvent.RoomChanged topic = (ChatEvent.RoomChanged) page(1, 2, 0, 10).events().getLast();
-    assertEquals("t", topic.detail());
+    assertEquals(new RoomChangeDetail.NewTopic("t"), topic.detail());
   }
 
   @Test

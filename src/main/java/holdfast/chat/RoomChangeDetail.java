@@ -1,0 +1,35 @@
+package holdfast.chat;
+
+import holdfast.chat.model.RoomOptions;
+import holdfast.chat.model.RoomRole;
+
+/// The additional data of a [ChatEvent.RoomChanged]. Each variant names the kinds of change that it
+/// accompanies.
+public sealed interface RoomChangeDetail {
+  /// The change has no additional data.
+  record None() implements RoomChangeDetail {}
+
+  /// For `ROLE`: the member's new role.
+  record NewRole(RoomRole role) implements RoomChangeDetail {}
+
+  /// For `TOPIC`: the new topic, which may be empty.
+  record NewTopic(String topic) implements RoomChangeDetail {}
+
+  /// For `TITLE`: the new title, which may be empty.
+  record NewTitle(String title) implements RoomChangeDetail {}
+
+  /// For `POSTING`: who may post from now on.
+  record NewPosting(RoomOptions.Posting posting) implements RoomChangeDetail {}
+
+  /// For `PINNED` and `UNPINNED`: the seq of the message.
+  record PinnedMessage(long seq) implements RoomChangeDetail {}
+
+  /// For `LEFT` and `KICKED`: the reason that the user gave.
+  record Reason(String text) implements RoomChangeDetail {}
+
+  /// For `KICKED`: the member was also banned.
+  record Banned() implements RoomChangeDetail {}
+
+  /// For `LEFT`: the member left because its account was deleted.
+  record AccountDeleted() implements RoomChangeDetail {}
+}

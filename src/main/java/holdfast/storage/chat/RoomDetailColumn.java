@@ -1,0 +1,79 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.RoomChangeDetail;
+import holdfast.chat.RoomChangeDetail.AccountDeleted;
+import holdfast.chat.RoomChangeDetail.Banned;
+import holdfast.chat.RoomChangeDetail.NewPosting;
+import holdfast.chat.RoomChangeDetail.NewRole;
+import holdfast.chat.RoomChangeDetail.NewTitle;
+import holdfast.chat.RoomChangeDetail.NewTopic;
+import holdfast.chat.RoomChangeDetail.None;
+import holdfast.chat.RoomChangeDetail.PinnedMessage;
+import holdfast.chat.RoomChangeDetail.Reason;
+import holdfast.chat.model.RoomOptions.Posting;
+import holdfast.chat.model.RoomRole;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// Converts a [RoomChangeDetail] to and from the column `room_event.detail`. Servers of different
+/// versions compare checksums of this column, so the encoding must not change.
+final class RoomDetailColumn {
+  private static final String BANNED = "BANNED";
+  private static final String ACCOUNT_DELETED = "GONE";
+
+  /// Distinguishes a user's reason from the two constants above.
+  private static final String REASON_PREFIX = ":";
+
+  private RoomDetailColumn() {}
+
+  static String encode(RoomChangeDetail detail) {
+    return switch (detail) {
+      case None() -> "";
+      case NewRole(RoomRole role) -> role.name();
+      case NewTopic(String topic) -> topic;
+      case NewTitle(String title) -> title;
+      case NewPosting(Posting posting) -> posting.text();
+      case PinnedMessage(long seq) -> Long.toString(seq);
+      case Reason(String text) -> REASON_PREFIX + text;
+      case Banned() -> BANNED;
+      case AccountDeleted() -> ACCOUNT_DELETED;
+    };
+  }
+
+  /// Decodes the column of a row with the given `change`. A corrupt value yields `None`, so that it
+  /// does not keep clients from catching up.
+  static RoomChangeDetail decode(RoomChange change, String text) {
+    Optional<RoomChangeDetail> detail =
+        switch (change) {
+          case ROLE -> role(text).map(NewRole::new);
+          case TOPIC -> Optional.of(new NewTopic(text));
+          case TITLE -> Optional.of(new NewTitle(text));
+          case POSTING -> Posting.of(text).map(NewPosting::new);
+          case PINNED, UNPINNED -> seq(text).map(PinnedMessage::new);
+          case LEFT ->
+              text.equals(ACCOUNT_DELETED) ? Optional.of(new AccountDeleted()) : reason(text);
+          case KICKED -> text.equals(BANNED) ? Optional.of(new Banned()) : reason(text);
+          case CREATED, JOINED, INVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
+        };
+    return detail.orElseGet(None::new);
+  }
+
+  private static Optional<RoomRole> role(String text) {
+    return Arrays.stream(RoomRole.values()).filter(role -> role.name().equals(text)).findFirst();
+  }
+
+  private static Optional<Long> seq(String text) {
+    try {
+      return Optional.of(Long.parseLong(text));
+    } catch (NumberFormatException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<RoomChangeDetail> reason(String text) {
+    return text.startsWith(REASON_PREFIX)
+        ? Optional.of(new Reason(text.substring(REASON_PREFIX.length())))
+        : Optional.empty();
+  }
+}
