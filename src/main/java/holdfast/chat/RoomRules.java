@@ -252,7 +252,8 @@ final class RoomRules {
   /// Removes a deleted account from its rooms, in the order of their ids.
   void leaveAll(ChatChange change, long account) {
     for (long room : state.roomsOf(account)) {
-      removeLeaver(change, state.member(room, account).orElseThrow(), new RoomChangeDetail.AccountDeleted());
+      removeLeaver(
+          change, state.member(room, account).orElseThrow(), new RoomChangeDetail.AccountDeleted());
     }
   }
 
@@ -483,7 +484,13 @@ final class RoomRules {
     }
     if (!room.get().topic().equals(set.topic())) {
       state.setTopic(set.room(), set.topic());
-      emitChange(change, set.room(), RoomChange.TOPIC, actor, actor, new RoomChangeDetail.NewTopic(set.topic()));
+      emitChange(
+          change,
+          set.room(),
+          RoomChange.TOPIC,
+          actor,
+          actor,
+          new RoomChangeDetail.NewTopic(set.topic()));
     }
     return change.done();
   }
@@ -533,10 +540,22 @@ final class RoomRules {
     RoomOptions old = state.roomOptions(room);
     state.setRoomOptions(room, wanted);
     if (!wanted.title().equals(old.title())) {
-      emitChange(change, room, RoomChange.TITLE, actor, actor, new RoomChangeDetail.NewTitle(wanted.title()));
+      emitChange(
+          change,
+          room,
+          RoomChange.TITLE,
+          actor,
+          actor,
+          new RoomChangeDetail.NewTitle(wanted.title()));
     }
     if (wanted.posting() != old.posting()) {
-      emitChange(change, room, RoomChange.POSTING, actor, actor, new RoomChangeDetail.NewPosting(wanted.posting()));
+      emitChange(
+          change,
+          room,
+          RoomChange.POSTING,
+          actor,
+          actor,
+          new RoomChangeDetail.NewPosting(wanted.posting()));
     }
   }
 
@@ -644,11 +663,19 @@ final class RoomRules {
     if (role.compareTo(member.role()) < 0) {
       credentials.onRoleLost(member.room(), member.account());
     }
-    emitChange(change, member.room(), RoomChange.ROLE, member.account(), by, new RoomChangeDetail.NewRole(role));
+    emitChange(
+        change,
+        member.room(),
+        RoomChange.ROLE,
+        member.account(),
+        by,
+        new RoomChangeDetail.NewRole(role));
   }
 
   private static RoomChangeDetail detail(Optional<String> reason) {
-    return reason.isPresent() ? new RoomChangeDetail.Reason(reason.get()) : new RoomChangeDetail.None();
+    return reason.isPresent()
+        ? new RoomChangeDetail.Reason(reason.get())
+        : new RoomChangeDetail.None();
   }
 
   private void emitChange(ChatChange change, long room, RoomChange what, long account, long by) {
@@ -656,7 +683,12 @@ final class RoomRules {
   }
 
   private void emitChange(
-      ChatChange change, long room, RoomChange what, long account, long by, RoomChangeDetail detail) {
+      ChatChange change,
+      long room,
+      RoomChange what,
+      long account,
+      long by,
+      RoomChangeDetail detail) {
     state.addRoomEvent(
         change.emit(part ->
             new ChatEvent.RoomChanged(

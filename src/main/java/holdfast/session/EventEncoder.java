@@ -1,22 +1,20 @@
 package holdfast.session;
 
-import holdfast.chat.RoomChangeDetail.Reason;
-import holdfast.chat.RoomChangeDetail.AccountDeleted;
-import holdfast.chat.RoomChangeDetail.Banned;
-import holdfast.chat.RoomChangeDetail.PinnedMessage;
-import holdfast.chat.RoomChangeDetail.NewPosting;
-import holdfast.chat.RoomChangeDetail.NewTitle;
-import holdfast.chat.RoomChangeDetail.NewTopic;
-import holdfast.chat.RoomChangeDetail.NewRole;
-import holdfast.chat.RoomChangeDetail;
-import holdfast.api.RoomRoles;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
+import holdfast.api.RoomRoles;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
-import holdfast.chat.ChatEvent.RoomChange;
-import holdfast.chat.ChatEvent.RoomChanged;
+import holdfast.chat.RoomChangeDetail;
+import holdfast.chat.RoomChangeDetail.AccountDeleted;
+import holdfast.chat.RoomChangeDetail.Banned;
+import holdfast.chat.RoomChangeDetail.NewPosting;
+import holdfast.chat.RoomChangeDetail.NewRole;
+import holdfast.chat.RoomChangeDetail.NewTitle;
+import holdfast.chat.RoomChangeDetail.NewTopic;
+import holdfast.chat.RoomChangeDetail.PinnedMessage;
+import holdfast.chat.RoomChangeDetail.Reason;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import java.util.List;
@@ -158,7 +156,8 @@ public final class EventEncoder {
   }
 
   /// Returns the detail of the change if it has the given type.
-  private static <D extends RoomChangeDetail> Optional<D> detail(ChatEvent.RoomChanged changed, Class<D> type) {
+  private static <D extends RoomChangeDetail> Optional<D> detail(
+      ChatEvent.RoomChanged changed, Class<D> type) {
     return Optional.of(changed.detail()).filter(type::isInstance).map(type::cast);
   }
 }

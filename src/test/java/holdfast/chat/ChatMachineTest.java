@@ -280,7 +280,14 @@ final class ChatMachineTest {
     assertEquals(
         List.of(
             ChatBench.changed(7, 0, 4, RoomChange.LEFT, alice, alice),
-            ChatBench.changed(7, 1, 4, RoomChange.ROLE, carol, alice, new RoomChangeDetail.NewRole(RoomRole.OWNER))),
+            ChatBench.changed(
+                7,
+                1,
+                4,
+                RoomChange.ROLE,
+                carol,
+                alice,
+                new RoomChangeDetail.NewRole(RoomRole.OWNER))),
         applied.events());
     assertEquals(RoomRole.OWNER, chat.state.member(4, carol).orElseThrow().role());
     assertEquals(RoomRole.MEMBER, chat.state.member(4, bob).orElseThrow().role());
@@ -359,6 +366,13 @@ final class ChatMachineTest {
                     ChatBench.changed(3, 0, 3, RoomChange.CREATED, alice, alice),
                     ChatBench.changed(4, 0, 3, RoomChange.JOINED, bob, bob),
                     ChatBench.changed(5, 0, 3, RoomChange.LEFT, alice, alice),
-                    ChatBench.changed(5, 1, 3, RoomChange.ROLE, bob, alice, new RoomChangeDetail.NewRole(RoomRole.OWNER)))));
+                    ChatBench.changed(
+                        5,
+                        1,
+                        3,
+                        RoomChange.ROLE,
+                        bob,
+                        alice,
+                        new RoomChangeDetail.NewRole(RoomRole.OWNER)))));
   }
 }

@@ -13,7 +13,13 @@ public final class RoomEvents {
   }
 
   public static ChatEvent.RoomChanged changed(
-      long id, int part, long room, RoomChange change, long account, long by, RoomChangeDetail detail) {
+      long id,
+      int part,
+      long room,
+      RoomChange change,
+      long account,
+      long by,
+      RoomChangeDetail detail) {
     return new ChatEvent.RoomChanged(id, part, room, change, account, by, detail, 0);
   }
 }

@@ -160,7 +160,15 @@ final class RoomRulesTest {
         ChatBench.refusal(chat.setRole(owner, DEN, stranger, RoomRole.MODERATOR)));
     ApplyResult applied = chat.setRole(owner, DEN, member, RoomRole.OWNER);
     assertEquals(
-        List.of(ChatBench.changed(chat.lastId(), 0, DEN, RoomChange.ROLE, member, owner, new RoomChangeDetail.NewRole(RoomRole.OWNER))),
+        List.of(
+            ChatBench.changed(
+                chat.lastId(),
+                0,
+                DEN,
+                RoomChange.ROLE,
+                member,
+                owner,
+                new RoomChangeDetail.NewRole(RoomRole.OWNER))),
         applied.events());
     assertQuietlyDone(chat.setRole(owner, DEN, member, RoomRole.OWNER));
     assertDone(chat.setRole(member, DEN, owner, RoomRole.MEMBER));
@@ -174,8 +182,22 @@ final class RoomRulesTest {
     long id = chat.lastId();
     assertEquals(
         List.of(
-            ChatBench.changed(id, 0, DEN, RoomChange.ROLE, owner, owner, new RoomChangeDetail.NewRole(RoomRole.MEMBER)),
-            ChatBench.changed(id, 1, DEN, RoomChange.ROLE, moderator, owner, new RoomChangeDetail.NewRole(RoomRole.OWNER))),
+            ChatBench.changed(
+                id,
+                0,
+                DEN,
+                RoomChange.ROLE,
+                owner,
+                owner,
+                new RoomChangeDetail.NewRole(RoomRole.MEMBER)),
+            ChatBench.changed(
+                id,
+                1,
+                DEN,
+                RoomChange.ROLE,
+                moderator,
+                owner,
+                new RoomChangeDetail.NewRole(RoomRole.OWNER))),
         applied.events());
     assertEquals(Optional.of(RoomRole.MEMBER), role(owner));
     assertEquals(Optional.of(RoomRole.OWNER), role(moderator));
@@ -217,7 +239,14 @@ final class RoomRulesTest {
     ApplyResult applied = chat.pin(moderator, DEN, first, false);
     assertEquals(
         List.of(
-            ChatBench.changed(chat.lastId(), 0, DEN, RoomChange.PINNED, moderator, moderator, new RoomChangeDetail.PinnedMessage(1))),
+            ChatBench.changed(
+                chat.lastId(),
+                0,
+                DEN,
+                RoomChange.PINNED,
+                moderator,
+                moderator,
+                new RoomChangeDetail.PinnedMessage(1))),
         applied.events());
     assertEquals(List.of(2L, 1L), chat.state.room(DEN).orElseThrow().pins());
     assertQuietlyDone(chat.pin(moderator, DEN, first, false));
@@ -265,7 +294,9 @@ final class RoomRulesTest {
     ApplyResult kicked =
         chat.apply(new Command.Kick(chat.now(), chat.own(owner), DEN, moderator, why));
     for (ApplyResult applied : List.of(left, kicked)) {
-      assertEquals(new RoomChangeDetail.Reason("BANNED"), ((ChatEvent.RoomChanged) applied.events().getFirst()).detail());
+      assertEquals(
+          new RoomChangeDetail.Reason("BANNED"),
+          ((ChatEvent.RoomChanged) applied.events().getFirst()).detail());
     }
   }
 
@@ -276,7 +307,13 @@ final class RoomRulesTest {
     assertEquals(
         List.of(
             ChatBench.changed(
-                chat.lastId(), 0, DEN, RoomChange.TOPIC, moderator, moderator, new RoomChangeDetail.NewTopic("news"))),
+                chat.lastId(),
+                0,
+                DEN,
+                RoomChange.TOPIC,
+                moderator,
+                moderator,
+                new RoomChangeDetail.NewTopic("news"))),
         applied.events());
     assertEquals("news", chat.state.room(DEN).orElseThrow().topic());
     assertQuietlyDone(chat.setTopic(owner, DEN, "news"));
@@ -321,7 +358,13 @@ final class RoomRulesTest {
     assertEquals(
         List.of(
             ChatBench.changed(
-                chat.lastId(), 0, DEN, RoomChange.KICKED, member, moderator, new RoomChangeDetail.Banned())),
+                chat.lastId(),
+                0,
+                DEN,
+                RoomChange.KICKED,
+                member,
+                moderator,
+                new RoomChangeDetail.Banned())),
         banned.events());
     assertFalse(chat.state.member(DEN, member).isPresent());
     assertEquals(RejectionCode.FORBIDDEN, ChatBench.refusal(chat.join(member, DEN)));

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 
 /// Look-ups of chat rows by key through one connection, and the conversion of rows and
 /// enumerations.
-public sealed class ChatRows permits AccountRelations {
+public final class ChatRows {
   /// The columns that `readAccount` reads. Naming them would fail before the migration that adds
   /// one, and SQLite expands the asterisk anew when the schema has changed.
   static final String ACCOUNT_COLUMNS = "*";
@@ -72,7 +72,7 @@ public sealed class ChatRows permits AccountRelations {
         WHERE room = m.room AND account = m.account)
       """;
 
-  final Sqlite main;
+  private final Sqlite main;
 
   public ChatRows(Sqlite main) {
     this.main = main;

@@ -1,23 +1,32 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.ChatEvent;
+import holdfast.chat.ChatState;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.ImportItem;
+import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
+import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Profile;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
+import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
+import holdfast.chat.model.Webhook;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
 import holdfast.storage.index.ReplyIndex;
@@ -30,12 +39,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The chat tables as the replica thread sees them, including its open transaction.
-public final class SqliteChatState extends AccountRelations {
+public final class SqliteChatState implements ChatState {
   private static final String GUESTS =
       "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
 
@@ -54,8 +65,10 @@ public final class SqliteChatState extends AccountRelations {
   /// The maximum number of accounts for which it is cached whether they block anybody.
   private static final int BLOCKERS_MAX = 16_384;
 
+  private final Sqlite main;
   private final AppliedState state;
   private final ConversationIndex index;
+  private final ChatRows rows;
   private final MessageRows messages;
   private final FileRows files;
   private final ReplyIndex replies;
@@ -70,19 +83,22 @@ public final class SqliteChatState extends AccountRelations {
   private record MemberKey(long room, long account) {}
 
   public SqliteChatState(Sqlite main, AppliedState state, ConversationIndex index) {
-    super(main);
+    this.main = main;
     this.state = state;
     this.index = index;
+    rows = new ChatRows(main);
     messages = new MessageRows(main);
     files = new FileRows(main);
     replies = new ReplyIndex(main);
-    accounts = new RowCache<>(ACCOUNTS_MAX, super::account);
-    names = new RowCache<>(NAMES_MAX, name -> super.accountNamed(name).map(Account::id));
+    accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
+    names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
-    rooms = new RowCache<>(ROOMS_MAX, super::room);
-    roomOptions = new RowCache<>(ROOMS_MAX, room -> Optional.of(super.roomOptions(room)));
-    members = new RowCache<>(MEMBERS_MAX, key -> super.member(key.room(), key.account()));
+    rooms = new RowCache<>(ROOMS_MAX, rows::room);
+    roomOptions = new RowCache<>(ROOMS_MAX, room -> Optional.of(rows.roomOptions(room)));
+    members = new RowCache<>(MEMBERS_MAX, key -> rows.member(key.room(), key.account()));
   }
+
+  // ---- cluster state
 
   @Override
   public long time() {
@@ -130,6 +146,8 @@ public final class SqliteChatState extends AccountRelations {
     state.setCommandVersion(version);
   }
 
+  // ---- accounts and login sessions
+
   @Override
   public Optional<Account> account(long id) {
     return accounts.row(id);
@@ -138,6 +156,11 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public Optional<Account> accountNamed(String username) {
     return names.row(username).flatMap(this::account);
+  }
+
+  @Override
+  public Optional<Account> accountOf(Identity identity) {
+    return rows.accountOf(identity);
   }
 
   @Override
@@ -180,6 +203,11 @@ public final class SqliteChatState extends AccountRelations {
     removeBlocksAgainst(account);
   }
 
+  /// Removes others' blocks of an account.
+  private void removeBlocksAgainst(long account) {
+    main.query("DELETE FROM block WHERE blocked = ?").with(account).update();
+  }
+
   @Override
   public void setGeneration(long account, long generation) {
     updateOneRow(updateAccount(account, "generation = ?2").set(2, generation));
@@ -188,6 +216,43 @@ public final class SqliteChatState extends AccountRelations {
   @Override
   public void setLastSeen(long account, long time) {
     updateOneRow(updateAccount(account, "last_seen = ?2").set(2, time));
+  }
+
+  @Override
+  public Optional<LoginSession> loginSession(long account, long id) {
+    return main.query(ChatRows.SESSIONS + " AND id = ?")
+        .with(account, id)
+        .first(ChatRows::readSession);
+  }
+
+  @Override
+  public List<LoginSession> loginSessions(long account) {
+    return main.query(ChatRows.SESSIONS + " ORDER BY id").with(account).list(ChatRows::readSession);
+  }
+
+  @Override
+  public void putLoginSession(LoginSession row) {
+    LoginSession.Subscription subscription =
+        row.subscription().orElse(new LoginSession.Subscription("", "", ""));
+    main.query(
+            "INSERT OR REPLACE INTO login_session(account, id, client, begin, last_seen, ended, asker,"
+                + " push_endpoint, push_p256dh, push_auth) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)")
+        .set(1, row.account())
+        .set(2, row.id())
+        .set(3, row.client())
+        .set(4, row.begin())
+        .set(5, row.lastSeen())
+        .set(6, row.ended() ? 1 : 0)
+        .set(7, row.asker())
+        .set(8, subscription.endpoint())
+        .set(9, subscription.p256dh())
+        .set(10, subscription.auth())
+        .update();
+  }
+
+  @Override
+  public void removeLoginSession(long account, long id) {
+    main.query("DELETE FROM login_session WHERE account = ? AND id = ?").with(account, id).update();
   }
 
   @Override
@@ -220,6 +285,79 @@ public final class SqliteChatState extends AccountRelations {
     updateOneRow(updateAccount(account, "uninvited = 0"));
   }
 
+  // ---- administration
+
+  @Override
+  public boolean isAdministrator(long account) {
+    return rows.isAdministrator(account);
+  }
+
+  @Override
+  public void setAdministrator(long account, boolean isAdministrator) {
+    main.query(
+            isAdministrator
+                ? "INSERT OR IGNORE INTO administrator(account) VALUES (?)"
+                : "DELETE FROM administrator WHERE account = ?")
+        .with(account)
+        .update();
+  }
+
+  @Override
+  public void addAdminAction(AdminAction action) {
+    main.query(
+            "INSERT INTO admin_action(id, time, by, account, room, kind, detail)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?)")
+        .with(action.id(), action.time(), action.by(), action.account(), action.room())
+        .set(6, action.kind().name())
+        .set(7, action.detail())
+        .update();
+  }
+
+  @Override
+  public void evictAdminAction() {
+    main.query(
+            "DELETE FROM admin_action WHERE id = (SELECT id FROM admin_action WHERE NOT "
+                + AdminReads.PERMANENT
+                + " ORDER BY id DESC LIMIT 1 OFFSET ?)")
+        .with(AdminAction.NEWEST_KEPT)
+        .update();
+  }
+
+  @Override
+  public void expireAdminActions(long time, int max) {
+    main.query(
+            """
+            DELETE FROM admin_action WHERE time < ?1 AND id IN (
+              SELECT id FROM admin_action WHERE NOT %1$s AND id <= (
+                SELECT id FROM admin_action WHERE NOT %1$s ORDER BY id DESC LIMIT 1 OFFSET ?2)
+              ORDER BY id LIMIT ?3)
+            """
+                .formatted(AdminReads.PERMANENT))
+        .with(time, AdminAction.NEWEST_KEPT, max)
+        .update();
+  }
+
+  @Override
+  public List<Long> accountsWithOneTimePassword() {
+    return main.query("SELECT id FROM account WHERE reset > ? ORDER BY id")
+        .with(Account.RESET_REVOKED)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<Long> passwordIssuer(long account) {
+    return main.query(
+            "SELECT by FROM admin_action WHERE account = ?"
+                + " AND kind IN ('CREATE_ACCOUNT', 'RESET_PASSWORD') ORDER BY id DESC LIMIT 1")
+        .with(account)
+        .first(row -> row.getLong(1));
+  }
+
+  @Override
+  public int resetsByAdministrators(long account) {
+    return new AdminReads(main).resets(account).size();
+  }
+
   @Override
   public void addAnnouncement(ChatEvent.Announced announcement, long until) {
     main.query("INSERT INTO announcement(id, time, text, until) VALUES (?, ?, ?, ?)")
@@ -245,26 +383,163 @@ public final class SqliteChatState extends AccountRelations {
             .set(4, reset));
   }
 
+  /// Removes the rows of a deleted account. Other accounts' blocks of it stay.
+  private void removeAllOf(long account) {
+    setAdministrator(account, false);
+    removeInviteCodesOf(account);
+    main.query("DELETE FROM block WHERE account = ?").with(account).update();
+    main.query("DELETE FROM profile WHERE account = ?").with(account).update();
+    main.query("DELETE FROM message_flag WHERE account = ?").with(account).update();
+    main.query("DELETE FROM saved WHERE account = ?").with(account).update();
+    main.query("DELETE FROM preference WHERE account = ?").with(account).update();
+    main.query("DELETE FROM invitation WHERE account = ?").with(account).update();
+    main.query("DELETE FROM ban WHERE account = ?").with(account).update();
+  }
+
+  // ---- blocks, saved messages, flags, preferences and profiles
+
   @Override
   public boolean isBlocked(long account, long blocked) {
-    return blockers.row(account).orElseThrow() && super.isBlocked(account, blocked);
+    return blockers.row(account).orElseThrow()
+        && count("SELECT count(*) FROM block WHERE account = ? AND blocked = ?", account, blocked)
+            > 0;
+  }
+
+  private boolean blocksAnybody(long account) {
+    return count("SELECT EXISTS (SELECT 1 FROM block WHERE account = ?)", account) > 0;
+  }
+
+  @Override
+  public int blockCount(long account) {
+    return count("SELECT count(*) FROM block WHERE account = ?", account);
   }
 
   @Override
   public void addBlock(long account, long blocked) {
     blockers.invalidate(account);
-    super.addBlock(account, blocked);
+    main.query("INSERT INTO block(account, blocked) VALUES (?, ?)").with(account, blocked).update();
   }
 
   @Override
   public void removeBlock(long account, long blocked) {
     blockers.invalidate(account);
-    super.removeBlock(account, blocked);
+    main.query("DELETE FROM block WHERE account = ? AND blocked = ?")
+        .with(account, blocked)
+        .update();
   }
+
+  @Override
+  public List<Long> saved(long account) {
+    return main.query("SELECT message FROM saved WHERE account = ? ORDER BY message DESC")
+        .with(account)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public void setSaved(long account, long message, boolean isSaved) {
+    if (isSaved) {
+      main.query("INSERT INTO saved(account, message) VALUES (?, ?)")
+          .with(account, message)
+          .update();
+    } else {
+      main.query("DELETE FROM saved WHERE account = ? AND message = ?")
+          .with(account, message)
+          .update();
+    }
+  }
+
+  @Override
+  public void addFlag(long account, MessageFlag flag, long message) {
+    main.query("INSERT OR IGNORE INTO message_flag(account, flag, message) VALUES (?, ?, ?)")
+        .with(account, MessageRows.codeOf(flag), message)
+        .update();
+    main.query(
+            """
+            DELETE FROM message_flag WHERE account = ?1 AND flag = ?2 AND message = (
+              SELECT message FROM message_flag WHERE account = ?1 AND flag = ?2 AND message <> ?3
+                ORDER BY message DESC LIMIT 1 OFFSET ?4)
+            """)
+        .with(account, MessageRows.codeOf(flag), message, flag.messagesMax() - 1)
+        .update();
+  }
+
+  @Override
+  public void removeFlag(long account, MessageFlag flag, long message) {
+    main.query("DELETE FROM message_flag WHERE account = ? AND flag = ? AND message = ?")
+        .with(account, MessageRows.codeOf(flag), message)
+        .update();
+  }
+
+  @Override
+  public Optional<String> preference(long account, String name) {
+    return main.query("SELECT value FROM preference WHERE account = ? AND name = ?")
+        .set(1, account)
+        .set(2, name)
+        .first(row -> row.getString(1));
+  }
+
+  @Override
+  public int preferenceCount(long account) {
+    return count("SELECT count(*) FROM preference WHERE account = ?", account);
+  }
+
+  @Override
+  public void setPreference(long account, String name, String value) {
+    main.query(
+            "INSERT INTO preference(account, name, value) VALUES (?1, ?2, ?3)"
+                + " ON CONFLICT (account, name) DO UPDATE SET value = ?3")
+        .set(1, account)
+        .set(2, name)
+        .set(3, value)
+        .update();
+  }
+
+  @Override
+  public void removePreference(long account, String name) {
+    main.query("DELETE FROM preference WHERE account = ? AND name = ?")
+        .set(1, account)
+        .set(2, name)
+        .update();
+  }
+
+  @Override
+  public Optional<Profile> profile(long account) {
+    return main.query(
+            "SELECT name, folded, face, face_id, since, names, faces FROM profile WHERE account = ?")
+        .with(account)
+        .first(row ->
+            new Profile(
+                account,
+                row.getString(1),
+                row.getString(2),
+                row.getString(3),
+                row.getLong(4),
+                new Profile.Changes(row.getLong(5), row.getInt(6), row.getInt(7))));
+  }
+
+  @Override
+  public void putProfile(Profile row) {
+    Profile.Changes changes = row.changes();
+    main.query(
+            "INSERT OR REPLACE INTO profile(account, face_id, since, names, faces, name, folded, face)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)")
+        .with(row.account(), row.faceId(), changes.since(), changes.names(), changes.faces())
+        .set(6, row.name())
+        .set(7, row.folded())
+        .set(8, row.face())
+        .update();
+  }
+
+  // ---- rooms
 
   @Override
   public Optional<Room> room(long id) {
     return rooms.row(id);
+  }
+
+  @Override
+  public Optional<Room> roomNamed(String name) {
+    return rows.roomNamed(name);
   }
 
   @Override
@@ -284,6 +559,14 @@ public final class SqliteChatState extends AccountRelations {
   public void closeRoom(long room, long time) {
     updateOneRow(updateRoom(room, "closed = ?2").set(2, time));
     removeAllFrom(room);
+  }
+
+  /// Removes the invitations to a closed room, its invite codes, webhooks and bans.
+  private void removeAllFrom(long room) {
+    main.query("DELETE FROM invite_code WHERE room = ?").with(room).update();
+    main.query("DELETE FROM webhook WHERE room = ?").with(room).update();
+    main.query("DELETE FROM invitation WHERE room = ?").with(room).update();
+    main.query("DELETE FROM ban WHERE room = ?").with(room).update();
   }
 
   @Override
@@ -324,6 +607,167 @@ public final class SqliteChatState extends AccountRelations {
     String text = seqs.stream().map(Object::toString).collect(Collectors.joining(" "));
     updateOneRow(updateRoom(room, "pins = ?2").set(2, text));
   }
+
+  // ---- invitations, bans, invite codes and webhooks
+
+  @Override
+  public boolean isInvited(long room, long account) {
+    return count("SELECT count(*) FROM invitation WHERE room = ? AND account = ?", room, account)
+        > 0;
+  }
+
+  @Override
+  public int invitationCount(long room) {
+    return count("SELECT count(*) FROM invitation WHERE room = ?", room);
+  }
+
+  @Override
+  public List<Long> invitationsOf(long account) {
+    return main.query("SELECT room FROM invitation WHERE account = ? ORDER BY room")
+        .with(account)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public SortedMap<Long, Long> inviters(long room) {
+    SortedMap<Long, Long> inviters = new TreeMap<>();
+    main.query(
+            "SELECT account, by FROM (SELECT i.account, (SELECT e.by"
+                + " FROM room_event e INDEXED BY invitation_event"
+                + " WHERE e.room = i.room AND e.account = i.account AND e.change = 'INVITED'"
+                + " ORDER BY e.id DESC LIMIT 1) AS by FROM invitation i WHERE i.room = ?)"
+                + " WHERE by IS NOT NULL")
+        .with(room)
+        .list(row -> Map.entry(row.getLong(1), row.getLong(2)))
+        .forEach(invitation -> inviters.put(invitation.getKey(), invitation.getValue()));
+    return inviters;
+  }
+
+  @Override
+  public List<Long> roomsWithCredentials() {
+    return main.query(
+            "SELECT room FROM invitation UNION SELECT room FROM invite_code WHERE room > 0"
+                + " UNION SELECT room FROM webhook ORDER BY 1")
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public void addInvitation(long room, long account) {
+    main.query("INSERT INTO invitation(room, account) VALUES (?, ?)").with(room, account).update();
+  }
+
+  @Override
+  public void removeInvitation(long room, long account) {
+    main.query("DELETE FROM invitation WHERE room = ? AND account = ?")
+        .with(room, account)
+        .update();
+  }
+
+  @Override
+  public boolean isBanned(long room, long account) {
+    return count("SELECT count(*) FROM ban WHERE room = ? AND account = ?", room, account) > 0;
+  }
+
+  @Override
+  public int banCount(long room) {
+    return count("SELECT count(*) FROM ban WHERE room = ?", room);
+  }
+
+  @Override
+  public void addBan(RoomBan ban) {
+    main.query("INSERT INTO ban(room, account, by, time) VALUES (?, ?, ?, ?)")
+        .with(ban.room(), ban.account(), ban.by(), ban.time())
+        .update();
+  }
+
+  @Override
+  public void removeBan(long room, long account) {
+    main.query("DELETE FROM ban WHERE room = ? AND account = ?").with(room, account).update();
+  }
+
+  @Override
+  public Optional<InviteCode> inviteCode(Digest code) {
+    return rows.inviteCode(code);
+  }
+
+  @Override
+  public Optional<InviteCode> inviteCodeWithId(long high) {
+    return main.query(ChatRows.INVITE_CODES + " WHERE high = ?")
+        .with(high)
+        .first(ChatRows::readInviteCode);
+  }
+
+  @Override
+  public int inviteCodeCount(long room) {
+    return count("SELECT count(*) FROM invite_code WHERE room = ?", room);
+  }
+
+  @Override
+  public List<InviteCode> inviteCodes(long room) {
+    return main.query(ChatRows.INVITE_CODES + " WHERE room = ? ORDER BY high, low")
+        .with(room)
+        .list(ChatRows::readInviteCode);
+  }
+
+  @Override
+  public void putInviteCode(InviteCode code) {
+    main.query(
+            "INSERT OR REPLACE INTO invite_code(high, low, room, by, uses, until, made)"
+                + " VALUES (?, ?, ?, ?, ?, ?, ?)")
+        .with(
+            code.code().high(),
+            code.code().low(),
+            code.room(),
+            code.by(),
+            code.uses(),
+            code.until(),
+            code.made())
+        .update();
+  }
+
+  @Override
+  public void removeInviteCode(Digest code) {
+    main.query("DELETE FROM invite_code WHERE high = ? AND low = ?")
+        .with(code.high(), code.low())
+        .update();
+  }
+
+  @Override
+  public void removeInviteCodesOf(long account) {
+    main.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
+  }
+
+  @Override
+  public void removeInviteCodesUntil(long time) {
+    main.query("DELETE FROM invite_code WHERE until <= ?").with(time).update();
+  }
+
+  @Override
+  public Optional<Webhook> webhook(Digest secret) {
+    return rows.webhook(secret);
+  }
+
+  @Override
+  public List<Webhook> webhooks(long room) {
+    return rows.webhooks(room);
+  }
+
+  @Override
+  public void putWebhook(Webhook row) {
+    Digest secret = row.secret();
+    main.query("INSERT OR REPLACE INTO webhook VALUES (?, ?, ?, ?, ?, ?)")
+        .with(secret.high(), secret.low(), row.room(), row.account(), row.by(), row.used())
+        .update();
+  }
+
+  @Override
+  public void removeWebhook(Digest secret) {
+    main.query("DELETE FROM webhook WHERE high = ? AND low = ?")
+        .with(secret.high(), secret.low())
+        .update();
+  }
+
+  // ---- room members
 
   @Override
   public Optional<RoomMember> member(long room, long account) {
@@ -389,6 +833,28 @@ public final class SqliteChatState extends AccountRelations {
                 + "), role DESC, joined LIMIT 1")
         .with(room, leaving)
         .first(ChatRows::readMember);
+  }
+
+  @Override
+  public boolean wasKickedSince(long id, long room, long account) {
+    return main.query(
+                "SELECT count(*) FROM room_event"
+                    + " WHERE account = ? AND id > ? AND room = ? AND change = 'KICKED'")
+            .with(account, id, room)
+            .number()
+        > 0;
+  }
+
+  @Override
+  public List<Long> roomsOf(long account) {
+    return rows.roomsOf(account);
+  }
+
+  // ---- messages and imports
+
+  @Override
+  public Optional<Message> message(long id) {
+    return rows.message(id);
   }
 
   @Override
@@ -472,6 +938,21 @@ public final class SqliteChatState extends AccountRelations {
     return files.isSent(id);
   }
 
+  @Override
+  public void addMention(long message, long account, ConversationId room, long seq) {
+    main.query("INSERT INTO mention(id, account, room, seq) VALUES (?, ?, ?, ?)")
+        .with(message, account, room.roomId(), seq)
+        .update();
+  }
+
+  @Override
+  public Optional<Long> lastMentionOfAll(ConversationId room) {
+    return main.query(
+            "SELECT id FROM mention WHERE account = ? AND room = ? ORDER BY seq DESC LIMIT 1")
+        .with(ALL_MEMBERS, room.roomId())
+        .first(row -> row.getLong(1));
+  }
+
   /// Each update of a `message` row also appends a `message_change` row. A copy that is made at the
   /// same time uses these to find rows that it must copy again.
   @Override
@@ -536,6 +1017,21 @@ public final class SqliteChatState extends AccountRelations {
   }
 
   @Override
+  public boolean isHidden(long account, ConversationId conversation, long seq) {
+    return messages.isHidden(account, conversation, seq);
+  }
+
+  @Override
+  public int hiddenCount(long account, ConversationId conversation) {
+    return messages.hiddenCount(account, conversation);
+  }
+
+  @Override
+  public List<Reaction> reactions(long message) {
+    return messages.reactions(message);
+  }
+
+  @Override
   public void addReaction(Reaction reaction) {
     main.query("INSERT INTO reaction(id, message, account, emoji) VALUES (?, ?, ?, ?)")
         .with(reaction.id(), reaction.message(), reaction.account())
@@ -550,35 +1046,7 @@ public final class SqliteChatState extends AccountRelations {
             .with(reaction.message(), reaction.id()));
   }
 
-  @Override
-  public void addMention(long message, long account, ConversationId room, long seq) {
-    main.query("INSERT INTO mention(id, account, room, seq) VALUES (?, ?, ?, ?)")
-        .with(message, account, room.roomId(), seq)
-        .update();
-  }
-
-  @Override
-  public Optional<Long> lastMentionOfAll(ConversationId room) {
-    return main.query(
-            "SELECT id FROM mention WHERE account = ? AND room = ? ORDER BY seq DESC LIMIT 1")
-        .with(ALL_MEMBERS, room.roomId())
-        .first(row -> row.getLong(1));
-  }
-
-  @Override
-  public boolean isHidden(long account, ConversationId conversation, long seq) {
-    return messages.isHidden(account, conversation, seq);
-  }
-
-  @Override
-  public int hiddenCount(long account, ConversationId conversation) {
-    return messages.hiddenCount(account, conversation);
-  }
-
-  @Override
-  public List<Reaction> reactions(long message) {
-    return messages.reactions(message);
-  }
+  // ---- read positions, room events and requests
 
   @Override
   public long readSeq(long account, ConversationId conversation) {
@@ -602,16 +1070,6 @@ public final class SqliteChatState extends AccountRelations {
         .set(6, event.change().name())
         .set(7, RoomDetailColumn.encode(event.detail()))
         .update();
-  }
-
-  @Override
-  public boolean wasKickedSince(long id, long room, long account) {
-    return main.query(
-                "SELECT count(*) FROM room_event"
-                    + " WHERE account = ? AND id > ? AND room = ? AND change = 'KICKED'")
-            .with(account, id, room)
-            .number()
-        > 0;
   }
 
   @Override
@@ -653,6 +1111,8 @@ public final class SqliteChatState extends AccountRelations {
     return DedupTableLoader.load(main, since, limit, into);
   }
 
+  // ---- transactions and helpers
+
   public void committed() {
     index.committed();
   }
@@ -677,6 +1137,10 @@ public final class SqliteChatState extends AccountRelations {
   private PreparedQuery updateRoom(long room, String assignments) {
     rooms.invalidate(room);
     return main.query("UPDATE room SET " + assignments + " WHERE id = ?1").with(room);
+  }
+
+  private int count(String sql, long... values) {
+    return Math.toIntExact(main.query(sql).with(values).number());
   }
 
   private static void updateOneRow(PreparedQuery query) {

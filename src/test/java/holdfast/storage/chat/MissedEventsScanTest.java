@@ -1,12 +1,12 @@
 package holdfast.storage.chat;
 
-import holdfast.chat.RoomChangeDetail;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.RoomChangeDetail;
 import holdfast.chat.RoomEvents;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -336,7 +336,11 @@ final class MissedEventsScanTest {
     store.chat().addMember(new RoomMember(3, 1, RoomRole.OWNER, 3));
     store.chat().addRoomEvent(RoomEvents.changed(3, 0, 3, RoomChange.CREATED, 1, 1));
     store.chat().addRoomEvent(RoomEvents.changed(4, 0, 3, RoomChange.INVITED, 2, 1));
-    store.chat().addRoomEvent(RoomEvents.changed(5, 0, 3, RoomChange.TOPIC, 1, 1, new RoomChangeDetail.NewTopic("t")));
+    store
+        .chat()
+        .addRoomEvent(
+            RoomEvents.changed(
+                5, 0, 3, RoomChange.TOPIC, 1, 1, new RoomChangeDetail.NewTopic("t")));
     applied(6);
     assertEquals(List.of(4L), ids(page(2, 2, 0, 10)));
     ChatEvent.RoomChanged topic = (ChatEvent.RoomChanged) page(1, 2, 0, 10).events().getLast();
