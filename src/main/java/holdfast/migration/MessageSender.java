@@ -7,18 +7,17 @@ import holdfast.api.ImportAdmin.ImportedMessage;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.ImportItem;
 import holdfast.client.ChatException;
+import holdfast.client.ResumableUpload;
 import holdfast.migration.Workspace.FileRef;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/// Sends the messages that the cluster lacks, one batch at a time, each after its files.
+/// Sends the messages that the cluster does not have yet, one batch at a time. The files of a batch
+/// are uploaded first.
 final class MessageSender implements MessagePass.Visitor {
   /// A batch ends before it could exceed this size. One message always fits into a request.
   private static final int BATCH_BYTES_MAX = 192 << 10;
@@ -28,11 +27,10 @@ final class MessageSender implements MessagePass.Visitor {
   private static final int FILE_BYTES_MAX = 8 << 10;
   private static final int UTF_8_BYTES_MAX = 3;
 
-  /// A batch is refused if the server changes between an upload and its message.
+  /// A batch is rejected if a failover happens between an upload and its message, so it is retried.
   private static final int ATTEMPTS_MAX = 5;
 
-  private static final Duration COPIES_POLL = Duration.ofMillis(100);
-  private static final Duration COPIES_MAX = Duration.ofMinutes(5);
+  private static final Duration QUORUM_TIMEOUT = Duration.ofMinutes(5);
 
   private final Cluster cluster;
   private final long source;
@@ -42,7 +40,7 @@ final class MessageSender implements MessagePass.Visitor {
   private Map<Long, ImportItem> items;
   private long batchBytes;
 
-  /// @param onSent takes the number of messages in each batch
+  /// @param onSent called with the number of messages after each batch
   MessageSender(Cluster cluster, long source, ExportFiles files, LongConsumer onSent)
       throws IOException, InterruptedException {
     this.cluster = cluster;
@@ -75,7 +73,7 @@ final class MessageSender implements MessagePass.Visitor {
     batchBytes += bytes;
   }
 
-  /// Sends the current batch, and returns when the cluster has it.
+  /// Sends the current batch, and returns once the cluster has stored it.
   void flush() throws IOException, InterruptedException {
     int count = batch.size();
     for (int attempt = 1; !batch.isEmpty(); attempt++) {
@@ -102,36 +100,18 @@ final class MessageSender implements MessagePass.Visitor {
     onSent.accept(count);
   }
 
-  /// Uploads a file and waits for a majority. After a failover it starts where that server is.
+  /// Uploads a file and waits until a quorum stores it.
   private void upload(String sender, String id, FileRef file)
       throws IOException, InterruptedException {
     long size = files.size(file);
-    ImportAdmin question = new ImportAdmin.ImportFile(PLAIN, sender, id, size, 0, Optional.empty());
-    OkPayload.Uploaded progress = cluster.ask(question, OkPayload.Uploaded.class);
-    long pollsLeft = COPIES_MAX.dividedBy(COPIES_POLL);
-    while (progress.held() < size || (progress.copies() < progress.needed() && pollsLeft-- > 0)) {
-      if (progress.held() == size) {
-        Thread.sleep(COPIES_POLL);
-        progress = cluster.ask(question, OkPayload.Uploaded.class);
-        continue;
-      }
-      try (InputStream in = files.open(file)) {
-        long at = progress.held();
-        in.skipNBytes(at);
-        while (at == progress.held() && at < size) {
-          byte[] piece = in.readNBytes((int) Math.min(progress.pieceMax(), size - at));
-          if (piece.length == 0) {
-            throw new ImportException(
-                "%s changed during the import: repeat the command", file.name());
-          }
-          Optional<String> data = Optional.of(Base64.getEncoder().encodeToString(piece));
-          progress =
+    try {
+      new ResumableUpload(() -> files.open(file), size, Integer.MAX_VALUE, QUORUM_TIMEOUT)
+          .sendTo((offset, data) ->
               cluster.ask(
-                  new ImportAdmin.ImportFile(PLAIN, sender, id, size, at, data),
-                  OkPayload.Uploaded.class);
-          at += piece.length;
-        }
-      }
+                  new ImportAdmin.ImportFile(PLAIN, sender, id, size, offset, data),
+                  OkPayload.Uploaded.class));
+    } catch (ResumableUpload.TruncatedException e) {
+      throw new ImportException("%s changed during the import: run the command again", file.name());
     }
   }
 }
