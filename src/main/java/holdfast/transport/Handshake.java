@@ -57,11 +57,9 @@ final class Handshake {
   private static final String OTHER_PROTOCOL = "OTHER_PROTOCOL";
   private static final String NOT_PROVEN = "NOT_PROVEN";
   private static final String OTHER_PROTOCOL_REASON =
-      "its version of Holdfast uses a different protocol between servers: run the same version on all. Builds before 1.0 cannot be upgraded one by one; see CHANGELOG";
-  private static final String OTHER_SECRET_REASON =
-      "its secret differs: give both the same cluster.secret or, on one machine, the same data.dir";
+      "its version of Holdfast uses a different server-to-server protocol: run the same version on all servers. Builds before 1.0 do not support rolling upgrades; see CHANGELOG";
   private static final String NOT_PROVEN_REASON =
-      "it did not prove the secret; wrong cluster.secret?";
+      "it failed to authenticate: check that both servers have the same cluster.secret";
 
   private static final int NONCE_BYTES = 32;
   private static final Pattern SALT = Pattern.compile("[0-9a-f]{32}");
@@ -130,9 +128,12 @@ final class Handshake {
       prove(OptionalInt.of(peer));
       return Optional.empty();
     } catch (HandshakeException e) {
-      // Versions with other proofs close the connection.
-      return Optional.of(e.mayBeStarting() ? OTHER_PROTOCOL_REASON : e.getMessage())
-          .filter(why -> !why.equals(OTHER_SECRET_REASON) && !why.equals(NOT_PROVEN_REASON));
+      return switch (e.kind()) {
+        case SECRET_MISMATCH -> Optional.empty();
+        // Versions with a different handshake just close the connection.
+        case POSSIBLY_STARTING -> Optional.of(OTHER_PROTOCOL_REASON);
+        case OTHER -> Optional.of(e.getMessage());
+      };
     }
   }
 
@@ -189,7 +190,7 @@ final class Handshake {
     // Only a server of the cluster has such a certificate: nobody else gets a proof.
     Optional<SSLSocket> tls = socket.secured().tls();
     if (tls.isPresent() && !PeerEncryption.isVouchedFor(tls.get(), settings.keys().authorities())) {
-      throw new HandshakeException(OTHER_SECRET_REASON);
+      throw secretMismatch();
     }
     List<byte[]> keys = settings.keys().proofs().apply(salt(welcome));
     String links = link(nonce, welcome.nonce(), settings.self(), peer);
@@ -200,7 +201,7 @@ final class Handshake {
       throw notProven(other);
     }
     if (keys.stream().noneMatch(key -> isProof(proof, key, DIALLED + links))) {
-      throw new HandshakeException(NOT_PROVEN_REASON);
+      throw new HandshakeException(HandshakeException.Kind.SECRET_MISMATCH, NOT_PROVEN_REASON);
     }
   }
 
@@ -282,7 +283,7 @@ final class Handshake {
     return switch (refused.code()) {
       case OTHER_NAME -> new HandshakeException("its cluster.name differs");
       case OTHER_PROTOCOL -> new HandshakeException(OTHER_PROTOCOL_REASON);
-      case NOT_PROVEN -> new HandshakeException(OTHER_SECRET_REASON);
+      case NOT_PROVEN -> secretMismatch();
       default -> unexpected();
     };
   }
@@ -307,9 +308,9 @@ final class Handshake {
             throw new EOFException("it needs no other link after all");
         case LineReader.End() ->
             throw new HandshakeException(
-                "it closed the connection while proving; it may be starting or stopping. If this goes on:"
-                    + " do versions, cluster.name and cluster.secret agree?",
-                true);
+                HandshakeException.Kind.POSSIBLY_STARTING,
+                "it closed the connection during the handshake; it may be starting or stopping. If this continues,"
+                    + " check that both servers have the same version, cluster.name and cluster.secret");
       };
     } catch (IOException e) {
       socket.deadline().check();
@@ -321,8 +322,14 @@ final class Handshake {
     }
   }
 
+  private static HandshakeException secretMismatch() {
+    return new HandshakeException(
+        HandshakeException.Kind.SECRET_MISMATCH,
+        "its secret differs: give both servers the same cluster.secret or, on one machine, the same data.dir");
+  }
+
   private static HandshakeException unexpected() {
-    return new HandshakeException("it broke off the order of the handshake");
+    return new HandshakeException("it sent an unexpected handshake message");
   }
 
   private static void checkNonce(String nonce) throws HandshakeException {

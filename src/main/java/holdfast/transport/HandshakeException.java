@@ -11,29 +11,40 @@ final class HandshakeException extends Exception {
   /// A refusal by a proven server, and who that is if it belongs to a cluster.
   record Refused(PeerLinks.Refusal refusal, Optional<PeerIdentity> by) {}
 
+  /// The kinds of failure that callers treat differently.
+  enum Kind {
+    /// The peer is starting or stopping, or behaves as if it were.
+    POSSIBLY_STARTING,
+    /// The two servers have no secret in common.
+    SECRET_MISMATCH,
+    OTHER
+  }
+
   private final transient Refused refused;
-  private final boolean mayBeStarting;
+  private final Kind kind;
 
   HandshakeException(String message) {
-    this(message, false);
+    this(Kind.OTHER, message);
   }
 
-  /// @param mayBeStarting a server that starts or stops does the same
-  HandshakeException(String message, boolean mayBeStarting) {
+  HandshakeException(Kind kind, String message) {
     super(message);
     refused = null;
-    this.mayBeStarting = mayBeStarting;
+    this.kind = kind;
   }
 
-  /// The other server, proven, refuses this one.
+  /// Creates the exception for an authenticated peer that rejects this server.
   HandshakeException(Refused refused) {
-    super("refused: " + refused.refusal().sentence());
+    super("it rejected this server: " + refused.refusal().sentence());
     this.refused = refused;
-    mayBeStarting = refused.refusal().code().equals(PeerLinks.Refusal.STARTING);
+    kind =
+        refused.refusal().code().equals(PeerLinks.Refusal.STARTING)
+            ? Kind.POSSIBLY_STARTING
+            : Kind.OTHER;
   }
 
-  boolean mayBeStarting() {
-    return mayBeStarting;
+  Kind kind() {
+    return kind;
   }
 
   Optional<Refused> refused() {

@@ -193,21 +193,7 @@ final class PeerDialer {
         died();
       }
     } catch (HandshakeException e) {
-      boolean isStarting = e.mayBeStarting() && (e.refused().isPresent() || startsSinceShort());
-      // Anything else does not mend itself.
-      report(
-          isStarting ? Level.INFO : Level.WARN,
-          e.getMessage(),
-          new PeerLinks.NoLink(
-              true,
-              !isStarting
-                  ? ServerStatus.RUNS + ", but is not linked: " + e.getMessage()
-                  : e.refused().isPresent()
-                      ? "is starting"
-                      : "is starting or stopping, or runs another version of Holdfast"));
-      delay = doubled(delay);
-      e.refused()
-          .ifPresent(refused -> handler.onRefused(address.id(), refused.refusal(), refused.by()));
+      onHandshakeFailed(e);
     } catch (IOException e) {
       boolean isTimeout = e instanceof SocketTimeoutException;
       String reason = isTimeout ? "timed out: it does not answer" : String.valueOf(e.getMessage());
@@ -223,6 +209,23 @@ final class PeerDialer {
     }
     keepAll(
         elsewhere(places.elsewhere(address.id(), false)).or(() -> elsewhere(Optional.of(address))));
+  }
+
+  private void onHandshakeFailed(HandshakeException e) {
+    boolean mayBeStarting = e.kind() == HandshakeException.Kind.POSSIBLY_STARTING;
+    if (mayBeStarting && e.refused().isPresent()) {
+      report(Level.INFO, e.getMessage(), new PeerLinks.NoLink(true, "is starting"));
+    } else if (mayBeStarting && startsSinceShort()) {
+      String state = "is starting or stopping, or runs another version of Holdfast";
+      report(Level.INFO, e.getMessage(), new PeerLinks.NoLink(true, state));
+    } else {
+      // This failure will persist until an operator fixes it.
+      String state = ServerStatus.RUNS + ", but is not linked: " + e.getMessage();
+      report(Level.WARN, e.getMessage(), new PeerLinks.NoLink(true, state));
+    }
+    delay = doubled(delay);
+    e.refused()
+        .ifPresent(refused -> handler.onRefused(address.id(), refused.refusal(), refused.by()));
   }
 
   /// Waits, a bounded time, until everything that came on the peer's link is handed over.

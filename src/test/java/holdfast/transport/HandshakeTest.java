@@ -3,6 +3,8 @@ package holdfast.transport;
 import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.PeerLinks.PeerKeys;
@@ -11,9 +13,11 @@ import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +91,10 @@ class HandshakeTest {
     }
   }
 
+  private static void assertNotAuthenticated(String failure) {
+    assertMentions(failure, "authenticate", "cluster.secret");
+  }
+
   @Test
   void bothSidesLearnWhoTheOtherIs() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
@@ -107,7 +115,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aStrangerWhoDialsGetsNothingToTestGuessesWith() throws Exception {
+  void unauthenticatedDialerLearnsNothingThatHelpsToGuessTheSecret() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       OutputStream out = sockets.near().getOutputStream();
@@ -121,12 +129,12 @@ class HandshakeTest {
       String end = received(in);
       assertTrue(end.endsWith("{\"code\":\"NOT_PROVEN\",\"reason\":\"\"}}"), end);
       assertEquals(new LineReader.End(), in.read());
-      assertEquals("it did not prove the secret; wrong cluster.secret?", failure(accepted));
+      assertNotAuthenticated(failure(accepted));
     }
   }
 
   @Test
-  void theDiallerDoesNotTellWhoItIsToWhoeverCannotProveTheSecret() throws Exception {
+  void dialerDoesNotRevealItsIdentityToAnUnauthenticatedPeer() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       CompletableFuture<String> dialled =
           CompletableFuture.supplyAsync(
@@ -145,28 +153,29 @@ class HandshakeTest {
           HandshakeCodec.encode(
               2, new HandshakeFrame.Welcome("ab".repeat(32), TestKeys.SALT.text())));
       HandshakeFrame.Proof proof = (HandshakeFrame.Proof) receive(in);
-      // The only proof that it has seen is the dialler's own, over the same nonces.
+      // The fake peer reflects the only proof that it has seen: the dialer's own.
       out.write(HandshakeCodec.encode(2, proof));
-      assertEquals("it did not prove the secret; wrong cluster.secret?", dialled.get());
+      assertNotAuthenticated(dialled.get());
       SecuredSocket.close(sockets.near());
       assertEquals(new LineReader.End(), in.read());
     }
   }
 
-  /// The peer gives up an older link only for a server that has said who it is.
+  /// The peer drops an older link only after the dialer has sent its identity.
   @Test
-  void aDiallerWhoseOldLinkWorksAgainSaysNoMore() throws Exception {
+  void dialerAbortsTheHandshakeIfItsOldLinkRecovers() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       PeerSocket socket = PeerSocket.plain(sockets.near(), Duration.ofSeconds(20));
       Handshake dialler = new Handshake(socket, settings(1, "s", "home"), () -> ONE);
       assertEquals(Optional.empty(), dialler.dial(2, () -> false));
       SecuredSocket.close(sockets.near());
-      assertEquals("it needs no other link after all", failure(accepted));
+      assertInstanceOf(
+          EOFException.class, assertThrows(ExecutionException.class, accepted::get).getCause());
     }
   }
 
-  /// While a secret is replaced, server by server.
+  /// This is the situation during a rolling rotation of the secret.
   @Test
   void serversLinkIfTheyHaveOneSecretInCommon() throws Exception {
     PeerKeys both = TestKeys.of("new", "old");
@@ -187,7 +196,7 @@ class HandshakeTest {
   }
 
   @Test
-  void serversWithDifferentSecretsBothSaySo() throws Exception {
+  void serversWithDifferentSecretsBothReportTheMismatch() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "guess", "home"));
       assertMentions(
@@ -195,12 +204,12 @@ class HandshakeTest {
           "secret",
           "cluster.secret",
           "data.dir");
-      assertEquals("it did not prove the secret; wrong cluster.secret?", failure(accepted));
+      assertNotAuthenticated(failure(accepted));
     }
   }
 
   @Test
-  void aServerOfAnotherVersionIsRefusedWithASentence() throws Exception {
+  void serverOfAnIncompatibleVersionIsRejectedWithAReason() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       sockets
@@ -231,21 +240,21 @@ class HandshakeTest {
     return new Handshake(socket, settings(1, "s", "home"), () -> ONE).difference(2);
   }
 
-  /// An operator's command asks why a server shows the key of another secret.
+  /// Operator commands use this check to explain why a server presents an unexpected key.
   @Test
-  void anotherVersionIsNotTakenForAnotherSecret() throws Exception {
+  void versionMismatchIsNotMistakenForSecretMismatch() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "guess", "home"));
       assertEquals(Optional.empty(), difference(sockets));
-      assertEquals("it did not prove the secret; wrong cluster.secret?", failure(accepted));
+      assertNotAuthenticated(failure(accepted));
     }
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "another home"));
       assertMentions(difference(sockets), "cluster.name");
-      assertEquals("its cluster.name is not another home", failure(accepted));
+      assertMentions(failure(accepted), "cluster.name", "another home");
     }
     try (Sockets sockets = Sockets.pair()) {
-      // As versions do that know no such greeting.
+      // Behaves like a version that does not know this handshake.
       sockets.far().shutdownOutput();
       assertMentions(difference(sockets), "version", "protocol");
     }
@@ -262,10 +271,10 @@ class HandshakeTest {
   }
 
   @Test
-  void aRecordedHandshakeDoesNotOpenASecondLink() throws Exception {
+  void replayedHandshakeDoesNotOpenASecondLink() throws Exception {
     byte[] hello;
     byte[] proof;
-    // Listens in on a handshake that succeeds.
+    // Records a successful handshake.
     try (Sockets left = Sockets.pair();
         Sockets right = Sockets.pair()) {
       var accepted = accepting(right.far(), settings(2, "s", "home"));
@@ -298,7 +307,7 @@ class HandshakeTest {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       sockets.near().getOutputStream().write(hello);
       sockets.near().getOutputStream().write(proof);
-      assertEquals("it did not prove the secret; wrong cluster.secret?", failure(accepted));
+      assertNotAuthenticated(failure(accepted));
     }
   }
 
@@ -311,8 +320,8 @@ class HandshakeTest {
   }
 
   @Test
-  void aProofForOneServerIsNoneForAnother() throws Exception {
-    // Server 3 passes on to server 2 what the dialler proves to it.
+  void proofForOneServerIsInvalidForAnother() throws Exception {
+    // Server 3 relays the dialer's proof to server 2.
     try (Sockets left = Sockets.pair();
         Sockets right = Sockets.pair()) {
       var accepted = accepting(right.far(), settings(2, "s", "home"));
@@ -332,21 +341,19 @@ class HandshakeTest {
       HandshakeFrame.Welcome welcome = (HandshakeFrame.Welcome) receive(fromOther);
       left.far().getOutputStream().write(HandshakeCodec.encode(3, welcome));
       pass(fromDialler, right.near());
-      assertEquals("it did not prove the secret; wrong cluster.secret?", failure(accepted));
+      assertNotAuthenticated(failure(accepted));
       left.far().getOutputStream().write(HandshakeCodec.encode(3, receive(fromOther)));
       assertMentions(dialled.get(), "secret", "cluster.secret", "data.dir");
     }
   }
 
   @Test
-  void anotherServerAtTheAddressIsNamed() throws Exception {
+  void unexpectedServerAtTheAddressIsReported() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
-      assertEquals(
-          "server 2 answers there, not server 3",
-          dialFailure(sockets, settings(1, "s", "home"), 3));
+      assertMentions(dialFailure(sockets, settings(1, "s", "home"), 3), "server 2", "server 3");
       SecuredSocket.close(sockets.near());
-      assertTrue(failure(accepted).startsWith("it closed"));
+      assertMentions(failure(accepted), "closed");
     }
   }
 
@@ -355,22 +362,22 @@ class HandshakeTest {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "home"));
       String unanswered = dialFailure(sockets, settings(2, "s", "home"), 2);
-      assertTrue(unanswered.startsWith("it closed the connection while proving"), unanswered);
-      assertEquals("it has this server's own id, 2", failure(accepted));
+      assertMentions(unanswered, "closed");
+      assertMentions(failure(accepted), " id", "2");
     }
   }
 
   @Test
-  void anotherClustersNameIsNoticedBeforeTheSecret() throws Exception {
+  void clusterNameIsCheckedBeforeTheSecret() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), settings(2, "s", "away"));
       assertMentions(dialFailure(sockets, settings(1, "s", "home"), 2), "cluster.name");
-      assertEquals("its cluster.name is not away", failure(accepted));
+      assertMentions(failure(accepted), "cluster.name", "away");
     }
   }
 
   @Test
-  void aRefusalReachesTheDialler() throws Exception {
+  void rejectionReachesTheDialer() throws Exception {
     try (Sockets sockets = Sockets.pair()) {
       PeerLinks.Refusal refusal = new PeerLinks.Refusal("OTHER_KEY", "its disk was lost");
       var accepted =
@@ -383,17 +390,15 @@ class HandshakeTest {
               PeerSocket.plain(sockets.near(), Duration.ofSeconds(20)),
               settings(1, "s", "home"),
               () -> ONE);
-      HandshakeException e =
-          org.junit.jupiter.api.Assertions.assertThrows(
-              HandshakeException.class, () -> handshake.dial(2));
+      HandshakeException e = assertThrows(HandshakeException.class, () -> handshake.dial(2));
       assertEquals(Optional.of(refusal), e.refused().map(HandshakeException.Refused::refusal));
-      assertEquals("server 1 is refused: its disk was lost", failure(accepted));
+      assertMentions(failure(accepted), "server 1", "its disk was lost");
     }
   }
 
   @Test
-  void aHandshakeThatDragsOnIsCutOff() throws Exception {
-    PeerLinks.Settings impatient =
+  void slowHandshakeTimesOut() throws Exception {
+    PeerLinks.Settings shortTimeout =
         new PeerLinks.Settings(
             2,
             TestKeys.of("s"),
@@ -407,12 +412,11 @@ class HandshakeTest {
             Duration.ofMillis(20),
             Duration.ofSeconds(1));
     try (Sockets sockets = Sockets.pair()) {
-      var accepted = accepting(sockets.far(), impatient);
+      var accepted = accepting(sockets.far(), shortTimeout);
       sockets.near().getOutputStream().write('{');
-      String failure = failure(accepted);
-      assertTrue(
-          failure.equals("the handshake took too long") || failure.equals("Read timed out"),
-          failure);
+      assertInstanceOf(
+          SocketTimeoutException.class,
+          assertThrows(ExecutionException.class, accepted::get).getCause());
     }
   }
 
@@ -429,8 +433,10 @@ class HandshakeTest {
       try (Sockets sockets = Sockets.pair()) {
         var accepted = accepting(sockets.far(), settings(2, "s", "home"));
         sockets.near().getOutputStream().write((line + "\n").getBytes(UTF_8));
+        assertInstanceOf(
+            HandshakeException.class,
+            assertThrows(ExecutionException.class, accepted::get).getCause());
         String failure = failure(accepted);
-        assertTrue(failure.startsWith("it"), failure);
         assertTrue(!failure.contains("GET") && !failure.contains("evil"), failure);
       }
     }

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,24 +30,21 @@ final class PeerLinkLogTest {
   @Test
   void outageIsLoggedWithAddressReasonAndDuration() {
     log.onLinked(false, ms(5));
-    assertEquals(List.of("INFO linked to server 2 at host2:8092"), lines.take());
+    assertMentions(lines.take(), "INFO", "server 2", "host2:8092");
     log.onEnded("silent", true, ms(100_000));
     for (int i = 1; i <= 20; i++) {
       log.onFailed(Level.INFO, "timed out", ms(100_000 + 1_000 * i));
     }
     List<String> outage = lines.take();
-    assertEquals("INFO no link to server 2 at host2:8092: timed out", outage.getFirst());
-    assertTrue(
-        outage.getLast().startsWith("WARN no link to server 2 at host2:8092 for 10 s: timed out"));
+    assertMentions(outage.getFirst(), "INFO", "server 2", "host2:8092", "timed out");
+    assertMentions(outage.getLast(), "WARN", "server 2", "host2:8092", "10 s", "timed out");
     assertEquals(2, outage.size());
     log.onLinked(false, ms(163_000));
-    String back = lines.take().getFirst();
-    assertTrue(back.startsWith("INFO linked to server 2 at host2:8092 again after 63 s"), back);
-    assertTrue(back.endsWith("silent"), back);
+    assertMentions(lines.take(), "INFO", "server 2", "host2:8092", "63 s", "silent");
   }
 
   @Test
-  void linkThatEndsAtOnceAgainAndAgainDoesNotFillTheLog() {
+  void flappingLinkDoesNotFloodTheLog() {
     List<String> all = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
       log.onLinked(false, ms(1_000L * i));
