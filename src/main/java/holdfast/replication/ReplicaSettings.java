@@ -2,24 +2,29 @@ package holdfast.replication;
 
 import holdfast.util.Check;
 
-/// Limits and times of the core. The server defines the length of a tick (10 ms).
+/// The timeouts and limits of the replication core. The server defines the length of a tick (10
+/// ms). Use [#builder] to create an instance.
 ///
-/// @param electionTicksMin the shortest election time-out, which [ElectionTimeout] raises where
-///   answers take long
-/// @param electionTicksMax the longest election time-out
-/// @param diedTicksMax after evidence of the primary's death a pre-vote starts within 1 to this
-///   many ticks
-/// @param windowEntriesMax entries sent and not yet acknowledged, per backup
-/// @param windowBytesMax bytes of commands sent and not yet acknowledged, per backup, on the
-///   fastest line: see `SendWindow`
-/// @param batchEntriesMax entries in one REPLICATE
-/// @param batchBytesMax bytes of commands in one REPLICATE; a single larger command is sent alone
-/// @param uncommittedBytesMax bytes of uncommitted commands; beyond it, proposals are refused as
-///   BUSY
-/// @param caughtUpTicks how long a learner must have had everything before it is promoted
-/// @param cacheBytesMax bytes of applied commands kept in memory for lagging backups
-/// @param survivorTicks how long one of two voters must hear nothing from the other before it may
-///   go on alone (survivor rule 3); 0: never, and silent voters are not demoted
+/// @param electionTicksMin the minimum election timeout, which [ElectionTimeout] raises if
+///     round-trip times are high
+/// @param electionTicksMax the maximum election timeout
+/// @param heartbeatTicks the heartbeat interval
+/// @param failoverTicksMax the maximum random delay before a pre-vote, once the primary is known to
+///     have died
+/// @param caughtUpTicks how long a learner must stay in sync before it is promoted
+/// @param windowEntriesMax the maximum number of entries in flight per backup
+/// @param windowBytesMax the maximum number of command bytes in flight per backup; [SendWindow]
+///     allows fewer on slow links
+/// @param batchEntriesMax the maximum number of entries in one REPLICATE
+/// @param batchBytesMax the maximum number of command bytes in one REPLICATE; a larger command is
+///     sent on its own
+/// @param uncommittedBytesMax the maximum size of all uncommitted commands; further proposals are
+///     rejected as BUSY
+/// @param cacheBytesMax the maximum size of the applied commands that are kept in memory for
+///     lagging backups
+/// @param survivorTicks how long the other of two voters must be silent before a server may
+///     continue alone (survivor rule 3), or 0 to disable both this and the demotion of silent
+///     voters
 public record ReplicaSettings(
     int electionTicksMin,
     int electionTicksMax,
@@ -41,34 +46,71 @@ public record ReplicaSettings(
         electionTicksMin,
         electionTicksMax,
         heartbeatTicks);
-    Check.that(batchEntriesMax >= 1 && batchBytesMax >= 1, "empty batches");
-    Check.that(windowEntriesMax >= batchEntriesMax, "window below one batch");
+    Check.that(batchEntriesMax >= 1 && batchBytesMax >= 1, "batch limits must be positive");
+    Check.that(windowEntriesMax >= batchEntriesMax, "the window must hold a batch");
     Check.that(
         survivorTicks == 0 || survivorTicks > electionTicksMax,
-        "survivorTicks %d, an election takes %d",
+        "survivorTicks %d must exceed electionTicksMax %d",
         survivorTicks,
         electionTicksMax);
   }
 
-  public ReplicaSettings withSurvivorTicks(int ticks) {
-    return new ReplicaSettings(
-        electionTicksMin,
-        electionTicksMax,
-        heartbeatTicks,
-        diedTicksMax,
-        caughtUpTicks,
-        windowEntriesMax,
-        windowBytesMax,
-        batchEntriesMax,
-        batchBytesMax,
-        uncommittedBytesMax,
-        cacheBytesMax,
-        ticks);
-  }
-
-  /// The defaults, for a tick of 10 ms, without the last-survivor mode.
+  /// Returns the default settings.
   public static ReplicaSettings defaults() {
-    return new ReplicaSettings(
-        60, 120, 10, 3, 200, 65_536, 8L << 20, 8_192, 1 << 20, 32L << 20, 128L << 10, 0);
+    return builder().build();
+  }
+  
+  /// Returns a builder with the defaults, which assume a tick of 10 ms and disable survivor mode.
+  public static Builder builder() {
+    return new Builder();
+  }
+  
+  /// Returns a builder with these settings.
+  public Builder toBuilder() {
+    return builder().electionTicks(electionTicksMin, electionTicksMax).heartbeatTicks(heartbeatTicks).failoverTicksMax(diedTicksMax).caughtUpTicks(caughtUpTicks).windowEntriesMax(windowEntriesMax).windowBytesMax(windowBytesMax).batchEntriesMax(batchEntriesMax).batchBytesMax(batchBytesMax).uncommittedBytesMax(uncommittedBytesMax).cacheBytesMax(cacheBytesMax).survivorTicks(survivorTicks);
+  }
+  
+  /// Builds [ReplicaSettings]. Each method sets the component with the same name.
+  public static final class Builder {
+    private int electionTicksMin = 60;
+    private int electionTicksMax = 120;
+    private int heartbeatTicks = 10;
+    private int failoverTicksMax = 3;
+    private int caughtUpTicks = 200;
+    private int windowEntriesMax = 65_536;
+    private long windowBytesMax = 8L << 20;
+    private int batchEntriesMax = 8_192;
+    private int batchBytesMax = 1 << 20;
+    private long uncommittedBytesMax = 32L << 20;
+    private long cacheBytesMax = 128L << 10;
+    private int survivorTicks;
+  
+    private Builder() {}
+  
+    public Builder electionTicks(int min, int max) { electionTicksMin = min; electionTicksMax = max; return this; }
+  
+    public Builder heartbeatTicks(int ticks) { heartbeatTicks = ticks; return this; }
+  
+    public Builder failoverTicksMax(int ticks) { failoverTicksMax = ticks; return this; }
+  
+    public Builder caughtUpTicks(int ticks) { caughtUpTicks = ticks; return this; }
+  
+    public Builder windowEntriesMax(int entries) { windowEntriesMax = entries; return this; }
+  
+    public Builder windowBytesMax(long bytes) { windowBytesMax = bytes; return this; }
+  
+    public Builder batchEntriesMax(int entries) { batchEntriesMax = entries; return this; }
+  
+    public Builder batchBytesMax(int bytes) { batchBytesMax = bytes; return this; }
+  
+    public Builder uncommittedBytesMax(long bytes) { uncommittedBytesMax = bytes; return this; }
+  
+    public Builder cacheBytesMax(long bytes) { cacheBytesMax = bytes; return this; }
+  
+    public Builder survivorTicks(int ticks) { survivorTicks = ticks; return this; }
+  
+    public ReplicaSettings build() {
+      return new ReplicaSettings(electionTicksMin, electionTicksMax, heartbeatTicks, failoverTicksMax, caughtUpTicks, windowEntriesMax, windowBytesMax, batchEntriesMax, batchBytesMax, uncommittedBytesMax, cacheBytesMax, survivorTicks);
+    }
   }
 }

@@ -139,21 +139,7 @@ final class ScriptedCluster {
 
   private void limitEntries(int entries) {
     Check.that(servers.isEmpty(), "settings come before servers");
-    ReplicaSettings s = TestServer.SETTINGS;
-    settings =
-        new ReplicaSettings(
-            s.electionTicksMin(),
-            s.electionTicksMax(),
-            s.heartbeatTicks(),
-            s.diedTicksMax(),
-            s.caughtUpTicks(),
-            entries,
-            s.windowBytesMax(),
-            entries,
-            s.batchBytesMax(),
-            s.uncommittedBytesMax(),
-            s.cacheBytesMax(),
-            0);
+    settings = TestServer.SETTINGS.toBuilder().windowEntriesMax(entries).batchEntriesMax(entries).build();
   }
 
   private void tick(List<TestServer> which, int count, int elapsed) {

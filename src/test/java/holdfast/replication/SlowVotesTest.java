@@ -28,8 +28,7 @@ final class SlowVotesTest {
 
   private void start(long seed) {
     ReplicaSettings settings =
-        new ReplicaSettings(
-            60, 120, 10, 3, 200, 65_536, 8L << 20, 8_192, 1 << 20, 32L << 20, 128L << 10, 0);
+        ReplicaSettings.builder().electionTicks(60, 120).heartbeatTicks(10).build();
     for (int id = 1; id <= SERVERS; id++) {
       int from = id;
       TestServer server =

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 final class SurvivorTest {
   private static final int TAKEOVER = 60;
   private static final ReplicaSettings OFF = TestServer.SETTINGS;
-  private static final ReplicaSettings SETTINGS = OFF.withSurvivorTicks(TAKEOVER);
+  private static final ReplicaSettings SETTINGS = OFF.toBuilder().survivorTicks(TAKEOVER).build();
   private static final Event ALONE = founding("members 1 2l 3l");
 
   private static Event founding(String list) {

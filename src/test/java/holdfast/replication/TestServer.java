@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 final class TestServer {
   /// Small enough to reach every limit, and to tick by hand.
   static final ReplicaSettings SETTINGS =
-      new ReplicaSettings(10, 20, 3, 2, 12, 8, 400, 4, 200, 1_000, 60, 0);
+      ReplicaSettings.builder().electionTicks(10, 20).heartbeatTicks(3).failoverTicksMax(2).caughtUpTicks(12).windowEntriesMax(8).windowBytesMax(400).batchEntriesMax(4).batchBytesMax(200).uncommittedBytesMax(1_000).cacheBytesMax(60).build();
 
   final ServerId id;
   private final Membership configured;

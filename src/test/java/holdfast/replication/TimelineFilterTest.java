@@ -160,7 +160,7 @@ final class TimelineFilterTest {
 
   @Test
   void noServerJoinsBeforeTheFoundingEntryIsApplied() {
-    ReplicaSettings settings = SETTINGS.withSurvivorTicks(60);
+    ReplicaSettings settings = SETTINGS.toBuilder().survivorTicks(60).build();
     TestServer server =
         new TestServer(
             id(1),

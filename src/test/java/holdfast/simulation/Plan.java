@@ -179,8 +179,7 @@ record Plan(
         Agenda.MS,
         0,
         Network.Quality.PERFECT,
-        new ReplicaSettings(
-            24, 48, 4, 3, 24, 100, 100_000, 100, 20_000, 1_000_000, 1_000, survivorTicks),
+        ReplicaSettings.builder().electionTicks(24, 48).heartbeatTicks(4).caughtUpTicks(24).windowEntriesMax(100).windowBytesMax(100_000).batchEntriesMax(100).batchBytesMax(20_000).uncommittedBytesMax(1_000_000).cacheBytesMax(1_000).survivorTicks(survivorTicks).build(),
         false,
         false);
   }
@@ -237,7 +236,7 @@ record Plan(
         upTo(random, 1, 20) * Agenda.MS,
         0,
         Network.Quality.drawn(random),
-        settings.withSurvivorTicks(takeover + 1 + random.nextInt(2 * takeover)),
+        settings.toBuilder().survivorTicks(takeover + 1 + random.nextInt(2 * takeover)).build(),
         forced,
         files);
   }
@@ -247,19 +246,7 @@ record Plan(
     int electionTicks = (int) (ELECTION_US / tickUs);
     int batchEntries = 1 + random.nextInt(random.nextBoolean() ? 3 : 30);
     boolean tight = random.nextInt(3) == 0 && window <= FEW;
-    return new ReplicaSettings(
-        electionTicks,
-        2 * electionTicks,
-        (int) (HEARTBEAT_US / tickUs),
-        3,
-        electionTicks,
-        batchEntries * (1 + random.nextInt(4)),
-        tight ? 200 + random.nextInt(400) : 100_000,
-        batchEntries,
-        tight ? 50 + random.nextInt(200) : 20_000,
-        tight ? 300 + random.nextInt(500) : 1_000_000,
-        random.nextInt(3) == 0 ? random.nextInt(300) : 1_000_000,
-        0);
+    return ReplicaSettings.builder().electionTicks(electionTicks, 2 * electionTicks).heartbeatTicks((int) (HEARTBEAT_US / tickUs)).caughtUpTicks(electionTicks).windowEntriesMax(batchEntries * (1 + random.nextInt(4))).windowBytesMax(tight ? 200 + random.nextInt(400) : 100_000).batchEntriesMax(batchEntries).batchBytesMax(tight ? 50 + random.nextInt(200) : 20_000).uncommittedBytesMax(tight ? 300 + random.nextInt(500) : 1_000_000).cacheBytesMax(random.nextInt(3) == 0 ? random.nextInt(300) : 1_000_000).build();
   }
 
   /// Between `least` and `most`, small values as likely as large ones.

@@ -63,20 +63,7 @@ public record NodeSettings(
   }
 
   private static ReplicaSettings core(ServerConfig config) {
-    ReplicaSettings defaults = ReplicaSettings.defaults();
-    return new ReplicaSettings(
-        ticks(config.electionTimeoutMin()),
-        ticks(config.electionTimeoutMax()),
-        ticks(ServerConfig.HEARTBEAT),
-        defaults.diedTicksMax(),
-        defaults.caughtUpTicks(),
-        defaults.windowEntriesMax(),
-        defaults.windowBytesMax(),
-        defaults.batchEntriesMax(),
-        defaults.batchBytesMax(),
-        defaults.uncommittedBytesMax(),
-        defaults.cacheBytesMax(),
-        config.survivorTakeover().map(NodeSettings::ticks).orElse(0));
+    return ReplicaSettings.builder().electionTicks(ticks(config.electionTimeoutMin()), ticks(config.electionTimeoutMax())).heartbeatTicks(ticks(ServerConfig.HEARTBEAT)).survivorTicks(config.survivorTakeover().map(NodeSettings::ticks).orElse(0)).build();
   }
 
   private static int ticks(Duration duration) {

@@ -152,7 +152,7 @@ final class MembershipManagerTest {
 
   private MembershipManager lastSurvivor() {
     TestCore solo =
-        new TestCore(ReplicaSettings.defaults().withSurvivorTicks(TICKS), 2, "1 2 3", "1 2 3l");
+        new TestCore(ReplicaSettings.builder().survivorTicks(TICKS).build(), 2, "1 2 3", "1 2 3l");
     solo.tick(TICKS);
     Membership alone = solo.replica.foundable().orElseThrow();
     solo.step(new Event.TimelineFounded(CommandCodec.members(1, alone, true), false));

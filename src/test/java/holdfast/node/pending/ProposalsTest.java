@@ -124,20 +124,7 @@ final class ProposalsTest {
   }
 
   private static ReplicaSettings settings() {
-    ReplicaSettings usual = ReplicaSettings.defaults();
-    return new ReplicaSettings(
-        usual.electionTicksMin(),
-        usual.electionTicksMax(),
-        usual.heartbeatTicks(),
-        usual.diedTicksMax(),
-        usual.caughtUpTicks(),
-        usual.windowEntriesMax(),
-        usual.windowBytesMax(),
-        usual.batchEntriesMax(),
-        usual.batchBytesMax(),
-        UNCOMMITTED_BYTES,
-        usual.cacheBytesMax(),
-        0);
+    return ReplicaSettings.builder().uncommittedBytesMax(UNCOMMITTED_BYTES).build();
   }
 
   private final class RecordingPeers implements Peers {

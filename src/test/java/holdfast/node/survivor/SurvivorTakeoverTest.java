@@ -35,7 +35,7 @@ final class SurvivorTakeoverTest {
   private static final int TICKS = 1_000;
   private static final Duration TAKEOVER = Duration.ofSeconds(10);
   private static final ReplicaSettings SETTINGS =
-      ReplicaSettings.defaults().withSurvivorTicks(TICKS);
+      ReplicaSettings.builder().survivorTicks(TICKS).build();
   private static final String ALONE = "1 2l 3l";
   private long clusterTime;
   private boolean refused;
