@@ -2,7 +2,7 @@ package holdfast.replication;
 
 import holdfast.replication.log.LogPosition;
 
-/// The replica's answers to requests of its own server.
+/// The replica's responses to proposals and reads from its own server.
 public sealed interface Answer {
   /// The proposal was appended at `position`. It is committed once the commit index reaches that
   /// index, provided that the entry there still has this term.
@@ -14,7 +14,8 @@ public sealed interface Answer {
   /// The read may be served once `index` is applied.
   record ReadReady(long readId, long index) implements Answer {}
 
-  /// This server is not primary, or is so no longer, and cannot confirm the read.
+  /// The read cannot be confirmed, because this server is not primary or too many reads are
+  /// waiting.
   record ReadRefused(long readId) implements Answer {}
 
   /// Why a proposal was not appended.

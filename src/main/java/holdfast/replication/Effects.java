@@ -6,17 +6,18 @@ import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Optional;
 
-/// The work that one step gives to the server. One thread carries it out in the order of the
-/// components: send `sendBeforeSync`, make `hardState` and `entries` durable with one sync, send
-/// `sendAfterSync`, then deliver the answers and apply commands up to `commitIndex`.
+/// The work that the server must do after one step. One thread does it in the order of the
+/// components: send `sendBeforeSync`, make `hardState` and `entries` durable with one fsync, send
+/// `sendAfterSync`, then deliver the responses and apply commands up to `commitIndex`.
 ///
-/// `sendBeforeSync` holds only a primary's REPLICATE, COMMIT, HEARTBEAT and TAKE_OVER, which claim
-/// nothing about its own disk. It is empty if the step changes the hard state.
+/// `sendBeforeSync` holds only a primary's REPLICATE, COMMIT, HEARTBEAT and TAKE_OVER, which make
+/// no claim about its own disk. It is empty if the step changes the hard state.
 ///
-/// @param entries entries to append in order. If the log on disk reaches the first one's index, it
-///   is truncated there first.
-/// @param commitIndex the highest final index; never falls
-/// @param foundingWanted this server was elected with an empty log: hand in `Event.Founded`
+/// @param entries the entries to append, in order. If the log on disk already contains the first
+///     entry's index, it must be truncated there first.
+/// @param commitIndex the highest committed index; never decreases
+/// @param bootstrapNeeded whether this server was elected with an empty log, and needs
+///     `Event.BootstrapProposed`
 public record Effects(
     List<Effects.Envelope> sendBeforeSync,
     Optional<HardState> hardState,
@@ -32,7 +33,7 @@ public record Effects(
     answers = List.copyOf(answers);
   }
 
-  /// Returns whether something must be on disk before `sendAfterSync` may leave.
+  /// Returns whether an fsync is needed before `sendAfterSync` may be sent.
   public boolean mustSync() {
     return hardState.isPresent() || !entries.isEmpty();
   }

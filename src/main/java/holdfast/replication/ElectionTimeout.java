@@ -8,25 +8,26 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/// The election time-out in force, in ticks: that of the settings, or a longer one where the voters
-/// that a quorum needs are far away. A primary measures it by the answers to its vote requests and
-/// heartbeats, and tells it to the backups with each heartbeat, so that all wait equally long.
+/// The effective election timeout, in ticks. It is the configured timeout, or a longer one if the
+/// round-trip time to a quorum is high. The primary measures round-trip times with its vote
+/// requests and heartbeats. It announces the resulting timeout in each heartbeat, so that all
+/// servers use the same one.
 ///
-/// Safety does not depend on it: if servers have different ones, there may be one election too
-/// many, or it may come later (DESIGN, Elections).
+/// Safety does not depend on the timeout. Different timeouts can only cause an unnecessary or a
+/// late election (DESIGN, Elections).
 final class ElectionTimeout {
-  /// The greatest time-out, as a multiple of the configured one. A slow disk delays answers, too,
-  /// and must not keep the others from noticing a dead primary.
+  /// The maximum timeout, as a multiple of the configured one. A slow disk also delays responses,
+  /// and must not keep the backups from detecting a failed primary.
   static final int RISE_MAX = 5;
 
-  /// The timeout in round trips and heartbeat intervals. TCP retransmits a lost packet after a
-  /// round trip and 200 ms, and after twice that if it is lost again.
+  /// The timeout is this many round trips plus `HEARTBEATS` heartbeat intervals. TCP retransmits a
+  /// lost packet after a round trip plus 200 ms, and after twice that if it is lost again.
   private static final int ROUND_TRIPS = 3;
 
   private static final int HEARTBEATS = 2;
 
-  /// The number of answers, about one per heartbeat, whose median counts. A pause delays a few of
-  /// them; a greater distance delays all.
+  /// The number of samples, about one per heartbeat, from which the median is taken. A pause
+  /// affects only a few samples, whereas higher network latency affects all of them.
   private static final int ANSWERS_KEPT = 10;
 
   private final ReplicaSettings settings;
@@ -35,7 +36,7 @@ final class ElectionTimeout {
   private int roundTripTicks;
   private int rank;
 
-  /// The last answers of a peer.
+  /// The most recent round-trip times to one peer.
   private static final class Answers {
     private final ArrayDeque<Long> tookTicks = new ArrayDeque<>();
     private long lastTick;
@@ -46,55 +47,57 @@ final class ElectionTimeout {
     }
   }
 
-  /// @param rank how many voters stand before this server as long as no primary tells it
+  /// @param rank the number of voters that start an election before this server, until a primary
+  ///     announces a rank
   ElectionTimeout(ReplicaSettings settings, int rank) {
     this.settings = settings;
     this.timeoutTicks = settings.electionTicksMin();
     this.rank = rank;
   }
 
-  /// The shortest time-out; also the check-quorum interval, and how long a primary counts as alive
-  /// after a heartbeat.
+  /// Returns the minimum timeout. It is also the check-quorum interval, and the time for which a
+  /// primary is considered alive after a heartbeat.
   int min() {
     return timeoutTicks;
   }
 
-  /// The longest time-out.
+  /// Returns the maximum timeout.
   int max() {
     return (int) ((long) timeoutTicks * settings.electionTicksMax() / settings.electionTicksMin());
   }
 
-  /// How long one of two voters must hear nothing from the other before it may go on alone: longer
-  /// than an election takes.
+  /// Returns how long the other of two voters must be silent before this server may continue alone.
+  /// This is always longer than the election timeout.
   int survivorTicks() {
     return Math.max(settings.survivorTicks(), max() + 1);
   }
 
-  /// The round trip to the farthest voter, as far as it is known.
+  /// Returns the last known round-trip time to the farthest voter.
   int roundTripTicks() {
     return roundTripTicks;
   }
 
-  /// How long this server lets others stand first, so that it hears of their candidacy before it
-  /// stands itself. 0 where a round trip takes less than a tick.
+  /// Returns how long this server delays its election, so that vote requests from voters with a
+  /// lower rank can arrive first. Returns 0 if a round trip takes less than a tick.
   int turnTicks() {
     return roundTripTicks == 0 ? 0 : rank * (roundTripTicks + settings.diedTicksMax());
   }
 
-  /// The median of the last round trips to `peer`; empty if none was measured.
+  /// Returns the median of the recent round-trip times to `peer`, or empty if none was measured.
   OptionalInt roundTripTo(ServerId peer) {
     Answers answers = measured.get(peer);
     return answers == null ? OptionalInt.empty() : OptionalInt.of(answers.median());
   }
 
-  /// Forgets all answers: this server stands for election, perhaps because the way has become
-  /// longer.
+  /// Discards all samples. Called when this server starts an election, because latencies may have
+  /// changed.
   void reset() {
     measured.clear();
   }
 
-  /// Handles the answer of a voter at `tick` to what it was asked at `askedTick`. Of answers that
-  /// come together, as after a pause, or because reads begin more heartbeat rounds, one counts.
+  /// Records that a voter responded at `tick` to a request sent at `requestTick`. Responses that
+  /// arrive in a burst count as one sample. Bursts occur after a pause, and when reads start extra
+  /// heartbeat rounds.
   void onAnswer(ServerId peer, long askedTick, long tick) {
     Answers answers = measured.computeIfAbsent(peer, _ -> new Answers());
     if (!answers.tookTicks.isEmpty() && 2 * (tick - answers.lastTick) < settings.heartbeatTicks()) {
@@ -107,9 +110,9 @@ final class ElectionTimeout {
     answers.lastTick = tick;
   }
 
-  /// Handles a vote as `onAnswer` does. The candidate's next attempt waits at least as long as
-  /// votes take: otherwise each one would end before its votes arrive, and nobody would ever be
-  /// elected.
+  /// Records the round-trip time of a vote request, and raises the timeout to cover it. Otherwise
+  /// every attempt on a slow network would time out before its votes arrive, and no server would
+  /// ever be elected.
   void onVote(ServerId peer, long askedTick, long tick) {
     onAnswer(peer, askedTick, tick);
     long wanted = (long) HEARTBEATS * settings.heartbeatTicks() + ROUND_TRIPS * (tick - askedTick);
@@ -120,10 +123,11 @@ final class ElectionTimeout {
     return RISE_MAX * settings.electionTicksMin();
   }
 
-  /// Called by a primary before each heartbeat. Changes nothing before a quorum has answered.
+  /// Recomputes the timeout. A primary calls this before each heartbeat. The timeout stays
+  /// unchanged until a quorum has responded.
   ///
-  /// @param answering the other voters that answer
-  /// @param needed how many of them make a quorum with the primary
+  /// @param responsive the other voters that are responsive
+  /// @param needed how many of them form a quorum together with the primary
   void update(Collection<ServerId> answering, int needed) {
     rank = 0;
     int[] trips =
@@ -136,12 +140,13 @@ final class ElectionTimeout {
     }
   }
 
-  /// What a primary tells the backup that is to stand after `before` others.
+  /// Returns the timing that the primary announces to the backup with the given election rank.
   ElectionTiming told(int before) {
     return new ElectionTiming(timeoutTicks, roundTripTicks, before);
   }
 
-  /// Takes what the primary told this backup. The configured time-out is the floor here, too.
+  /// Adopts the timing that the primary announced. The timeout never drops below the configured
+  /// one.
   void follow(ElectionTiming told) {
     int wanted = Math.min(told.timeoutTicks(), maxTicks());
     timeoutTicks = Math.max(settings.electionTicksMin(), wanted);

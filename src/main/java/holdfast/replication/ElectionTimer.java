@@ -3,8 +3,8 @@ package holdfast.replication;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
-/// The election timer, counted in ticks. Every time-out is drawn at random, so that servers do not
-/// stand at the same time again and again (thesis §3.4).
+/// The election timer, counted in ticks. Every timeout is randomized, so that servers do not
+/// repeatedly start elections at the same time (thesis §3.4).
 final class ElectionTimer {
   private final ReplicaSettings settings;
   private final ElectionTimeout timeout;
@@ -21,7 +21,8 @@ final class ElectionTimer {
     restart();
   }
 
-  /// Adds these ticks to every later deadline, because preferred servers stand first.
+  /// Sets an extra delay for all future deadlines, which lets preferred servers start their
+  /// elections first.
   void leaveHeadStart(IntSupplier ticks) {
     headStart = ticks;
   }
@@ -38,7 +39,7 @@ final class ElectionTimer {
     now += ticks;
   }
 
-  /// The ticks until it expires, at least 1.
+  /// Returns the number of ticks until the timer expires, at least 1.
   int left() {
     return (int) Math.max(1, deadline - now);
   }
@@ -47,25 +48,26 @@ final class ElectionTimer {
     return now >= deadline;
   }
 
-  /// Waits for a whole election time-out.
+  /// Restarts the timer with a full election timeout.
   void restart() {
     int spread = timeout.max() - timeout.min() + 1;
     deadline = now + timeout.min() + random.nextInt(spread) + headStart();
   }
 
-  /// Waits `ticks` and then a few more, for when the primary is known to be gone. The extra ticks
-  /// double with every attempt that elected nobody, up to an election time-out.
+  /// Restarts the timer with `ticks` plus a short random delay. Used when the primary is known to
+  /// be gone. The range of the delay doubles with every failed election, up to the election
+  /// timeout.
   void restartSoonAfter(int ticks) {
     deadline = now + ticks + shortDelay() + headStart();
   }
 
-  /// Shortens the wait to a few ticks, drawn as in [#restartSoonAfter].
+  /// Moves the deadline forward to a short random delay from now, as in [#restartSoonAfter].
   void shorten() {
     deadline = Math.min(deadline, now + shortDelay() + headStart());
   }
 
-  /// Lets a candidate finish that has just got this server's pre-vote: its request for the vote
-  /// arrives after a round trip.
+  /// Postpones the deadline after granting a pre-vote, so that the candidate can finish its
+  /// election. Its vote request will arrive after one round trip.
   void giveWay() {
     int trip = timeout.roundTripTicks();
     deadline = Math.max(deadline, now + trip + trip / 2);
@@ -80,12 +82,12 @@ final class ElectionTimer {
     return 1 + random.nextInt((int) Math.min(most, timeout.max()));
   }
 
-  /// Counts an attempt to be elected.
+  /// Records an election attempt.
   void onAttempt() {
     attempts++;
   }
 
-  /// Resets the count of attempts, because there is a primary.
+  /// Resets the number of attempts, because a primary was elected.
   void onPrimary() {
     attempts = 0;
   }

@@ -22,14 +22,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Elections: this server's hard state and role, and every event that changes them (thesis §3.4,
+/// Holds this server's hard state and role, and handles every event that changes them (thesis §3.4,
 /// §4.2.3, §6.2, §9.6).
 final class Elections {
-  /// A server without a database leaves the others this many of the longest election time-outs
-  /// after it has refused a candidate for its log,
+  /// The number of maximum election timeouts that a server without a database waits before it
+  /// starts an election, once it has rejected a candidate whose log is behind.
   private static final int REFUSED_TIMEOUTS = 2;
 
-  /// and this many if nobody asks for its vote: the only database may be that of a learner.
+  /// The number of maximum election timeouts that a server without a database waits if it gets no
+  /// vote request. It must start an election eventually, because only a learner may have a
+  /// database.
   private static final int SILENT_TIMEOUTS = 20;
 
   private final ServerId self;
@@ -41,33 +43,35 @@ final class Elections {
   private final ElectionTimeout timeout;
   private final TimelineFilter filter;
 
-  /// Peers whose process is known to have died. They send no answers, and none of them is primary.
+  /// The peers whose process is known to have crashed or exited. They cannot respond, and none of
+  /// them is primary.
   private final TreeSet<ServerId> dead = new TreeSet<>();
 
-  /// The last primary whose heartbeats were heard; empty once there is a new one. In an election it
-  /// is usually the server that fell silent.
+  /// The primary that this server followed most recently, or empty once this server is primary
+  /// itself. During an election, this is usually the server that has failed.
   private Optional<ServerId> followed = Optional.empty();
 
   private final HardStateTracker hardState;
 
   private RoleState state;
 
-  /// When this server last asked for votes in its term, and the term.
+  /// The term and tick of this server's most recent vote request.
   private Optional<Candidacy> candidacy = Optional.empty();
 
   private record Candidacy(long term, long askedTick) {}
 
   private PrimaryPreference preference = PrimaryPreference.NONE;
 
-  /// Without a database, this server stands for election only from this tick on.
+  /// The earliest tick at which this server may start an election if it has no database.
   private long lastResortTick;
 
-  /// Whether this server must not stand for election, as of the last tick.
+  /// Whether the last tick prohibited this server from starting an election.
   private boolean heldBack;
 
-  /// Starts as a backup that knows no primary, whatever role the server had before. For
-  /// `electionTicksMin` it grants no vote, because it may have acknowledged a heartbeat just before
-  /// it stopped; unless it has never saved a term, so that it has acknowledged none.
+  /// Starts as a backup without a known primary, regardless of the server's previous role. It
+  /// grants no vote for `electionTicksMin`, because it may have acknowledged a heartbeat just
+  /// before it stopped. A server that has never saved a term has acknowledged nothing, and may vote
+  /// immediately.
   Elections(
       ServerId self,
       ReplicaSettings settings,
@@ -93,21 +97,23 @@ final class Elections {
             : new Backup(Optional.empty(), settings.electionTicksMin());
   }
 
-  /// Enters the next term without giving a vote in it, because entries of this term are lost. Its
-  /// primary relies on what this server has acknowledged, and would never send it again. It learns
-  /// the new term from an answer, and the next primary starts afresh.
+  /// Moves to the next term after entries of the current term were lost, and withholds its vote in
+  /// that term. The current primary relies on this server's acknowledgements and would never resend
+  /// the entries. It will see the new term in a response and step down, and the next primary will
+  /// probe this log again.
   void leaveTerm() {
     hardState.vote(Timeline.termAfter(hardState.term()), self);
   }
 
-  /// Sets the preferred primary: this server stands for election later than those preferred to it.
+  /// Sets the primary preference. This server starts elections later than servers that are
+  /// preferred to it.
   void prefer(PrimaryPreference wanted) {
     preference = wanted;
     timer.leaveHeadStart(this::headStart);
   }
 
-  /// The ticks this server waits longer than others: for each preferred voter that may be alive,
-  /// more than the spread of the short time-outs after a primary's death.
+  /// Returns this server's extra election delay in ticks. For each preferred voter that may be
+  /// alive, it waits longer than the maximum random delay after a primary's crash.
   private int headStart() {
     return preference.preferredTo(self, membership().voters(), dead)
         * (settings.diedTicksMax() + 1);
@@ -121,7 +127,7 @@ final class Elections {
     return hardState.term();
   }
 
-  /// The primary of the current term, if known. Empty if its process is known to have died.
+  /// Returns the primary of the current term, or empty if it is unknown or known to be dead.
   Optional<ServerId> primary() {
     if (filter.superior().isPresent()) {
       return Optional.empty();
@@ -140,23 +146,24 @@ final class Elections {
 
   // ---- time and links
 
-  /// Advances the time. A primary that hears no quorum steps down, and soon stands for election
-  /// again: if all servers were paused together, the others still follow it and would wait for its
-  /// silence first. If there is a new primary, its heartbeat arrives earlier or the voters refuse.
+  /// Advances the time. A primary that has lost contact with a quorum steps down, and soon starts a
+  /// new election. If all servers were paused together, the others still follow it and would
+  /// otherwise wait for a full timeout. If there is a new primary, its heartbeat arrives first or
+  /// the voters reject the request.
   void onTick(Event.Tick tick) {
     int elapsed = tick.elapsed();
     int listened = tick.listened();
-    Check.that(1 <= listened && listened <= elapsed, "a tick of %d, %d", elapsed, listened);
+    Check.that(1 <= listened && listened <= elapsed, "invalid tick: %d elapsed, %d listened", elapsed, listened);
     filter.onTick(listened);
     if (!tick.mayStand() || filter.superior().isPresent()) {
       stepDown();
       timer.advance(listened);
-      timer.restart(); // a whole time-out, once it may stand again
+      timer.restart(); // keep a full timeout until elections are allowed again
       heldBack = !tick.mayStand();
       return;
     }
     if (heldBack) {
-      // Servers found a cluster as soon as they may: there is no primary to wait for.
+      // Bootstrap the cluster as soon as that is allowed: there is no primary to wait for.
       heldBack = false;
       timer.shorten();
     }
@@ -189,9 +196,9 @@ final class Elections {
     return !log.isInDoubt() && Quorum.reached(membership(), self::equals);
   }
 
-  /// Starts a pre-vote. A server that does not count as a voter only waits, since it could not win.
-  /// One that the latest membership leaves out stands for election until it knows that this
-  /// membership is committed: it may be the only one whose log has it (thesis §4.2.2).
+  /// Starts a pre-vote. A server that does not count as a voter keeps waiting, since it could not
+  /// win. A removed server still starts elections until it knows that its removal is committed,
+  /// because it may be the only server that has the new membership in its log (thesis §4.2.2).
   private void onElectionTimeout() {
     boolean counts = membership().counts(self) || log.memberships().views().before().counts(self);
     if (counts && !log.isInDoubt() && (log.hasState() || isLastResort())) {
@@ -202,7 +209,7 @@ final class Elections {
     }
   }
 
-  /// Whether servers with a database have had their chance to win.
+  /// Returns whether the servers that have a database have had enough time to win an election.
   private boolean isLastResort() {
     return timer.now() >= lastResortTick;
   }
@@ -211,8 +218,8 @@ final class Elections {
     return timer.now() + (long) count * timeout.max();
   }
 
-  /// Records that the process of `peer` died. If it was primary, this server soon stands for
-  /// election instead of waiting for the whole time-out.
+  /// Records that the process of `peer` has died. If it was the primary, this server starts an
+  /// election soon, instead of waiting for the full timeout.
   void onPeerDied(ServerId peer) {
     dead.add(peer);
     switch (state) {
@@ -251,8 +258,9 @@ final class Elections {
     }
   }
 
-  /// There is a link to the primary again. If its process has restarted, it is no longer primary:
-  /// it has two heartbeat intervals and a round trip to send a heartbeat.
+  /// Resumes following the primary after its link is restored. If its process has restarted, it is
+  /// no longer primary. So it must send a heartbeat within two heartbeat intervals plus a round
+  /// trip.
   private void followAgain(Backup backup) {
     int ticks = 2 * settings.heartbeatTicks() + timeout.roundTripTicks();
     long heardUntil = Math.min(backup.heardUntil(), timer.now() + ticks);
@@ -277,7 +285,7 @@ final class Elections {
       standSoonInPlaceOf(denial);
       return;
     }
-    // A candidate that would unseat a live primary does not change this server's term.
+    // A candidate that would depose a live primary does not change this server's term.
     if (request.term() > hardState.term()
         && !denial.equals(Optional.of(VoteDenial.PRIMARY_ALIVE))) {
       becomeBackup(request.term(), Backup.WITHOUT_PRIMARY);
@@ -292,9 +300,9 @@ final class Elections {
     outbox.sendAfterSync(from, new PeerMessage.VoteResponse(hardState.term(), false, denial));
   }
 
-  /// Stands for election soon after refusing a candidate whose log is behind, if no quorum is
-  /// possible without this server while the primary is silent. That candidate cannot win, so there
-  /// is nothing to wait for.
+  /// Starts an election soon after rejecting a candidate whose log is behind, if that candidate
+  /// cannot reach a quorum without this server and the silent primary. There is no point in waiting
+  /// for a candidate that cannot win.
   private void standSoonInPlaceOf(Optional<VoteDenial> denial) {
     if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND)) && state instanceof Backup) {
       Set<ServerId> notWith = silent();
@@ -325,7 +333,8 @@ final class Elections {
     if (membership().member(from).isEmpty()) {
       return;
     }
-    // Only votes are asked for once in a term, so that it is certain which request was answered.
+    // Only real votes give reliable round-trip times: they are requested once per term, whereas
+    // pre-votes are repeated.
     candidacy
         .filter(asked -> !response.preVote() && response.term() == asked.term())
         .filter(_ -> state instanceof Candidate || state instanceof PreCandidate)
@@ -353,7 +362,7 @@ final class Elections {
   private void record(
       Votes votes, ServerId from, PeerMessage.VoteResponse response, long termAskedFor) {
     if (response.denial().isPresent()) {
-      // STALE_TERM without a higher term answers a request of an earlier term.
+      // STALE_TERM without a higher term is the response to a request from an earlier term.
       if (response.denial().get() != VoteDenial.STALE_TERM) {
         votes.denied(from, response.denial().get());
       }
@@ -375,7 +384,7 @@ final class Elections {
       case Candidate(var votes) -> {
         switch (votes.outcome(membership(), dead)) {
           case WON -> becomePrimary();
-          // Usually a split vote. The voters that answered have no primary.
+          // Usually a split vote. The voters that responded have no primary.
           case LOST -> endCandidacy(Backup.WITHOUT_PRIMARY, !votes.refusedForTheLog());
           case OPEN -> standAgainSoonIfSplit(votes);
         }
@@ -385,9 +394,9 @@ final class Elections {
     }
   }
 
-  /// Ends a lost pre-vote. The previous primary is followed again only if a voter reports that it
-  /// is alive. If too many voters are dead instead, the primary has lost its quorum, too, and
-  /// clients must learn that there is none.
+  /// Ends a lost pre-vote. This server follows the previous primary again only if a voter reported
+  /// it as alive. If the pre-vote failed because too many voters are dead, the primary has lost its
+  /// quorum too, and clients must learn that there is no primary.
   private void endPreVote(Votes votes, Backup before) {
     boolean lives = votes.refusedFor(VoteDenial.PRIMARY_ALIVE);
     boolean soon = (!lives || isDead(before.primary())) && !votes.refusedForTheLog();
@@ -401,8 +410,8 @@ final class Elections {
     }
   }
 
-  /// Stands for election again soon if the votes were split and only the silent primary's vote
-  /// could still decide. If that vote arrives after all, it counts.
+  /// Schedules an early new election if the votes are split and only the silent primary could still
+  /// break the tie. If its vote arrives in the meantime, it still counts.
   private void standAgainSoonIfSplit(Votes votes) {
     if (votes.refusedFor(VoteDenial.ALREADY_VOTED)
         && !votes.refusedForTheLog()
@@ -411,7 +420,7 @@ final class Elections {
     }
   }
 
-  /// The servers from which no vote is expected: the dead ones, and the primary that fell silent.
+  /// Returns the servers from which no vote is expected: the dead ones and the previous primary.
   private Set<ServerId> silent() {
     Set<ServerId> silent = new TreeSet<>(dead);
     followed.ifPresent(silent::add);
@@ -422,8 +431,8 @@ final class Elections {
     return primary.isPresent() && dead.contains(primary.get());
   }
 
-  /// Adopts the higher term of an answer, unless this server follows a live primary. Then the
-  /// server with the higher term can be elected in the next one. If this server is primary, it
+  /// Adopts a higher term seen in a response, unless this server follows a live primary. The server
+  /// with the higher term can then take part in the next election. If this server is primary, it
   /// steps down, at the cost of one election.
   void learnTerm(long term) {
     if (voteRules().heardPrimary().filter(id -> !id.equals(self)).isEmpty()) {
@@ -431,7 +440,7 @@ final class Elections {
     }
   }
 
-  /// Becomes a backup without a primary in `term` and stands for election after a short time-out.
+  /// Becomes a backup without a primary in `term`, and starts an election after a short timeout.
   private void standSoon(long term) {
     becomeBackup(term, Backup.WITHOUT_PRIMARY);
     timer.restartSoonAfter(0);
@@ -450,8 +459,8 @@ final class Elections {
 
   // ---- following a primary
 
-  /// Follows `from` as the primary of `term`. Returns false if the term is over. The sender need
-  /// not be in this server's membership, which may lag (thesis §4.1).
+  /// Follows `from` as the primary of `term`. Returns false if the term is stale. The sender need
+  /// not be in this server's membership, which may be outdated (thesis §4.1).
   boolean follows(ServerId from, long term) {
     if (term < hardState.term()) {
       return false;
@@ -468,7 +477,8 @@ final class Elections {
     return true;
   }
 
-  /// Follows the sender as above, with the election time-out that it tells.
+  /// Adopts the election timing from a heartbeat, and follows its sender. Returns false if the term
+  /// is stale.
   boolean onHeartbeat(ServerId from, PeerMessage.Heartbeat heartbeat) {
     if (heartbeat.term() >= hardState.term()) {
       timeout.follow(heartbeat.timing());
@@ -498,7 +508,7 @@ final class Elections {
           case Backup backup -> backup;
           case PreCandidate again -> again.before();
           case Candidate lost -> Backup.WITHOUT_PRIMARY;
-          case Primary primary -> throw new IllegalStateException("a primary asks for votes");
+          case Primary primary -> throw new IllegalStateException("a primary must not request votes");
         };
     timer.onAttempt();
     timer.restart();
@@ -548,8 +558,8 @@ final class Elections {
 
   // ---- timelines
 
-  /// Steps down to backup in the same term: there is a primary of a higher timeline, or of another
-  /// cluster than this server would found.
+  /// Steps down to backup in the same term. Used when there is a primary of a higher timeline, or
+  /// when this server must not start elections.
   void stepDown() {
     if (!(state instanceof Backup)) {
       becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
@@ -562,7 +572,8 @@ final class Elections {
         : foundable(filter::isSilent);
   }
 
-  /// Returns whether only the other voter's silence is missing to found a timeline without loss.
+  /// Returns whether this server could safely create a timeline once the other voter has been
+  /// silent for long enough.
   boolean foundableOnceSilent() {
     return foundable(voter -> true).isPresent();
   }
@@ -581,9 +592,9 @@ final class Elections {
                 self, Timeline.of(hardState.term()), membership(), log.appliedIndex(), silent));
   }
 
-  /// Founds a timeline, if that is still allowed (survivor rule 4). Term, vote and entry are made
-  /// durable together, before any message leaves. Entries after the applied index are kept and are
-  /// committed with the founding entry.
+  /// Creates a timeline, if that is still allowed (survivor rule 4). The term, the vote and the
+  /// entry are made durable together, before any message is sent. Entries after the applied index
+  /// are kept, and are committed together with the timeline's first entry.
   void onTimelineFounded(MembershipReader memberships, Event.TimelineFounded founded) {
     int highest = Math.max(Timeline.of(hardState.term()).number(), filter.highestNumber());
     long term = new Timeline(highest + 1, self.value()).firstTerm();
@@ -619,31 +630,30 @@ final class Elections {
     }
   }
 
-  /// The rules by which a server that is cut off may found a timeline (survivor rules 3 and 12), as
-  /// decisions that change nothing.
+  /// Decides whether an isolated server may create a timeline (survivor rules 3 and 12). Has no
+  /// side effects.
   ///
   /// @param own the timeline of this server's term
   /// @param latest the latest membership in its log
-  /// @param appliedIndex everything up to here is known to be committed, and that knowledge is on
-  ///   disk
-  /// @param silent whether a server has not been heard for `ReplicaSettings.survivorTicks`
+  /// @param appliedIndex the index up to which this server durably knows entries to be committed
+  /// @param silent tests whether a server has been silent for `ReplicaSettings.survivorTicks`
   private record FoundingRules(
       ServerId self,
       Timeline own,
       Membership latest,
       long appliedIndex,
       Predicate<ServerId> silent) {
-    /// The membership to found a timeline with, if this server has everything that its timeline has
-    /// acknowledged or will acknowledge. That holds if there are two voters, since both are needed
-    /// for every commit, and if their membership is committed with no later one in the log.
+    /// Returns the membership for a new timeline, if this server has every entry that the current
+    /// timeline has committed or can still commit. That requires exactly two voters, so that every
+    /// commit needs both of them. Their membership must be committed, and must be the latest one in
+    /// the log.
     Optional<Membership> foundable() {
       boolean both =
           latest.voters().size() == 2
               && latest.counts(self)
               && latest.founded()
-              // Otherwise this log, which was copied or received, may end before its own timeline
-              // was
-              // founded (rule 7b).
+              // Otherwise this log, which was copied or received, may end before the first entry of
+              // its own timeline (survivor rule 7b).
               && Timeline.of(latest.term()).equals(own)
               && latest.index() <= appliedIndex;
       return both && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))
@@ -651,13 +661,14 @@ final class Elections {
           : Optional.empty();
     }
 
-    /// The membership to found a timeline with when an operator demands it, without that guarantee.
+    /// Returns the membership for a new timeline that an operator forces. Committed entries may be
+    /// lost.
     Optional<Membership> foundableByForce() {
       boolean known = latest.member(self).flatMap(Member::key).isPresent();
       return latest.founded() && known ? Optional.of(alone()) : Optional.empty();
     }
 
-    /// The membership with this server as the only voter and all others as learners.
+    /// Returns the membership with this server as the only voter and all others as learners.
     private Membership alone() {
       List<Member> members =
           latest.members().stream()
@@ -667,7 +678,7 @@ final class Elections {
     }
   }
 
-  /// This server's term and vote, and what of them was handed out for saving.
+  /// Tracks this server's term and vote, and whether they have changed since they were last saved.
   private static final class HardStateTracker {
     private HardState current;
     private HardState saved;
@@ -685,7 +696,7 @@ final class Elections {
       return current.term();
     }
 
-    /// Enters `term`, without a vote if it is a later one.
+    /// Moves to `term`, and clears the vote if the term is new.
     void enter(long term) {
       Check.that(term >= current.term(), "term %d after %d", term, current.term());
       if (term > current.term()) {
@@ -705,7 +716,7 @@ final class Elections {
       return changed;
     }
 
-    /// The term never falls, and a vote does not change within its term.
+    /// Checks that the term never decreases, and that a vote does not change within its term.
     void checkInvariants(LogPosition last) {
       Check.that(
           current.term() >= saved.term()

@@ -5,50 +5,54 @@ import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Optional;
 
-/// The inputs of a replica. Time and randomness come from outside.
+/// The inputs of a replica, including the passage of time.
 public sealed interface Event {
-  /// `elapsed` ticks have passed since the last `Tick`. A primary counts all of them, check quorum
-  /// first. Other roles count only those in which they could hear the others.
+  /// Reports that `elapsed` ticks have passed since the last `Tick`. A primary counts all of them,
+  /// and checks its quorum first. Other roles count only the ticks in which they were able to
+  /// receive messages.
   ///
-  /// @param listened how many of them this server waited for input, at least 1. The others are a
-  ///   pause.
-  /// @param mayStand false: this server votes as usual, but must not stand for election now
+  /// @param listened the number of elapsed ticks in which this server was waiting for input, at
+  ///     least 1. It was paused or busy during the others.
+  /// @param mayCampaign whether this server may start an election now. It votes as usual in either
+  ///     case.
   record Tick(int elapsed, int listened, boolean mayStand) implements Event {
     public Tick(int elapsed) {
       this(elapsed, 1, true);
     }
   }
 
-  /// A message over a link that was authenticated as that of `from`, whose member key fits the
+  /// A message from `from`. The link is authenticated, and the sender's member key matches the
   /// membership.
   record Received(ServerId from, PeerMessage message) implements Event {}
 
-  /// Commands to append in this order. Each gets one answer: `Appended` or `Refused`.
+  /// Commands to append in this order. Each gets one response: `Appended` or `Rejected`.
   record Proposed(List<Proposal> proposals) implements Event {
     public Proposed {
       proposals = List.copyOf(proposals);
     }
   }
 
-  /// The founding entry's command, after `Effects.foundingWanted`. Ignored if it is no longer
-  /// wanted.
+  /// Supplies the command of the bootstrap entry, as requested by `Effects.bootstrapNeeded`.
+  /// Ignored if it is no longer needed.
   record Founded(byte[] command) implements Event {}
 
-  /// An entry with a new membership. A primary appends it unless `Replica.denialOf` names a reason
-  /// against it. There is no answer: the caller checks the membership and repeats.
+  /// Proposes a new membership. A primary appends it unless `Replica.denialOf` returns a reason.
+  /// There is no response: the caller checks the membership and retries.
   record ChangeProposed(byte[] command) implements Event {}
 
-  /// The command of an entry that founds a timeline with the membership of `Replica.foundable` or,
-  /// if `forced`, of `Replica.foundableByForce`. Ignored if that no longer allows it.
+  /// Proposes the first entry of a new timeline. Its membership must be that of
+  /// `Replica.soloMembership` or, if `forced`, of `Replica.forcedSoloMembership`. Ignored
+  /// if going solo is no longer allowed.
   record TimelineFounded(byte[] command, boolean forced) implements Event {}
 
-  /// An operator gives up the entries that this server may have lost (`Replica.isInDoubt`).
+  /// An operator accepts the loss of any entries that this server may have lost (see
+  /// `Replica.mayHaveLostEntries`).
   record LossAccepted() implements Event {}
 
-  /// A linearizable read asks for its read index. Answered by `ReadReady` or `ReadRefused`.
+  /// Requests a read index for a linearizable read. The response is `ReadReady` or `ReadRejected`.
   record ReadRequested(long readId) implements Event {}
 
-  /// Asks for a hand-over to `target`, or to the voter with the highest match index.
+  /// Requests a hand-over to `target`, or by default to the voter with the highest match index.
   record TakeOverRequested(Optional<ServerId> target) implements Event {}
 
   /// The log up to `last`, and the hard state of the same effects, are on disk.
@@ -64,15 +68,15 @@ public sealed interface Event {
   /// primary probes its log again.
   record SnapshotEnded(ServerId peer, long index) implements Event {}
 
-  /// The process of `peer` died: its link closed, and an immediate reconnect was refused or found
-  /// another boot id.
+  /// The process of `peer` has died: its link closed, and an immediate reconnect was refused or
+  /// reached a process with another boot id.
   record PeerDied(ServerId peer) implements Event {}
 
-  /// There is a new link to `peer`, whether to the same process or a new one; this cancels an
-  /// earlier `PeerDied`. Nothing else cancels it, so hand this in, in order, as soon as a link is
-  /// up: a server that takes a live voter for dead expects no answer from it.
+  /// A new link to `peer` is up, to the same process or a new one. Only this event and messages
+  /// from a primary cancel an earlier `PeerDied`. Submit it in order and without delay, because a
+  /// candidate does not wait for the votes of peers that it considers dead.
   record PeerAlive(ServerId peer) implements Event {}
 
-  /// A command with the caller's number for it.
+  /// A command, with an id that the caller has assigned.
   record Proposal(long proposalId, byte[] command) {}
 }

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Collects the messages and answers of the current step.
+/// Collects the messages and responses of the current step.
 final class Outbox {
   private final List<Envelope> beforeSync = new ArrayList<>();
   private final List<Envelope> afterSync = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
 
-  /// For a primary's REPLICATE, COMMIT, HEARTBEAT and TAKE_OVER, which claim nothing about its own
-  /// disk (thesis §10.2.1).
+  /// Queues a message that may be sent before the fsync. Only for a primary's REPLICATE, COMMIT,
+  /// HEARTBEAT and TAKE_OVER, which make no claim about its own disk (thesis §10.2.1).
   void sendBeforeSync(ServerId to, PeerMessage message) {
     beforeSync.add(new Envelope(to, message));
   }
@@ -28,8 +28,9 @@ final class Outbox {
     answers.add(answer);
   }
 
-  /// Takes everything collected. If the hard state changed, no message leaves before the sync: even
-  /// a REPLICATE must not mention a term that a crash could undo.
+  /// Returns everything collected, and clears the outbox. If the hard state has changed, all
+  /// messages wait for the fsync, because not even a REPLICATE may carry a term that a crash could
+  /// undo.
   Effects drain(
       Optional<HardState> changed,
       List<LogEntry> entries,

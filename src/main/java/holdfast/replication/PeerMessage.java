@@ -16,9 +16,9 @@ public sealed interface PeerMessage {
   @JacksonInject("term")
   long term();
 
-  /// Asks for a vote (thesis §3.4). With `preVote`, `term` is the next term, which the receiver
-  /// does not adopt (thesis §9.6). With `takeOver`, the primary itself asked for this election, so
-  /// a voter that hears it grants its vote all the same (thesis §3.10).
+  /// Requests a vote (thesis §3.4). With `preVote`, `term` is the next term, which the receiver
+  /// does not adopt (thesis §9.6). With `takeOver`, the primary itself requested this election, so
+  /// a voter may grant its vote even though the primary is alive (thesis §3.10).
   record RequestVote(long term, boolean preVote, boolean takeOver, LogPosition last)
       implements PeerMessage {
     @Override
@@ -30,8 +30,8 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// The answer to a vote request; an empty `denial` grants it. A granted pre-vote carries the term
-  /// that was asked for, any other answer the voter's own.
+  /// The response to a vote request. The vote is granted if `denial` is empty. A granted pre-vote
+  /// carries the requested term; all other responses carry the voter's own term.
   record VoteResponse(long term, boolean preVote, Optional<VoteDenial> denial)
       implements PeerMessage {
     public boolean granted() {
@@ -61,8 +61,9 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// The commit index, never beyond what the receiver is known to hold. Sent when no REPLICATE
-  /// carries it. It has no answer; the next heartbeat makes up for a lost one.
+  /// Announces the commit index, capped at the receiver's match index. Sent when no REPLICATE
+  /// carries it. It is not acknowledged; if it is lost, the next heartbeat has the same
+  /// information.
   record Commit(long term, long commitIndex) implements PeerMessage {
     @Override
     public String toString() {
@@ -70,7 +71,8 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// The sender's log equals the primary's up to `matchIndex` and is on disk up to there.
+  /// Confirms that the sender's log matches the primary's up to `matchIndex`, and is on disk up to
+  /// that index.
   record ReplicateAck(long term, long matchIndex) implements PeerMessage {
     @Override
     public String toString() {
@@ -78,10 +80,13 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// The entry at REPLICATE's `prev` is missing or has another term. `conflict` is the first index
-  /// of the term found there, with that term; if the log is shorter, it is one past its end with
-  /// term 0 (thesis §3.5, conflict back-off by term). `prevIndex` names the REPLICATE that is
-  /// refused. It is 0, with `conflict` `NONE`, if that REPLICATE's term is over.
+  /// Rejects a REPLICATE because the entry at its `prev` is missing or has another term (thesis
+  /// §3.5, conflict back-off by term). If the REPLICATE's term is stale, `prevIndex` is 0 and
+  /// `conflict` is `NONE`.
+  ///
+  /// @param prevIndex the `prev` index of the rejected REPLICATE
+  /// @param conflict the conflicting term and its first index in the sender's log. If that log is
+  ///     too short, the term is 0 and the index is one past its end.
   record ReplicateConflict(long term, long prevIndex, LogPosition conflict) implements PeerMessage {
     @Override
     public String toString() {
@@ -89,7 +94,7 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// Shows that the primary is alive. `round` counts its heartbeat rounds in this term.
+  /// Shows that the primary is alive. `round` numbers the heartbeat rounds of this term.
   record Heartbeat(long term, long commitIndex, long round, ElectionTiming timing)
       implements PeerMessage {
     @Override
@@ -98,9 +103,10 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// Answers `round`, or `NO_ROUND` if the heartbeat's term is over. `lastIndex` is the last index
-  /// on the sender's disk.
+  /// Acknowledges a heartbeat.
   ///
+  /// @param round the heartbeat's round, or `NO_ROUND` if its term is stale
+  /// @param lastIndex the last index on the sender's disk
   /// @param lacksState see `StoredLog.hasState`
   /// @param applyStopped see `Event.ApplyStopped`; servers before version 1.2 do not report it
   record HeartbeatAck(
@@ -124,7 +130,7 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// Asks the receiver to stand for election now, for a planned hand-over (thesis §3.10).
+  /// Asks the receiver to start an election immediately, for a planned hand-over (thesis §3.10).
   record TakeOver(long term) implements PeerMessage {
     @Override
     public String toString() {
@@ -141,7 +147,7 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// The first and the last of `entries`, for a trace.
+  /// Formats the first and the last of `entries` for a trace.
   private static String spanOf(List<LogEntry> entries) {
     return switch (entries.size()) {
       case 0 -> "none";
@@ -150,28 +156,29 @@ public sealed interface PeerMessage {
     };
   }
 
-  /// Why a vote or pre-vote was refused.
+  /// Why a vote or pre-vote was denied.
   enum VoteDenial {
     /// The candidate's term is older than the voter's.
     STALE_TERM,
-    /// The voter hears a primary, and this is not a take-over.
+    /// The voter considers a primary alive, and this is not a take-over.
     PRIMARY_ALIVE,
     /// The voter voted for another candidate in this term.
     ALREADY_VOTED,
     /// The candidate's log lacks entries that the voter has (thesis §3.6.1).
     LOG_BEHIND,
-    /// The voter belongs to a founded cluster and the candidate's log is empty.
+    /// The voter belongs to a bootstrapped cluster, and the candidate's log is empty.
     NOT_FOUNDED
   }
 
-  /// What a primary tells a backup with each heartbeat, so that the voters do not stand for
-  /// election too early or at the same time.
+  /// Election timing that the primary sends with each heartbeat, so that voters do not start
+  /// elections too early or at the same time.
   ///
-  /// @param timeoutTicks the shortest election time-out in force; 0: as configured
-  /// @param roundTripTicks the round trip to the farthest voter that answers
-  /// @param rank how many voters stand before the receiver once the primary has died
+  /// @param timeoutTicks the effective minimum election timeout, or 0 to use the configured one
+  /// @param roundTripTicks the round-trip time to the farthest responsive voter
+  /// @param rank the number of voters that start an election before the receiver if the primary
+  ///     fails
   record ElectionTiming(int timeoutTicks, int roundTripTicks, int rank) {
-    /// Nothing was measured.
+    /// The timing to use before anything is measured.
     public static final ElectionTiming UNKNOWN = new ElectionTiming(0, 0, 0);
   }
 }

@@ -17,15 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The primary's state in its term: appends commands to the log, replicates it, advances the commit
-/// index, confirms reads and hands over.
+/// The primary role for one term. It appends commands to the log, replicates them, advances the
+/// commit index, confirms reads and performs hand-overs.
 final class Primary implements RoleState {
-  /// Batches read from disk in one step for one lagging member, so that the step stays short.
+  /// The maximum number of batches read from disk per step for one lagging member. This keeps steps
+  /// short.
   private static final int DISK_BATCHES_PER_STEP = 1;
 
   /// A planned hand-over (thesis §3.10).
   ///
-  /// @param askedTick when TAKE_OVER was last sent
+  /// @param requestTick when TAKE_OVER was last sent
   private record HandOver(ServerId target, long sinceTick, Optional<Long> askedTick) {}
 
   private record Uncommitted(long lastIndex, long bytes) {}
@@ -45,7 +46,7 @@ final class Primary implements RoleState {
   private long now;
   private Optional<HandOver> handOver = Optional.empty();
 
-  /// The order in which others should stand for election if this server dies.
+  /// The order in which the other voters should start elections if this server fails.
   private List<ServerId> successors = List.of();
 
   Primary(
@@ -73,9 +74,9 @@ final class Primary implements RoleState {
     return log.memberships().latest();
   }
 
-  /// Returns whether this primary was elected with an empty log and no membership in it: the first
-  /// entry must found the cluster. The log may start after a copied state that the cluster is
-  /// founded from.
+  /// Returns whether this primary was elected with an empty log and no membership, so that its
+  /// first entry must bootstrap the cluster. An empty log may start at a later index if the cluster
+  /// is bootstrapped from a restored database.
   boolean foundingWanted() {
     return !membership().founded() && log.last().equals(log.compacted());
   }
@@ -84,7 +85,8 @@ final class Primary implements RoleState {
     return log.termAt(log.commitIndex()).equals(Optional.of(term));
   }
 
-  /// A primary without a database takes no proposals: it only brings a successor up to date.
+  /// Returns whether proposals are rejected because of a hand-over. That is always the case for a
+  /// primary without a database, which only brings a successor up to date.
   boolean handingOver() {
     return handOver.isPresent() || !log.hasState();
   }
@@ -103,8 +105,9 @@ final class Primary implements RoleState {
     members.followMembership();
   }
 
-  /// Appends the founding entry, unless it is no longer wanted or its members could never commit
-  /// it: votes and acknowledgements count only from members whose key it names.
+  /// Appends the bootstrap entry, unless it is no longer needed or could never be committed. It
+  /// must contain the keys of a quorum, because votes and acknowledgements count only from members
+  /// with a key.
   void onFounded(MembershipReader memberships, byte[] command) {
     if (!foundingWanted()) {
       return;
@@ -116,8 +119,8 @@ final class Primary implements RoleState {
     }
   }
 
-  /// Appends proposals in order. After one refusal all later ones are refused, too, so that none
-  /// overtakes another.
+  /// Appends proposals in order. Once one is rejected, all later ones are rejected too, so that
+  /// they cannot be reordered.
   void onProposed(List<Event.Proposal> proposals) {
     Optional<Answer.Reason> refusal = Optional.empty();
     for (Event.Proposal proposal : proposals) {
@@ -137,13 +140,13 @@ final class Primary implements RoleState {
     }
     boolean full =
         uncommittedBytes > 0 && uncommittedBytes + bytes > settings.uncommittedBytesMax();
-    // Before the founding entry there is no cluster that could commit a command.
+    // Before the bootstrap entry, there is no cluster that could commit a command.
     return full || foundingWanted() ? Optional.of(Answer.Reason.BUSY) : Optional.empty();
   }
 
   // ---- the membership
 
-  /// Appends the membership that `command` states, unless there is a denial.
+  /// Appends the membership change in `command`, unless `denialOf` rejects it.
   void onChangeProposed(MembershipReader memberships, byte[] command) {
     LogEntry entry = new LogEntry(log.last().index() + 1, term, command);
     Optional<Membership> wanted = memberships.membershipOf(entry);
@@ -156,8 +159,9 @@ final class Primary implements RoleState {
     return notReady().or(() -> rules().denialOf(wanted));
   }
 
-  /// A primary knows which membership is committed only after it has committed an entry of its own
-  /// term (thesis §4.1, and its erratum). Only one change may be pending at a time.
+  /// Returns why no membership change can start now, if there is a reason. A primary knows which
+  /// membership is committed only after it has committed an entry of its own term (thesis §4.1, and
+  /// its erratum). Only one change may be pending at a time.
   private Optional<ChangeDenial> notReady() {
     if (!committedInOwnTerm() || !membership().founded() || hasLeft()) {
       return Optional.of(ChangeDenial.NOT_READY);
@@ -178,7 +182,8 @@ final class Primary implements RoleState {
         settings.survivorTicks() > 0);
   }
 
-  /// Returns whether a committed membership leaves this server out: it steps down (thesis §4.2.2).
+  /// Returns whether a committed membership no longer has this server as a voter, so that it must
+  /// step down (thesis §4.2.2).
   boolean hasLeft() {
     return membership().founded()
         && !log.memberships().views().pending()
@@ -192,15 +197,17 @@ final class Primary implements RoleState {
     }
     if (notReady.equals(Optional.of(ChangeDenial.CHANGE_PENDING))) {
       return new ChangeStep.Later(
-          "the change at log index %d waits for a majority".formatted(membership().index()));
+          "the change at log index %d is waiting for a majority".formatted(membership().index()));
     }
     return new ChangeStep.Later(
         handingOver()
             ? "the primary is handing over"
-            : "the primary has committed nothing in its term yet");
+            : "the primary has not committed an entry in its term yet");
   }
 
-  /// @param dead servers whose process is known to have died
+  /// See `Replica.automaticChange`.
+  ///
+  /// @param dead tests whether a server's process is known to have died
   Optional<Membership> ownChange(Predicate<ServerId> dead) {
     if (notReady().isPresent()) {
       return Optional.empty();
@@ -227,7 +234,8 @@ final class Primary implements RoleState {
     }
   }
 
-  /// The ticks until the next heartbeat; 1 if something else may be due before.
+  /// Returns the number of ticks until the next heartbeat, or 1 if another timer may expire
+  /// earlier.
   int ticksToTimer(long tick) {
     long toHeartbeat = heartbeatTick + settings.heartbeatTicks() - tick;
     return toHeartbeat > 1 && handOver.isEmpty() && members.hearsQuorum(tick + toHeartbeat)
@@ -248,12 +256,12 @@ final class Primary implements RoleState {
     });
   }
 
-  // ---- answers of the other members
+  // ---- responses from the other members
 
   void onReplicateAck(ServerId from, PeerMessage.ReplicateAck ack) {
     Check.that(
         ack.matchIndex() <= log.last().index(),
-        "member %s holds %d of a log of %s",
+        "member %s acknowledged index %d, but the log ends at %s",
         from,
         ack.matchIndex(),
         log.last());
@@ -266,9 +274,10 @@ final class Primary implements RoleState {
         .ifPresent(progress -> progress.onConflict(refusal.prevIndex(), retryNext(refusal)));
   }
 
-  /// The next index to probe. If this log has entries of the conflicting term, the logs may agree
-  /// up to the last of them. Otherwise all the backup's entries of that term will be replaced
-  /// (thesis §3.5). The member needs a snapshot only if the logs differ where this one begins.
+  /// Returns the next index to probe after a conflict. If this log has entries of the conflicting
+  /// term, the logs may match up to the last of them. Otherwise all the backup's entries of that
+  /// term will be replaced (thesis §3.5). The member needs a snapshot only if the logs still differ
+  /// at the compaction point.
   private long retryNext(PeerMessage.ReplicateConflict refusal) {
     LogPosition conflict = refusal.conflict();
     long next =
@@ -283,8 +292,9 @@ final class Primary implements RoleState {
   void onHeartbeatAck(ServerId from, PeerMessage.HeartbeatAck ack) {
     Optional<Long> sentTick = members.sentTick(ack.round());
     Check.that(ack.round() <= members.latestRound(), "member %s acks %s", from, ack);
-    // An entry that is applied anywhere is committed. Without this, a membership could wait for
-    // ever for a server that has left, because the others knew that it was committed.
+    // An entry that any server has applied is committed. Without this rule, a membership change
+    // could wait forever for a removed server that has already left, because the others knew that
+    // the change was committed.
     log.memberships().committedSomewhereUpTo(Math.min(ack.appliedIndex(), log.last().index()));
     if (sentTick.isPresent()) {
       if (membership().isVoter(from)) {
@@ -328,7 +338,7 @@ final class Primary implements RoleState {
     }
   }
 
-  /// Refuses all waiting reads, because this server is no longer primary.
+  /// Rejects all waiting reads, because this server is no longer primary.
   void refuseReads() {
     reads.takeAll().forEach(outbox::answer);
   }
@@ -355,10 +365,11 @@ final class Primary implements RoleState {
     handOver = handOver.map(this::askToTakeOver);
   }
 
-  /// Advances the commit index to what a quorum holds on disk. Entries of older terms are committed
-  /// only by committing one of the current term after them, never by counting replicas (Figure 8,
-  /// thesis §3.6.2). This server counts itself only up to its synced index (thesis §10.2.1). While
-  /// a change of voters is pending, majorities of both lists are needed.
+  /// Advances the commit index to the highest index that a quorum has on disk. Entries of older
+  /// terms are committed only by committing a later entry of the current term, never by counting
+  /// replicas (Figure 8, thesis §3.6.2). This server counts itself only up to its synced index
+  /// (thesis §10.2.1). While a change of voters is pending, majorities of both memberships are
+  /// needed.
   private void advanceCommit() {
     members.followMembership();
     long index = Quorum.index(log.memberships().views(), members::matchIndex);
@@ -377,8 +388,8 @@ final class Primary implements RoleState {
         .forEach(outbox::answer);
   }
 
-  /// Starts a heartbeat round for waiting reads. Requires a committed entry of this term: only then
-  /// does a primary know everything that is committed (thesis §6.4).
+  /// Starts a heartbeat round for waiting reads. Requires a committed entry of this term, because
+  /// only then is the primary's commit index up to date (thesis §6.4).
   private void askForReads() {
     if (!reads.roundWanted() || !committedInOwnTerm()) {
       return;
@@ -410,7 +421,7 @@ final class Primary implements RoleState {
         }
         entries = log.entries(next, progress.entriesRoom(settings), progress.bytesRoom(settings));
         if (entries.isEmpty()) {
-          break; // Damaged. Once they are compacted, the member needs a snapshot.
+          break; // The entries are corrupt. After compaction, the member gets a snapshot.
         }
       }
       send(peer, progress, next - 1, entries);
@@ -434,14 +445,14 @@ final class Primary implements RoleState {
     progress.sent(prevIndex, entries.size(), bytes, log.commitIndex(), now);
   }
 
-  /// Sends TAKE_OVER once the target has all entries, and repeats it every heartbeat interval.
+  /// Sends TAKE_OVER once the target has all entries, and resends it every heartbeat interval.
   private HandOver askToTakeOver(HandOver current) {
     boolean due =
         current.askedTick().map(tick -> now - tick >= settings.heartbeatTicks()).orElse(true);
     if (!due || members.matchIndex(current.target()) < log.last().index()) {
       return current;
     }
-    // TAKE_OVER claims nothing about this server's disk. It must leave even when that disk is full.
+    // TAKE_OVER makes no claim about this server's disk, and must be sent even if the disk is full.
     outbox.sendBeforeSync(current.target(), new PeerMessage.TakeOver(term));
     return new HandOver(current.target(), current.sinceTick(), Optional.of(now));
   }

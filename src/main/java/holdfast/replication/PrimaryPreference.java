@@ -4,12 +4,11 @@ import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Set;
 
-/// The operator's preferred primary. Among servers that could be elected, preferred ones stand
-/// earlier. Safety does not depend on it.
+/// The operator's preference for the primary. Preferred servers start elections earlier than
+/// others. Safety does not depend on it.
 ///
-/// @param lowest the server with the lowest number is preferred; `order` is empty then
-/// @param order servers by preference, the most preferred first; those not named come last with
-///   equal rank
+/// @param lowest whether servers with lower ids are preferred; `order` is then empty
+/// @param order the servers in descending order of preference; unlisted servers share the last rank
 public record PrimaryPreference(boolean lowest, List<ServerId> order) {
   /// The maximum number of preferred servers a candidate waits for. Electing a primary quickly
   /// matters more than electing the preferred one.

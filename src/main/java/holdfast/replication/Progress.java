@@ -4,14 +4,13 @@ import holdfast.replication.log.ReplicatedLog;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
 
-/// The replication progress of one other member, as the primary sees it, after etcd's
+/// The replication progress of one other member, as the primary sees it. Modeled on etcd's
 /// `tracker.Progress`.
 ///
-/// - PROBE: the match index is not known yet; one REPLICATE at a time looks for it.
-/// - REPLICATE: the match index is known; batches are sent without waiting for acknowledgements,
-///   within a window.
-/// - SNAPSHOT: the log no longer has the entries that the member needs, or the member is of a lower
-///   timeline, whose log this one cannot extend. Nothing is sent until it has a snapshot.
+/// - PROBE: the match index is not known yet. One REPLICATE at a time is sent to find it.
+/// - REPLICATE: the match index is known. Batches are pipelined, limited by the send window.
+/// - SNAPSHOT: the log no longer has the entries that the member needs, or the member is on a lower
+///   timeline. No entries are sent until it has installed a snapshot.
 ///
 /// Invariant: `match < next <= last index + 1`.
 final class Progress {
@@ -26,20 +25,20 @@ final class Progress {
   private State state = State.PROBE;
 
   /// The match index: the highest index up to which the member's log is known to equal this
-  /// primary's and to be on the member's disk. It never falls within a term.
+  /// primary's and to be on the member's disk. It never decreases within a term.
   private long match;
 
   /// The next index to send. In REPLICATE state it runs ahead of `match` by the entries in flight.
   private long next;
 
-  /// PROBE: a REPLICATE was sent and has no answer yet.
+  /// In PROBE state, whether a REPLICATE is awaiting its response.
   private boolean paused;
 
-  /// REPLICATE: batches sent and not yet acknowledged, by their last index.
+  /// In REPLICATE state, the unacknowledged batches, identified by their last index.
   private final SendWindow inFlight;
 
-  /// The highest commit index sent to the member that it can use, which means up to its match
-  /// index.
+  /// The highest commit index sent to the member, capped at the entries that it had or was being
+  /// sent.
   private long sentCommit;
 
   /// The highest heartbeat round acknowledged in this term, and the tick when it was sent.
@@ -47,34 +46,34 @@ final class Progress {
 
   private long ackedTick = NOTHING;
 
-  /// When `match` last rose.
+  /// The tick at which `match` last increased.
   private long advancedTick = NOTHING;
 
-  /// Whether the last evidence says that the member's process died.
+  /// Whether the member's process is known to have died.
   private boolean dead;
 
-  /// The member has been in sync at each heartbeat since this tick.
+  /// The tick since which the member has been in sync at every heartbeat.
   private long inSyncTick = NOTHING;
 
-  /// The first round sent after a REPLICATE that has no answer yet. Links keep the order: once this
-  /// round is acknowledged, entries up to `markIndex` must have been, or they were lost.
+  /// The first heartbeat round sent after an unacknowledged REPLICATE. Links preserve order, so if
+  /// this round is acknowledged before the entries up to `markIndex`, those entries were lost.
   private long markRound = NOTHING;
 
   private long markIndex;
 
-  /// SNAPSHOT: the last index that the member reported first in this state.
+  /// In SNAPSHOT state, the member's last log index in its first heartbeat acknowledgement.
   private long reportedIndex = NOTHING;
 
-  /// SNAPSHOT: the member is of a lower timeline.
+  /// In SNAPSHOT state, whether the member is on a lower timeline.
   private boolean strayed;
 
-  /// The applied index that the member reported last.
+  /// The applied index in the member's latest report.
   private long appliedIndex;
 
-  /// The member reported last that it has lost its database.
+  /// Whether the member's latest report says that it has lost its database.
   private boolean lacksState;
 
-  /// The member reported last that it cannot apply the entry after `appliedIndex`.
+  /// Whether the member's latest report says that it cannot apply the entry after `appliedIndex`.
   private boolean applyStopped;
 
   /// @param next the first index to send
@@ -133,7 +132,7 @@ final class Progress {
     return inSyncTick != NOTHING && inSyncTick <= tick;
   }
 
-  /// The number of entries that may be sent now.
+  /// Returns the number of entries that may be sent now.
   int entriesRoom(ReplicaSettings settings) {
     return switch (state) {
       case PROBE -> paused ? 0 : settings.batchEntriesMax();
@@ -147,19 +146,18 @@ final class Progress {
     };
   }
 
-  /// The number of bytes of commands that may be sent now. A single larger command may still be
-  /// sent alone.
+  /// Returns the number of command bytes that may be sent now. A larger command may still be sent
+  /// on its own.
   long bytesRoom(ReplicaSettings settings) {
     return Math.min(settings.batchBytesMax(), inFlight.room());
   }
 
-  /// See `Replica.fullLine`.
+  /// See `Replica.saturatedBandwidth`.
   double fullLine() {
     return inFlight.fullRate();
   }
 
-  /// Returns whether even an empty REPLICATE is useful, because the match index is still to be
-  /// found.
+  /// Returns whether a REPLICATE must be sent even without entries, to find the match index.
   boolean mustProbe() {
     return state == State.PROBE && !paused && match < next - 1;
   }
@@ -179,7 +177,8 @@ final class Progress {
     }
   }
 
-  /// The commit index to send: what the member can use and was not told yet; 0 if there is none.
+  /// Returns the commit index to announce, capped at the match index, or 0 if the member already
+  /// has it.
   long unsentCommit(long commitIndex) {
     long useful = Math.min(commitIndex, match);
     return state == State.REPLICATE && useful > sentCommit ? useful : 0;
@@ -189,8 +188,8 @@ final class Progress {
     sentCommit = Math.max(sentCommit, commitIndex);
   }
 
-  /// The member's log equals the primary's up to `index`. Late and repeated acknowledgements change
-  /// nothing, since the match index never falls within a term.
+  /// Records that the member's log matches the primary's up to `index`. Late acknowledgements are
+  /// ignored, since the match index never decreases within a term.
   void onAck(long index, long tick) {
     if (index < match) {
       return;
@@ -207,11 +206,11 @@ final class Progress {
     }
   }
 
-  /// The member's log does not match at `prevIndex`: probes again from `retryNext`.
+  /// Handles a conflict at `prevIndex` by probing again from `retryNext`.
   void onConflict(long prevIndex, long retryNext) {
     boolean stale =
         switch (state) {
-          // This answers an older REPLICATE: a match found in this term stays one.
+          // Ignore responses to older REPLICATEs: a match found in this term remains valid.
           case REPLICATE -> prevIndex <= match || prevIndex >= next;
           case PROBE -> prevIndex <= match || prevIndex != next - 1;
           case SNAPSHOT -> true;
@@ -228,8 +227,8 @@ final class Progress {
     }
   }
 
-  /// Handles the acknowledgement of a heartbeat round. Links keep the order, so a REPLICATE that
-  /// was sent before this round and is still unacknowledged was lost, or its answer was.
+  /// Handles the acknowledgement of a heartbeat round. Links preserve order, so if a REPLICATE sent
+  /// before this round is still unacknowledged, either it or its response was lost.
   ///
   /// @param sentTick when the round was sent
   /// @param lastIndex the last index on the member's disk
@@ -250,8 +249,8 @@ final class Progress {
       }
       case SNAPSHOT -> {
         if (strayed) {
-          // An answer in this term shows that the member has moved to this timeline. It never goes
-          // back.
+          // A response in this term shows that the member has moved to this timeline. It never
+          // moves back.
           onSnapshotEnded(lastIndex, log.last().index());
         } else if (reportedIndex == NOTHING) {
           reportedIndex = lastIndex;
@@ -262,8 +261,8 @@ final class Progress {
     }
   }
 
-  /// A new link: whatever was in flight may be lost. A member that needed a snapshot may have one
-  /// by now, so the probe starts at the end of the log.
+  /// Starts probing on a new link, because messages in flight may have been lost. A member that
+  /// needed a snapshot may have one by now, so its probe starts at the end of the log.
   void onLinkUp(long primaryLastIndex) {
     dead = false;
     become(
@@ -275,15 +274,15 @@ final class Progress {
         });
   }
 
-  /// A member that needed a snapshot now holds everything up to `index`.
+  /// Records that a member that needed a snapshot now has everything up to `index`.
   void onSnapshotEnded(long index, long primaryLastIndex) {
     if (state == State.SNAPSHOT) {
       become(State.PROBE, Math.max(match, Math.min(index, primaryLastIndex)) + 1);
     }
   }
 
-  /// The member's process died: sends nothing until there is a new link or a heartbeat is
-  /// acknowledged.
+  /// Records that the member's process has died. Pauses replication until there is a new link or a
+  /// heartbeat is acknowledged.
   void onLinkDown() {
     dead = true;
     if (state != State.SNAPSHOT) {
@@ -296,7 +295,7 @@ final class Progress {
     become(State.SNAPSHOT, next);
   }
 
-  /// Puts a member of a lower timeline into SNAPSHOT state.
+  /// Puts a member that is on a lower timeline into SNAPSHOT state.
   void onLowerTimeline() {
     if (!strayed) {
       become(State.SNAPSHOT, next);
@@ -316,7 +315,7 @@ final class Progress {
     return lacksState;
   }
 
-  /// Returns whether the member cannot apply an entry up to `index`.
+  /// Returns whether the member is stuck on an entry at or before `index` that it cannot apply.
   boolean isStoppedBefore(long index) {
     return applyStopped && appliedIndex < index;
   }

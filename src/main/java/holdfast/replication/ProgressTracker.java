@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/// What a primary knows of the other members in its term, after etcd's `tracker.ProgressTracker`:
-/// who answers, who is in sync, and how many may fail.
+/// Tracks the other members during a primary's term: which are responsive, which are in sync, and
+/// how many failures the cluster tolerates. Modeled on etcd's `tracker.ProgressTracker`.
 final class ProgressTracker {
   private final ServerId self;
   private final long term;
@@ -28,7 +28,7 @@ final class ProgressTracker {
   private final HeartbeatRounds rounds;
   private long now;
 
-  /// The memberships that `others` covers.
+  /// The memberships whose members `others` tracks.
   private JointMembership views;
 
   ProgressTracker(
@@ -50,7 +50,7 @@ final class ProgressTracker {
     cover(views);
   }
 
-  /// Covers the members of the memberships in force.
+  /// Updates the tracked members if the membership has changed.
   void followMembership() {
     if (!views.equals(log.memberships().views())) {
       cover(log.memberships().views());
@@ -85,7 +85,7 @@ final class ProgressTracker {
     now = tick;
   }
 
-  /// Records who is in sync, and returns the number of a new heartbeat round.
+  /// Records which members are in sync, and returns the number of a new heartbeat round.
   long beginRound() {
     others.forEach((peer, progress) -> progress.recordInSync(now, isInSync(peer)));
     return rounds.begin(now, log.last().index());
@@ -95,7 +95,7 @@ final class ProgressTracker {
     return rounds.latest();
   }
 
-  /// The tick when `round` was sent; empty if it is too old to matter.
+  /// Returns the tick when `round` was sent, or empty if it is too old to matter.
   Optional<Long> sentTick(long round) {
     return rounds.sentTick(round);
   }
@@ -129,29 +129,30 @@ final class ProgressTracker {
     return peer.equals(self) ? log.syncedIndex() : progress(peer).map(Progress::match).orElse(0L);
   }
 
-  /// Returns whether `peer` runs and can be reached. That says nothing about its log: see
+  /// Returns whether `peer` is running and reachable. This says nothing about its log; see
   /// `isInSync`.
   boolean isUp(ServerId peer) {
     long since = now - timeout.max();
     return peer.equals(self) || progress(peer).map(p -> p.ackedRoundOf(since)).orElse(false);
   }
 
-  /// Returns whether `peer` has answered within an election time-out and is not known to have died.
+  /// Returns whether `peer` has responded within the election timeout and is not known to have
+  /// died.
   boolean answers(ServerId peer) {
     long since = now - timeout.min();
     return peer.equals(self) || progress(peer).map(p -> p.answersSince(since)).orElse(false);
   }
 
-  /// Returns whether `peer` is in sync, so that it can acknowledge new entries within an election
-  /// time-out: it answers, needs no snapshot, and has on disk what this log had so long ago. Thesis
-  /// §4.2.1 demands the same of a server before it gets a vote. A member that cannot apply an entry
-  /// which this primary has applied is not in sync either.
+  /// Returns whether `peer` is in sync, which means that it can acknowledge new entries within an
+  /// election timeout. It must be responsive, need no snapshot, and have every entry on disk that
+  /// this log had one election timeout ago. Thesis §4.2.1 has the same condition for promoting a
+  /// learner. It must also not be stuck on an entry that this primary has applied.
   ///
-  /// Only voters in sync count wherever the question is whether the cluster can do without another
-  /// one: in membership changes, hand-overs, `failuresTolerated` and for writes with ack=all. A
-  /// voter that needs a snapshot may answer for hours without acknowledging anything. It keeps its
-  /// vote, since it can still elect a primary, which then finishes its copy. As a learner it could
-  /// not: of three servers that lose another one, the last would wait for that very one.
+  /// Only voters in sync count when deciding whether the cluster can spare a server: in membership
+  /// changes, hand-overs, `failuresTolerated` and writes with ack=all. A voter that needs a
+  /// snapshot may be responsive for hours without acknowledging any entry. It still keeps its vote,
+  /// so that it can help to elect a primary that finishes the snapshot. If it were demoted and one
+  /// of the two remaining voters failed, the last voter could not be elected.
   boolean isInSync(ServerId peer) {
     return answers(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
@@ -169,14 +170,15 @@ final class ProgressTracker {
     return progress(peer).map(p -> p.inSyncSince(since)).orElse(false);
   }
 
-  /// Returns whether `voter` has been silent for an election time-out: the shortest one if its
-  /// process is known to have died.
+  /// Returns whether `voter` has been silent for the maximum election timeout, or for the minimum
+  /// one if its process is known to have died.
   boolean isGone(ServerId voter, boolean dead) {
     long since = now - (dead ? timeout.min() : timeout.max());
     return startTick < since && !progress(voter).map(p -> p.ackedRoundOf(since)).orElse(false);
   }
 
-  /// See `Replica.heldByVoters`. A new primary gives every voter an election time-out to answer.
+  /// See `Replica.minVoterMatchIndex`. A new primary gives every voter one election timeout to
+  /// respond.
   long heldByVoters() {
     boolean isNew = startTick >= now - timeout.max();
     long held = Long.MAX_VALUE;
@@ -209,18 +211,19 @@ final class ProgressTracker {
     return hasAppliedFounding() && progress(peer).map(Progress::strayed).orElse(false);
   }
 
-  /// Returns whether a snapshot of this server has the entry that founded its timeline. Without
-  /// that entry the receiver would hold an older list of voters with the current term, and could go
-  /// on alone without what this timeline acknowledged (survivor rule 7b).
+  /// Returns whether a snapshot of this server would contain the first entry of its timeline.
+  /// Without that entry, the receiver would have the current term but an older membership. It could
+  /// then continue alone without the entries that this timeline has committed (survivor rule 7b).
   private boolean hasAppliedFounding() {
     long founded = log.memberships().applied().term();
     return log.termAt(log.commitIndex()).equals(Optional.of(term))
         && Timeline.of(founded).equals(Timeline.of(term));
   }
 
-  /// The other voters that answer, in the order in which they should stand for election if this
-  /// server dies: those in sync first, since others would refuse the rest; then by preference and
-  /// by distance, as the nearest has the newest log.
+  /// Returns the other responsive voters, in the order in which they should start elections if this
+  /// server fails. Voters in sync come first, because the others would not get enough votes. Ties
+  /// are broken by preference, and then by round-trip time, since the nearest voter has the newest
+  /// log.
   List<ServerId> successors(PrimaryPreference preference) {
     Comparator<ServerId> order =
         Comparator.<ServerId>comparingInt(voter -> isInSync(voter) ? 0 : 1)
@@ -233,11 +236,11 @@ final class ProgressTracker {
         .toList();
   }
 
-  // ---- what the cluster can do without
+  // ---- fault tolerance and hand-over
 
-  /// How many more voters may fail before the cluster stops. 0 while a voter in sync may not know
-  /// that the latest membership is committed: a list that waits for a dead voter would stop the
-  /// others.
+  /// Returns how many more voter failures the cluster tolerates. Returns 0 while a voter in sync
+  /// may not know that the latest membership is committed, because a pending change that needs a
+  /// failed voter would block the cluster.
   int failuresTolerated() {
     Membership list = membership();
     List<ServerId> inSync =
@@ -256,9 +259,9 @@ final class ProgressTracker {
         : progress(peer).map(Progress::appliedIndex).orElse(0L);
   }
 
-  /// Returns whether `peer` can take over the primary role. Proposals are refused meanwhile, so it
-  /// must be in sync. If this primary cannot apply an entry, its successor must have applied that
-  /// entry: the role then cannot circle among servers that share the fault.
+  /// Returns whether `peer` can take over the primary role. It must be in sync, because proposals
+  /// are rejected during the hand-over. If this primary cannot apply an entry, the successor must
+  /// have applied it. This keeps the role from cycling among servers with the same fault.
   boolean maySucceed(ServerId peer) {
     return !peer.equals(self)
         && membership().counts(peer)
@@ -266,7 +269,7 @@ final class ProgressTracker {
         && (!log.isApplyStopped() || appliedIndex(peer) > log.appliedIndex());
   }
 
-  /// The member to hand over to if none is named: the one with the highest match index.
+  /// Returns the default target of a hand-over: the eligible voter with the highest match index.
   Optional<ServerId> successor() {
     Optional<ServerId> best = Optional.empty();
     for (ServerId peer : others.keySet()) {
@@ -277,15 +280,15 @@ final class ProgressTracker {
     return best;
   }
 
-  /// When each heartbeat round of this term was sent, and where the log ended then. Rounds count
-  /// from 1; old ones are dropped.
+  /// Records when each heartbeat round of this term was sent, and the last log index at that time.
+  /// Rounds are numbered from 1. Old rounds are discarded.
   private static final class HeartbeatRounds {
     private final int ticksKept;
 
-    /// By the first round of each tick, that tick.
+    /// Maps the first round of each tick to that tick.
     private final TreeMap<Long, Long> ticks = new TreeMap<>();
 
-    /// By tick, the last index of the log at its first round.
+    /// Maps each tick to the last log index at its first round.
     private final TreeMap<Long, Long> lastIndexes = new TreeMap<>();
 
     private long latest;
@@ -298,7 +301,7 @@ final class ProgressTracker {
       return latest;
     }
 
-    /// @param lastIndex the last index of this primary's log
+    /// Starts a round and returns its number. `lastIndex` is the last index of the primary's log.
     long begin(long tick, long lastIndex) {
       latest++;
       if (lastIndexes.putIfAbsent(tick, lastIndex) == null) {
@@ -311,13 +314,13 @@ final class ProgressTracker {
       return latest;
     }
 
-    /// The last index of the log at the first round since `tick`. 0 if there was none.
+    /// Returns the last log index at the first round since `tick`, or 0 if there was no such round.
     long lastIndexSince(long tick) {
       Map.Entry<Long, Long> first = lastIndexes.ceilingEntry(tick);
       return first == null ? 0 : first.getValue();
     }
 
-    /// Empty if the round is too old to matter.
+    /// Returns the tick when `round` was sent, or empty if the round was discarded.
     Optional<Long> sentTick(long round) {
       return Optional.ofNullable(ticks.floorEntry(round)).map(Map.Entry::getValue);
     }

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
-/// The reads that wait for a read index (ReadIndex, thesis §6.4). A read is confirmed by a
-/// heartbeat round that began after it arrived. All reads that arrive between two rounds share the
-/// next one. Few rounds are under way for reads: on a narrow line more would only wait for each
-/// other, and the log for them.
+/// The reads that are waiting for a read index (thesis §6.4). A read is confirmed by a heartbeat
+/// round that began after it arrived. All reads that arrive between two rounds share the next one.
+/// The number of rounds in flight is limited, because on a slow link more rounds would only delay
+/// each other and log replication.
 final class ReadIndexes {
-  /// The maximum number of unconfirmed reads; more are refused.
+  /// The maximum number of unconfirmed reads. Further reads are rejected.
   static final int WAITING_MAX = 65_536;
 
   /// The maximum number of unconfirmed rounds with reads.
@@ -22,7 +22,7 @@ final class ReadIndexes {
   private final ArrayDeque<Group> asked = new ArrayDeque<>();
   private int waiting;
 
-  /// Returns false if too many reads wait.
+  /// Adds a read. Returns false if too many reads are waiting.
   boolean add(long readId) {
     if (waiting >= WAITING_MAX) {
       return false;
@@ -43,7 +43,7 @@ final class ReadIndexes {
     unasked.clear();
   }
 
-  /// Removes and answers the reads whose round is confirmed.
+  /// Removes the reads whose round is confirmed, and returns their responses.
   List<Answer.ReadReady> takeReady(LongPredicate confirmed) {
     List<Answer.ReadReady> ready = new ArrayList<>();
     while (!asked.isEmpty() && confirmed.test(asked.getFirst().round())) {
@@ -56,7 +56,7 @@ final class ReadIndexes {
     return ready;
   }
 
-  /// Refuses all waiting reads, in the order of their arrival.
+  /// Removes all waiting reads, and returns their rejections in arrival order.
   List<Answer.ReadRefused> takeAll() {
     List<Answer.ReadRefused> refused = new ArrayList<>();
     for (Group group : asked) {

@@ -22,12 +22,12 @@ import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
 /// The replication state machine of one server: events in, effects out. It has no clock, disk,
-/// network or random source of its own, so the same events always give the same effects.
+/// network or random source of its own, so the same events always produce the same effects.
 ///
-/// The server carries out the effects of one step before those of the next. It may take the next
-/// step earlier, but then the messages in its `sendAfterSync` must wait for the previous step's
-/// sync, and so must applying entries up to its commit index. After a sync the server hands in
-/// `Event.Synced`.
+/// The server must carry out the effects of one step before those of the next. It may compute the
+/// next step earlier. In that case, it must complete the previous step's fsync before it sends the
+/// new `sendAfterSync` messages or applies entries up to the new commit index. After each fsync,
+/// the server submits `Event.Synced`.
 public final class Replica {
   private final ServerId self;
   private final MembershipReader memberships;
@@ -38,9 +38,9 @@ public final class Replica {
   private final TimelineFilter filter;
   private long lastCommitIndex;
 
-  /// Starts as a backup that knows no primary, whatever role the server had before. For
-  /// `electionTicksMin` it grants no vote, because it may have acknowledged a heartbeat just before
-  /// it stopped.
+  /// Creates a backup without a known primary, regardless of the server's previous role. It grants
+  /// no vote for `electionTicksMin`, because it may have acknowledged a heartbeat just before it
+  /// stopped.
   ///
   /// @param noop the command of the first entry of a term
   public Replica(
@@ -85,9 +85,9 @@ public final class Replica {
     return step(List.of(event));
   }
 
-  /// Advances the replica by several events at once: one sync, and one REPLICATE per backup for all
-  /// their proposals. Ticks are handled first, so that a primary that was paused steps down before
-  /// it does anything else.
+  /// Advances the replica by several events at once, so that all their proposals share one fsync
+  /// and one REPLICATE per backup. Ticks are handled first, so that a primary that was paused steps
+  /// down before it does anything else.
   public Effects step(List<Event> events) {
     for (Event event : events) {
       if (event instanceof Event.Tick tick) {
@@ -166,8 +166,8 @@ public final class Replica {
     }
   }
 
-  /// Marks a member of a lower timeline, which then gets a snapshot. Only a primary of a higher
-  /// timeline may move a server to its own.
+  /// Records that a member on a lower timeline needs a snapshot. Only the primary of a higher
+  /// timeline may move a server to another timeline.
   private void onTakeMeIn(ServerId from, PeerMessage.TakeMeIn wish) {
     boolean lower = Timeline.of(wish.term()).compareTo(Timeline.of(elections.term())) < 0;
     if (lower && elections.state() instanceof Primary primary) {
@@ -202,7 +202,7 @@ public final class Replica {
           primary.onHeartbeatAck(from, ack);
         }
       }
-      case PeerMessage.TakeMeIn late -> {} // it is in this timeline by now
+      case PeerMessage.TakeMeIn late -> {} // the sender has joined this timeline by now
     }
   }
 
@@ -223,8 +223,9 @@ public final class Replica {
     if (follows) {
       commit(heartbeat.commitIndex());
     }
-    // If this server has a later term, `from` may be its primary by now and have begun a round with
-    // the same number. The answer to an old round must not count for the new one.
+    // If this server has a later term, `from` may be the primary of that term by now, and may have
+    // started a round with the same number. The response to the old round must not count for the
+    // new one.
     long round = follows ? heartbeat.round() : PeerMessage.HeartbeatAck.NO_ROUND;
     long applied = log.hasState() ? log.appliedIndex() : 0;
     outbox.sendAfterSync(
@@ -238,7 +239,8 @@ public final class Replica {
             log.isApplyStopped()));
   }
 
-  /// Advances the commit index to what the primary says is committed and known to be in this log.
+  /// Advances the commit index to `index`. The primary only announces indexes that this server has
+  /// acknowledged.
   private void commit(long index) {
     if (index > log.last().index()) {
       throw new EntriesLostException(index, log.last());
@@ -258,7 +260,7 @@ public final class Replica {
               elections.term(), prev.index(), log.conflictAt(prev.index())));
     } else {
       log.merge(replicate.entries());
-      // Not this log's last index: entries after the match may differ from the primary's.
+      // Do not use this log's last index: entries after the match may differ from the primary's.
       long match = prev.index() + replicate.entries().size();
       log.commit(Math.max(log.commitIndex(), Math.min(replicate.commitIndex(), match)));
       outbox.sendAfterSync(
@@ -268,8 +270,8 @@ public final class Replica {
 
   // ---- the primary
 
-  /// Returns whether an answer is for this server's current term. A higher term makes this server
-  /// step down.
+  /// Returns whether a member's response belongs to the current term. A higher term makes this
+  /// server step down.
   private boolean answersPrimary(ServerId from, PeerMessage answer) {
     if (!views().contains(from)) {
       return false;
@@ -300,10 +302,10 @@ public final class Replica {
     log.checkInvariants();
   }
 
-  // ---- what the server may ask
+  // ---- queries
 
-  /// The number of ticks until a timer may be due. Until then a server without input needs no
-  /// `Tick`, and may hand in all of them as one.
+  /// Returns the number of ticks until a timer may expire. Until then, an idle server need not
+  /// submit any `Tick`, and may combine all elapsed ticks into one event.
   public int ticksToTimer() {
     return elections.ticksToTimer();
   }
@@ -317,7 +319,7 @@ public final class Replica {
     };
   }
 
-  /// The server that this replica is.
+  /// Returns the id of this server.
   public ServerId self() {
     return self;
   }
@@ -326,12 +328,12 @@ public final class Replica {
     return elections.term();
   }
 
-  /// The primary of the current term, if known. Empty if its process is known to have died.
+  /// Returns the primary of the current term, or empty if it is unknown or known to be dead.
   public Optional<ServerId> primary() {
     return elections.primary();
   }
 
-  /// The highest index known to be committed: all entries up to it are final.
+  /// Returns the highest index known to be committed.
   public long commitIndex() {
     return log.commitIndex();
   }
@@ -340,44 +342,48 @@ public final class Replica {
     return log.last();
   }
 
-  /// Returns whether damage may have cost this server entries that it acknowledged. It then stands
-  /// for no election, and votes only for a log that ends in a later term than the damaged one. The
-  /// doubt ends when it receives an entry of such a term, or with `Event.LossAccepted`.
+  /// Returns whether this server may have lost acknowledged entries to log corruption. In that
+  /// state it starts no election, and votes only for candidates whose log ends in a later term than
+  /// the corrupt record. The state ends when it receives an entry of such a term, or with
+  /// `Event.LossAccepted`.
   public boolean isInDoubt() {
     return log.isInDoubt();
   }
 
-  /// The position before the first entry that is still kept.
+  /// Returns the position just before the first retained entry.
   public LogPosition compacted() {
     return log.compacted();
   }
 
-  /// The membership in force: the latest in the log, or the configured one.
+  /// Returns the effective membership: the latest one in the log, or else the configured one.
   public Membership membership() {
     return log.memberships().latest();
   }
 
-  /// The latest membership that can no longer be rolled back.
+  /// Returns the latest committed membership.
   public Membership committedMembership() {
     return log.memberships().committed();
   }
 
-  /// The latest membership that is applied here. Its commit index is saved first, so this server
-  /// remembers the list as committed after a restart. Only then may a removed server be told to
-  /// leave: until then it may be needed to commit the list.
+  /// Returns the latest applied membership. The commit index is saved before entries are applied,
+  /// so this server still knows after a restart that this membership is committed. A removed server
+  /// may be told to leave only once its removal is applied, because until then it may be needed for
+  /// the commit.
   public Membership appliedMembership() {
     return log.memberships().applied();
   }
 
-  /// The voter lists whose majorities a commit needs now.
+  /// Returns the memberships whose majorities are currently needed for a commit.
   public JointMembership views() {
     return log.memberships().views();
   }
 
-  /// Returns whether messages of the server `from` with the data directory `key` are accepted.
-  /// Unknown servers are accepted, because this membership may lag; votes are counted by the
-  /// receiver's membership anyway. Retired servers are refused, and so are members with another key
-  /// than the log knows: they lost their disk, and with it perhaps votes and entries.
+  /// Returns whether messages are accepted from the server `from` with the member key `key`.
+  ///
+  /// Unknown servers are accepted, because this server's membership may be outdated, and it only
+  /// counts votes from its members anyway. Retired servers are rejected. So are members whose key
+  /// differs from the one in the log: they have lost their disk, and possibly votes and entries
+  /// with it.
   public boolean hears(ServerId from, String key) {
     Optional<Member> member = membership().member(from).or(() -> views().before().member(from));
     return member.isPresent()
@@ -399,98 +405,102 @@ public final class Replica {
         : Optional.of(ChangeDenial.NOT_READY);
   }
 
-  /// Returns the membership change that this primary should propose by itself: demote a voter that
-  /// is silent or dead (only with `ReplicaSettings.survivorTicks`), or promote a learner that has
-  /// been caught up long enough.
+  /// Returns a membership change that this primary should propose on its own initiative. It either
+  /// demotes a silent or dead voter (only with `ReplicaSettings.survivorTicks`), or promotes a
+  /// learner that has been in sync for long enough.
   public Optional<Membership> ownChange() {
     return elections.ownChange();
   }
 
-  /// The primary of a higher timeline that this server hears. Meanwhile this server does not stand
-  /// for election and takes no proposals. It has asked to join that timeline, for which it needs a
-  /// snapshot of the primary's state with the log.
+  /// Returns the live primary of a higher timeline, if this server knows one. While there is one,
+  /// this server starts no election and accepts no proposals. It has asked to join that timeline,
+  /// and is waiting for a snapshot that includes the log.
   public Optional<ServerId> superseded() {
     return filter.superior();
   }
 
-  /// The membership to found a timeline with (`Event.TimelineFounded`), if this server may go on
-  /// alone without losing anything acknowledged: it is one of two voters and has heard nothing from
-  /// the other for `ReplicaSettings.survivorTicks` (survivor rule 3).
+  /// Returns the membership for a new timeline (see `Event.TimelineProposed`), if this server may
+  /// continue alone without losing committed entries. It must be one of two voters, and the other
+  /// must have been silent for `ReplicaSettings.survivorTicks` (survivor rule 3).
   public Optional<Membership> foundable() {
     return elections.foundable(false);
   }
 
-  /// Returns whether `foundable` only waits for that silence.
+  /// Returns whether `soloMembership` will be present once the other voter has been silent for
+  /// long enough.
   public boolean foundableOnceSilent() {
     return elections.foundableOnceSilent();
   }
 
-  /// The membership to found a timeline with when an operator demands it, even if other members
-  /// hold more. Empty while this server knows a primary of its timeline, if it is not a member of a
-  /// founded cluster, and if `ReplicaSettings.survivorTicks` is 0 (survivor rule 12).
+  /// Returns the membership for a new timeline that an operator forces, even if other members have
+  /// more entries (survivor rule 12). Returns empty if this server knows a primary of its timeline,
+  /// if it is not a member of a bootstrapped cluster, or if `ReplicaSettings.survivorTicks` is 0.
   public Optional<Membership> foundableByForce() {
     return elections.foundable(true);
   }
 
-  /// Returns whether this server is primary and only voter of a timeline that a server founded.
-  /// What it acknowledges is on one disk only.
+  /// Returns whether this server is the primary and only voter of a timeline created by a survivor
+  /// take-over. Acknowledged writes are then on only one disk.
   public boolean solo() {
     return role() == Role.PRIMARY
         && Timeline.of(term()).founder() != 0
         && membership().voters().size() == 1;
   }
 
-  /// How many more voters may fail before the cluster stops; with `ReplicaSettings.survivorTicks`,
-  /// one after the other. 0 on a server that is not primary, and while a voter in sync may not know
-  /// yet that the latest membership is committed (docs/DESIGN.md, The last survivor).
+  /// Returns how many more voter failures the cluster tolerates. With
+  /// `ReplicaSettings.survivorTicks`, this assumes that they fail one at a time. Returns 0 if this
+  /// server is not primary, or if a voter in sync may not know yet that the latest membership is
+  /// committed (docs/DESIGN.md, The last survivor).
   public int failuresTolerated() {
     return elections.state() instanceof Primary primary ? primary.members().failuresTolerated() : 0;
   }
 
   /// Returns whether this server is primary and has committed an entry of its own term. Only then
-  /// does it know everything that is committed.
+  /// is its commit index known to be up to date.
   public boolean committedInOwnTerm() {
     return elections.state() instanceof Primary primary && primary.committedInOwnTerm();
   }
 
-  /// Returns whether this server is a primary that refuses proposals during a hand-over.
+  /// Returns whether this server is a primary that rejects proposals because of a hand-over.
   public boolean handingOver() {
     return elections.state() instanceof Primary primary && primary.handingOver();
   }
 
-  /// The term of the entry at `index`. Empty if it is compacted or beyond the end.
+  /// Returns the term of the entry at `index`, or empty if it is compacted or beyond the end of the
+  /// log.
   public Optional<Long> termAt(long index) {
     return log.termAt(index);
   }
 
-  /// Reads entries from `fromIndex`, which the log must have: at most `entriesMax`, and at most
-  /// `bytesMax` bytes of commands, but at least one unless they are applied and damaged.
+  /// Reads entries starting at `fromIndex`, which must be in the log. Returns at most `entriesMax`
+  /// entries and `bytesMax` bytes of commands. Returns at least one entry, unless the first one is
+  /// already applied and is corrupt on disk.
   public List<LogEntry> entries(long fromIndex, int entriesMax, long bytesMax) {
     return log.entries(fromIndex, entriesMax, bytesMax);
   }
 
-  /// The match index of `peer`: up to there its log is known to equal this primary's and to be on
-  /// its disk. 0 on a server that is not primary.
+  /// Returns the index up to which the log of `peer` is known to equal this primary's and to be on
+  /// disk, or 0 if this server is not primary.
   public long matchIndex(ServerId peer) {
     return elections.state() instanceof Primary primary ? primary.members().matchIndex(peer) : 0;
   }
 
-  /// The bytes of commands that the line to `peer` carries in a tick, if it is full of them; else
-  /// 0.
+  /// Returns the bandwidth of the link to `peer` in command bytes per tick if replication saturates
+  /// that link, and 0 otherwise.
   public double fullLine(ServerId peer) {
     return elections.state() instanceof Primary primary
         ? primary.members().progress(peer).map(Progress::fullLine).orElse(0.0)
         : 0;
   }
 
-  /// The median of the last round trips to `peer`, disk included; empty if this process never
-  /// measured it.
+  /// Returns the median of the recent round-trip times to `peer`, including its disk latency, or
+  /// empty if this process has not measured any.
   public OptionalInt roundTripTicks(ServerId peer) {
     return timeout.roundTripTo(peer);
   }
 
-  /// The shortest election time-out in force: `electionTicksMin`, or longer where answers take
-  /// long.
+  /// Returns the effective minimum election timeout: `electionTicksMin`, or more if round-trip
+  /// times are high.
   public int electionTimeoutTicks() {
     return timeout.min();
   }
@@ -501,53 +511,54 @@ public final class Replica {
     return elections.state() instanceof Primary primary && primary.members().isUp(peer);
   }
 
-  /// Returns whether `peer` is in sync with this primary: it answers, and acknowledges new entries
-  /// within an election time-out. False on a server that is not primary.
+  /// Returns whether `peer` is responsive and can acknowledge new entries within an election
+  /// timeout. Returns false if this server is not primary.
   public boolean isInSync(ServerId peer) {
     return elections.state() instanceof Primary primary && primary.members().isInSync(peer);
   }
 
-  /// The last entry that every other voter holds which answers and needs no snapshot. That includes
-  /// the voters in sync. `Long.MAX_VALUE` if there is none; 0 on a server that is not primary.
+  /// Returns the lowest match index among the other voters that are responsive and need no
+  /// snapshot, which include all voters in sync. Returns `Long.MAX_VALUE` if there is no such
+  /// voter, and 0 if this server is not primary.
   public long heldByVoters() {
     return elections.state() instanceof Primary primary ? primary.members().heldByVoters() : 0;
   }
 
-  /// The members that need a snapshot: this log no longer has the entries they lack, or they are of
-  /// a lower timeline. The server hands in `Event.SnapshotEnded` after each. Empty on a server that
-  /// is not primary.
+  /// Returns the members that need a snapshot, because the entries that they lack are compacted or
+  /// they are on a lower timeline. The server submits `Event.SnapshotEnded` after each transfer.
+  /// Returns an empty list if this server is not primary.
   public List<ServerId> lacking() {
     return elections.state() instanceof Primary primary ? primary.members().lacking() : List.of();
   }
 
-  /// Returns whether `peer` has told this primary that it has lost its database. It still votes and
-  /// acknowledges, but needs a snapshot.
+  /// Returns whether `peer` has reported that it has lost its database. It still votes and
+  /// acknowledges entries, but needs a snapshot.
   public boolean lacksState(ServerId peer) {
     return elections.state() instanceof Primary primary
         && primary.members().progress(peer).map(Progress::lacksState).orElse(false);
   }
 
-  /// Returns whether `peer` needs a snapshot because it is of a lower timeline. Its snapshot must
-  /// contain the log, too, so that it can move here (survivor rule 7). False until this primary has
-  /// applied the entry that founded its own timeline.
+  /// Returns whether `peer` needs a snapshot because it is on a lower timeline. That snapshot must
+  /// include the log (survivor rule 7). Returns false until this primary has applied the first
+  /// entry of its own timeline.
   public boolean strayed(ServerId peer) {
     return elections.state() instanceof Primary primary && primary.members().strayed(peer);
   }
 
-  /// Returns whether this log has the entry at `position`, which some primary knew to be committed.
-  /// If so, no snapshot that ends there is needed.
+  /// Returns whether this log contains the committed entry at `position`. If so, this server does
+  /// not need a snapshot that ends there.
   public boolean matches(LogPosition position) {
     return log.matches(position);
   }
 
-  /// The last entry that the server has reported as both applied and synced.
+  /// Returns the last index that the server has reported as both applied and synced.
   public long appliedAndSynced() {
     return Math.min(log.appliedIndex(), log.syncedIndex());
   }
 
-  /// Records that the log entries up to `upTo`, all applied, were deleted. A member that still
-  /// needs one of them appears in `lacking`.
-  public void compacted(LogPosition upTo) {
-    log.compacted(upTo);
+  /// Records that the log entries up to `upTo`, which are all applied, were deleted. A member that
+  /// still needs one of them appears in `membersNeedingSnapshot`.
+  public void onCompacted(LogPosition upTo) {
+    log.onCompacted(upTo);
   }
 }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// A replica's role with the state that belongs to it and ends with it.
+/// A replica's role, together with the state that exists only in that role.
 sealed interface RoleState
     permits RoleState.Backup, RoleState.PreCandidate, RoleState.Candidate, Primary {
   /// Follows the primary of its term, if it knows one.
   ///
-  /// @param heardUntil the primary counts as alive before this tick; 0 if none was heard in this
-  ///   term
+  /// @param aliveUntil the tick until which the primary is considered alive, or 0 if no primary was
+  ///     seen in this term
   record Backup(Optional<ServerId> primary, long heardUntil) implements RoleState {
     static final Backup WITHOUT_PRIMARY = new Backup(Optional.empty(), 0);
   }
@@ -22,23 +22,23 @@ sealed interface RoleState
   /// Asks whether it could win an election in the next term, without entering that term (thesis
   /// §9.6).
   ///
-  /// @param before the previous state, which is restored if the voters refuse
+  /// @param before the previous state, which is restored if the pre-vote fails
   record PreCandidate(Votes votes, Backup before) implements RoleState {}
 
-  /// Asks for votes in its term; has voted for itself.
+  /// Requests votes in its term, and has voted for itself.
   record Candidate(Votes votes) implements RoleState {}
 
-  /// The answers to one round of vote or pre-vote requests. A grant replaces an earlier refusal by
-  /// the same voter, which may be a late answer to the previous round.
+  /// The responses to one round of vote or pre-vote requests. A grant replaces an earlier denial
+  /// from the same voter, which may have been a late response to the previous round.
   final class Votes {
     enum Outcome {
       WON,
-      /// Too few voters can still grant their vote for a quorum.
+      /// A quorum is no longer possible.
       LOST,
       OPEN
     }
 
-    /// By voter; an empty value is a granted vote.
+    /// The response of each voter. An empty value is a granted vote.
     private final TreeMap<ServerId, Optional<VoteDenial>> answers = new TreeMap<>();
 
     void granted(ServerId voter) {
@@ -49,8 +49,8 @@ sealed interface RoleState
       answers.putIfAbsent(voter, Optional.of(denial));
     }
 
-    /// Counts the votes by the *candidate's* membership, because voters answer unknown candidates,
-    /// too. No answer is expected from the `dead`.
+    /// Counts the votes by the *candidate's* membership, because voters also respond to candidates
+    /// that they do not know. Expects no response from the servers in `dead`.
     Outcome outcome(Membership membership, Set<ServerId> dead) {
       if (Quorum.reached(membership, this::hasGranted)) {
         return Outcome.WON;
@@ -62,13 +62,13 @@ sealed interface RoleState
       return possible ? Outcome.OPEN : Outcome.LOST;
     }
 
-    /// Returns whether a voter refused because of the candidate's log. Asking again soon would not
-    /// help.
+    /// Returns whether a voter denied its vote because of the candidate's log. An early retry would
+    /// not help.
     boolean refusedForTheLog() {
       return refusedFor(VoteDenial.LOG_BEHIND) || refusedFor(VoteDenial.NOT_FOUNDED);
     }
 
-    /// Returns whether a voter refused for this reason.
+    /// Returns whether any voter denied its vote for this reason.
     boolean refusedFor(VoteDenial reason) {
       return answers.containsValue(Optional.of(reason));
     }

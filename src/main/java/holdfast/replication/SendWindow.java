@@ -2,41 +2,48 @@ package holdfast.replication;
 
 import java.util.ArrayDeque;
 
-/// Bounds the bytes in flight to one receiver by what its line is measured to carry: in a round
-/// trip without a queue, and in `queueTime` on top. So the line is always busy, and what is sent
-/// next, such as a heartbeat, waits behind them no longer than `queueTime`. As BBR measures it
-/// (Cardwell and others, 2016): the rate is the greatest number of bytes that arrived while one
-/// message was on its way, by that time; the shortest such time is the round trip without a queue.
+/// Limits the bytes in flight to one receiver, based on the measured bandwidth of the link. The
+/// window is the amount that the link carries in its minimum round-trip time plus `queueTime`. This
+/// keeps the link busy, while the next message, such as a heartbeat, is queued for at most
+/// `queueTime`.
 ///
-/// A round ends with the first acknowledgement of something that was sent in it.
+/// The estimates follow BBR (Cardwell et al., 2016). Each acknowledged message gives a rate sample:
+/// the bytes acknowledged during its round trip, divided by that round-trip time. The bandwidth is
+/// the highest recent sample. A round ends with the first acknowledgement of a message that was
+/// sent in that round.
 ///
-/// Time has any unit, the same in all calls. Not thread-safe.
+/// Times may have any unit, as long as all calls use the same one. Not thread-safe.
 public final class SendWindow {
-  /// The window until something is measured. TCP begins with less, so that nobody waits for it.
+  /// The initial window. TCP's initial window is smaller, so this one adds no delay.
   private static final long FIRST_BYTES = 32 << 10;
 
-  /// The smallest window, and the smallest part of a larger one that is worth a frame of its own.
+  /// The minimum window. Larger windows are not split into parts smaller than this.
   private static final long PART_BYTES = 16 << 10;
 
-  /// Parts in which a full window is sent, so that the line is busy while one is acknowledged.
+  /// The number of parts in which a full window is sent, so that the link stays busy while one part
+  /// is being acknowledged.
   private static final int PARTS = 4;
 
   /// A window at most doubles in a round.
   private static final int GROWTH_MAX = 2;
 
-  /// How long a measured rate counts, as a multiple of `queueTime`: at least 1 s.
+  /// How long a rate sample stays valid, as a multiple of `queueTime` (1 s by default).
   private static final int RATE_QUEUE_TIMES = 10;
 
-  /// How long the lowest measured round trip counts, as a multiple of `queueTime`: 10 s.
+  /// How long the minimum round-trip time stays valid, as a multiple of `queueTime` (10 s by
+  /// default).
   private static final int ROUND_TRIP_QUEUE_TIMES = 100;
 
-  /// Replaces `ROUND_TRIP_QUEUE_TIMES` if answers are late although little is in flight: 1 s. A
-  /// slow disk or another route may be the cause, and a smaller window would only cost throughput.
+  /// Replaces `ROUND_TRIP_QUEUE_TIMES` if acknowledgements are slow even with a small window (1 s
+  /// by default). The cause may be a slow disk or a changed route, and then a smaller window would
+  /// only reduce throughput.
   private static final int DOUBTED_QUEUE_TIMES = 10;
 
   private static final long NONE = Long.MAX_VALUE;
 
-  /// @param arrivedBefore bytes that had arrived when it was sent
+  /// A message in flight.
+  ///
+  /// @param arrivedBefore the total number of bytes that were acknowledged when it was sent
   private record Sent(long number, long bytes, long time, long arrivedBefore) {}
 
   private final long bytesMax;
@@ -46,35 +53,38 @@ public final class SendWindow {
   private long bytesArrived;
   private long window;
 
-  /// What the window grows to, by as much as arrives, so that it is not filled at one moment.
+  /// The size towards which the window grows. It grows by the acknowledged bytes, which avoids
+  /// bursts.
   private long target;
 
-  /// The round trip without a queue, and when it was measured.
+  /// The minimum round-trip time, and when it was measured.
   private long shortest = NONE;
 
   private long shortestTime;
 
-  /// The line is to run empty, so that the round trip without a queue can be measured again.
+  /// Whether sending is paused until the queue is empty, to measure the minimum round-trip time
+  /// again.
   private boolean drains;
 
-  /// The greatest rate since `rateTime`, in bytes by unit of time, and the one of the time before.
+  /// The highest rate since `rateTime`, and the highest rate of the previous period, in bytes per
+  /// time unit.
   private double rate;
 
   private double rateBefore;
   private long rateTime;
 
-  /// Whether the line, and not the sender, has bounded the last round.
+  /// Whether the last round was limited by the link, and not by the sender.
   private boolean isFull;
 
-  // The present round: it ends when a number after `roundNumber` is acknowledged.
+  // The current round, which ends when a message numbered above `roundNumber` is acknowledged.
   private long lastNumber;
   private long roundNumber;
   private long roundBytes;
   private long roundShortest = NONE;
   private long roundLongest;
 
-  /// @param bytesMax bound of the window on the fastest line
-  /// @param queueTime how long something may wait behind the bytes in flight
+  /// @param bytesMax the maximum window size
+  /// @param queueTime how long a message may be queued behind the bytes in flight
   public SendWindow(long bytesMax, long queueTime) {
     this.bytesMax = bytesMax;
     this.queueTime = queueTime;
@@ -82,11 +92,11 @@ public final class SendWindow {
     this.target = window;
   }
 
-  /// The number of bytes to send next; 0: none before something is acknowledged. A larger message
-  /// that cannot be divided may be sent if there is any room.
+  /// Returns the number of bytes that may be sent now, or 0 if the sender must wait for an
+  /// acknowledgement. An indivisible larger message may be sent whenever the result is positive.
   public long room() {
     long free = window - bytesInFlight;
-    // Not in crumbs.
+    // Avoid tiny frames.
     boolean isWorthIt = inFlight.isEmpty() || free >= Math.min(PART_BYTES, window / PARTS) / 2;
     return drains || !isWorthIt ? 0 : Math.clamp(free, 0, Math.max(window / PARTS, PART_BYTES));
   }
@@ -99,14 +109,14 @@ public final class SendWindow {
     return bytesInFlight;
   }
 
-  /// The bytes that the line carries by unit of time, if it is full; else 0.
+  /// Returns the bandwidth in bytes per time unit if the link is saturated, and 0 otherwise.
   public double fullRate() {
     return isFull && !inFlight.isEmpty() ? Math.max(rate, rateBefore) : 0;
   }
 
   /// Records that `bytes` were sent.
   ///
-  /// @param number names them; increases with each call
+  /// @param number identifies the message, and must increase with each call
   public void onSent(long number, long bytes, long now) {
     inFlight.addLast(new Sent(number, bytes, now, bytesArrived));
     lastNumber = number;
@@ -114,7 +124,7 @@ public final class SendWindow {
     roundBytes = Math.max(roundBytes, bytesInFlight);
   }
 
-  /// Everything up to `number` has arrived.
+  /// Records that all messages up to `number` have arrived.
   public void onAcknowledged(long number, long now) {
     boolean roundEnds = false;
     boolean isUsed = roundBytes > window / 2;
@@ -145,8 +155,9 @@ public final class SendWindow {
     }
   }
 
-  /// Rates count for a while, since a slow disk or a full processor delays some answers. What is
-  /// measured while there is little to send says nothing, unless it is more.
+  /// Records a rate sample. The maximum is kept for a while, because a slow disk or a busy CPU
+  /// delays some acknowledgements. While there is little to send, the caller passes only samples
+  /// that raise the estimate.
   private void onRate(double measured, long now) {
     if (now - rateTime > RATE_QUEUE_TIMES * queueTime) {
       rateBefore = rate;
@@ -161,7 +172,7 @@ public final class SendWindow {
     boolean isSmall = wanted < FIRST_BYTES;
     isFull = isUsed && window < bytesMax;
     if (isUsed) {
-      // Without a queue the line carries more than was sent, nobody knows how much.
+      // Without a queue, the link has an unknown amount of spare capacity, so keep growing.
       boolean hasQueue = roundLongest > shortest + queueTime / 2;
       long more = window * GROWTH_MAX;
       target =
@@ -179,8 +190,9 @@ public final class SendWindow {
     roundLongest = 0;
   }
 
-  /// The route may be another by now. A full line has to run empty first. One that is not full
-  /// shows its round trip anyway, but what a large window is worth there is not known any more.
+  /// Measures the minimum round-trip time again, because the route may have changed. A saturated
+  /// link must drain first. On any other link the last round is a valid sample, but the window is
+  /// halved, because the bandwidth estimate is stale.
   private void measureAgain(boolean isFull, long now) {
     if (isFull) {
       drains = true;
@@ -192,7 +204,7 @@ public final class SendWindow {
     }
   }
 
-  /// Nothing is in flight any more: it has arrived or is lost.
+  /// Forgets all messages in flight, which have either arrived or been lost.
   public void clear() {
     inFlight.clear();
     bytesInFlight = 0;

@@ -5,24 +5,24 @@ import holdfast.replication.log.Timeline;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Separates timelines (survivor rule 5): a message of another timeline never changes term, vote,
-/// log or commit index here. Also remembers when each peer was last heard, and the highest
-/// timeline.
+/// Separates timelines (survivor rule 5): a message from another timeline never changes this
+/// server's term, vote, log or commit index. Also tracks the last contact with each peer, and the
+/// highest timeline seen.
 ///
-/// Time is counted in ticks, and a pause of this server counts as one: it could not hear anybody
-/// during the pause.
+/// Time is counted in ticks. A pause of this server counts as one tick, because it could not
+/// receive messages during the pause.
 final class TimelineFilter {
   /// How a message is handled.
   enum Decision {
-    /// The core handles it.
+    /// The core handles the message.
     IN,
-    /// Dropped.
+    /// The message is dropped.
     IGNORED,
-    /// Its sender is a live primary of a higher timeline, which this server asks to join.
+    /// The sender is a live primary of a higher timeline, which this server asks to join.
     SUPERSEDED
   }
 
-  /// A primary of a higher timeline, and the tick when it was last heard.
+  /// A primary of a higher timeline, and the tick of its last message.
   private record HigherPrimary(ServerId primary, Timeline timeline, long heardTick) {}
 
   private final ReplicaSettings settings;
@@ -42,39 +42,40 @@ final class TimelineFilter {
     superior = superior.filter(s -> now - s.heardTick() <= timeout.max());
   }
 
-  /// Records a message of `peer` or a new link to it.
+  /// Records a message from `peer`, or a new link to it.
   void onHeard(ServerId peer) {
     if (settings.survivorTicks() > 0) {
       heardTicks.put(peer, now);
     }
   }
 
-  /// Returns whether `peer` has not been heard for `ElectionTimeout.survivorTicks`, counted from
-  /// the start at the earliest.
+  /// Returns whether there has been no contact with `peer` for `ElectionTimeout.survivorTicks`.
+  /// Time before this server started does not count.
   boolean isSilent(ServerId peer) {
     return now - heardTicks.getOrDefault(peer, 0L) >= timeout.survivorTicks();
   }
 
-  /// The highest timeline number of any message.
+  /// Returns the highest timeline number seen in any message.
   int highestNumber() {
     return highestNumber;
   }
 
-  /// The primary of a higher timeline that this server hears and waits to join. Meanwhile it does
-  /// not stand for election here.
+  /// Returns the live primary of a higher timeline that this server is waiting to join. While there
+  /// is one, this server starts no election in its own timeline.
   Optional<ServerId> superior() {
     return superior.map(HigherPrimary::primary);
   }
 
-  /// This server has founded a timeline, which is higher than any that it has heard of.
+  /// Records that this server has created a timeline, which is higher than any that it has seen.
   void onFounded() {
     superior = Optional.empty();
   }
 
-  /// Decides by its term how a message is handled.
+  /// Decides how to handle a message, based on the timeline of its term.
   ///
   /// @param own this server's timeline
-  /// @param empty whether its log has never had an entry: such a server belongs to no timeline yet
+  /// @param empty whether this server's log has never had an entry, so that it belongs to no
+  ///     timeline yet
   Decision decide(ServerId from, PeerMessage message, Timeline own, boolean empty) {
     onHeard(from);
     Timeline theirs = Timeline.of(message.term());
@@ -106,7 +107,7 @@ final class TimelineFilter {
     };
   }
 
-  /// Whether only a primary sends this message.
+  /// Returns whether only a primary sends this type of message.
   private static boolean isPrimarys(PeerMessage message) {
     return switch (message) {
       case PeerMessage.Replicate m -> true;

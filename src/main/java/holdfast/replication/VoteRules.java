@@ -6,22 +6,22 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
 import java.util.Optional;
 
-/// The voting rules, as a decision that changes nothing.
+/// Decides whether to grant a vote. Has no side effects.
 ///
-/// @param heardPrimary the primary that counts as alive
+/// @param livePrimary the primary that this server considers alive, if any
 /// @param aliveUnknown whether an unknown primary must be assumed to be alive, because this server
-///   has just started
+///     has just started
 record VoteRules(
     HardState hardState, LogPosition last, Optional<ServerId> heardPrimary, boolean aliveUnknown) {
-  /// Returns why this server refuses its vote, or empty to grant it. A candidate that is missing in
-  /// this server's membership is not refused for that: the membership may lag, and the candidate
-  /// counts the votes by its own.
+  /// Returns why this server denies its vote, or empty to grant it. The candidate need not be in
+  /// this server's membership. That membership may be outdated, and the candidate counts the votes
+  /// by its own.
   Optional<VoteDenial> denialOf(ServerId candidate, PeerMessage.RequestVote request) {
     if (request.term() < hardState.term()) {
       return Optional.of(VoteDenial.STALE_TERM);
     }
-    // A primary that asks for votes has stepped down, however recently it was heard. In a take-over
-    // the primary itself asked for the election (thesis §3.10, §4.2.3).
+    // A primary that requests votes has stepped down, no matter how recent its last heartbeat is.
+    // In a take-over, the primary itself requested the election (thesis §3.10, §4.2.3).
     boolean otherAlive = heardPrimary.isPresent() && !heardPrimary.get().equals(candidate);
     if ((otherAlive || aliveUnknown) && !request.takeOver()) {
       return Optional.of(VoteDenial.PRIMARY_ALIVE);

@@ -8,7 +8,7 @@ import java.util.Locale;
 /// `Σ`, which takes seconds for one message. They also copy their result for each character that
 /// becomes two, such as `İ` or `ß`.
 public final class CaseMapping {
-  /// UTF-16 units that are converted to upper case at a time.
+  /// The number of UTF-16 code units that are converted to upper case at a time.
   private static final int CHUNK_CHARACTERS = 32;
 
   private CaseMapping() {}

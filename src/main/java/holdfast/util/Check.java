@@ -3,12 +3,12 @@ package holdfast.util;
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 
-/// Invariants that stay on in production. A broken invariant is a bug in this program, never bad
-/// input. It stops the server before the bug can reach other servers or the disk.
+/// Assertions that stay enabled in production. A violated invariant is a bug in this program, never
+/// bad input. It stops the server before the bug can affect other servers or the disk.
 public final class Check {
   private Check() {}
 
-  /// Throws unless `condition` holds; the message is formatted only then.
+  /// Throws an exception unless `condition` is true. The message is formatted only on failure.
   @FormatMethod
   public static void that(boolean condition, @FormatString String message, Object... arguments) {
     if (!condition) {

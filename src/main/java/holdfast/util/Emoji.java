@@ -16,15 +16,15 @@ public final class Emoji {
   private static final Pattern NAME =
       Pattern.compile("(?<!\\S):([a-z0-9_+-]+):(?!\\S)", Pattern.UNICODE_CHARACTER_CLASS);
 
-  /// Groups of `[emoji, name]` pairs, shared with the page. For a name in both groups the console
-  /// takes the later one, which has no variation selector.
+  /// A resource with groups of `[emoji, name]` pairs, shared with the web client. If a name occurs
+  /// in both groups, the console uses the later emoji, which has no variation selector.
   private static final String FILE = "/holdfast/web/ui/emoji.json";
 
   private static final Map<String, String> ALL = read();
 
   private Emoji() {}
 
-  /// All emoji by name, without colons, sorted by name.
+  /// Returns all emoji, sorted by name. The names have no colons.
   public static Map<String, String> all() {
     return ALL;
   }

@@ -22,11 +22,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Selects a proxy by `https_proxy`, `http_proxy` and `no_proxy`, in lower or upper case; the JDK
-/// ignores these variables. Without them, the JVM's own settings such as `https.proxyHost` apply.
-/// Loopback addresses are always reached directly.
+/// Selects a proxy based on the environment variables `https_proxy`, `http_proxy` and `no_proxy`,
+/// in lower or upper case, which the JDK ignores. If they are not set, system properties such as
+/// `https.proxyHost` apply. Loopback addresses are always reached directly.
 ///
-/// A request for which the variable is invalid fails with an `IllegalArgumentException`.
+/// If the variable that applies to a request is invalid, the request fails with an
+/// `IllegalArgumentException`.
 public final class EnvironmentProxy extends ProxySelector {
   /// The settings of this process.
   public static final EnvironmentProxy SYSTEM = new EnvironmentProxy(System.getenv());
@@ -34,7 +35,7 @@ public final class EnvironmentProxy extends ProxySelector {
   private static final int DEFAULT_PORT = 80;
   private static final int HTTPS_PORT = 443;
 
-  /// A proxy's URL. `URI` refuses host names with `_`, which containers often have.
+  /// Matches a proxy URL. `URI` rejects host names with `_`, which containers often have.
   private static final Pattern PROXY =
       Pattern.compile(
           "(?i)(?:http://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
@@ -48,20 +49,22 @@ public final class EnvironmentProxy extends ProxySelector {
     this.environment = environment;
   }
 
-  /// Lets the JDK send a proxy's password for HTTPS, too. Call it before the first HTTP request.
+  /// Allows the JDK to send proxy passwords for HTTPS requests, too. Must be called before the
+  /// first HTTP request.
   public static void allowPasswords() {
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
   }
 
-  /// Returns the builder of a client that uses these settings.
+  /// Returns a client builder that uses these settings.
   public HttpClient.Builder newClient() {
     HttpClient.Builder builder = HttpClient.newBuilder().proxy(this);
     authenticator().ifPresent(builder::authenticator);
     return builder;
   }
 
-  /// Returns an authenticator that gives a proxy's password to that proxy only. Empty if there is
-  /// no password: a client with an authenticator reports status 401 as an exception.
+  /// Returns an authenticator that sends each proxy password only to its own proxy. Returns empty
+  /// if no password is set, because a client with an authenticator reports status 401 as an
+  /// exception.
   public Optional<Authenticator> authenticator() {
     if (login("https").isEmpty() && login("http").isEmpty()) {
       return Optional.empty();
@@ -83,14 +86,14 @@ public final class EnvironmentProxy extends ProxySelector {
         });
   }
 
-  /// The proxy for `scheme`, if it has a password.
+  /// Returns the parsed proxy URL for `scheme`, or empty if it contains no password.
   private Optional<Matcher> login(String scheme) {
     return variable(scheme + "_proxy")
         .map(PROXY::matcher)
         .filter(proxy -> proxy.matches() && proxy.group("password") != null);
   }
 
-  /// Decodes `%XX`. Any other `%`, and `+`, stand for themselves.
+  /// Decodes `%XX` sequences. Leaves `+` and any other `%` unchanged.
   private static String decode(String text) {
     return URLDecoder.decode(
         text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
@@ -111,14 +114,15 @@ public final class EnvironmentProxy extends ProxySelector {
     Matcher proxy = PROXY.matcher(value);
     if (!proxy.matches()) {
       // The value may contain a password, so it is not shown.
-      throw new IllegalArgumentException(name + " must be like http://proxy.example.org:3128");
+      throw new IllegalArgumentException(name + " must be a URL such as http://proxy.example.org:3128");
     }
     int port = Optional.ofNullable(proxy.group("port")).map(Integer::parseInt).orElse(DEFAULT_PORT);
     return new Proxy(
         Proxy.Type.HTTP, InetSocketAddress.createUnresolved(proxy.group("host"), port));
   }
 
-  /// An entry of `no_proxy` is `*`, a domain with an optional port, an address or a CIDR block.
+  /// Returns whether `uri` bypasses the proxy. An entry of `no_proxy` is `*`, a domain with an
+  /// optional port, an address or a CIDR block.
   private boolean isExempt(URI uri) {
     String host = uri.getHost().toLowerCase(Locale.ROOT);
     Optional<InetAddress> address = literal(host);

@@ -12,15 +12,15 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// File ownership. Servers and commands of one cluster may be run by different users, including
-/// root.
+/// Checks and adjusts file ownership. The servers and commands of one cluster may be run by
+/// different users, including root.
 public final class FileOwner {
   private static final String ROOT = "root";
 
   private FileOwner() {}
 
-  /// Describes a failure. For a file that this user may not open, it names the owner and the
-  /// command to fix that.
+  /// Returns an error message for an I/O failure. If access was denied, the message names the
+  /// file's owner and the command that fixes the ownership.
   public static String sentence(IOException failure) {
     if (failure instanceof AccessDeniedException denied && denied.getFile() != null) {
       return denied(Path.of(denied.getFile()).toAbsolutePath());
@@ -29,7 +29,7 @@ public final class FileOwner {
       return existing.getFile() + " already exists: choose another name";
     }
     if (failure instanceof NoSuchFileException missing) {
-      return missing.getFile() + " does not exist, or its folder does not";
+      return missing.getFile() + " or its parent directory does not exist";
     }
     boolean isOwn = failure.getClass() == IOException.class;
     return isOwn || failure instanceof FileNotFoundException
@@ -46,24 +46,24 @@ public final class FileOwner {
     try {
       String owner = Files.getOwner(file).getName();
       if (owner.equals(user)) {
-        return "%s cannot be used, although it belongs to this user, %s: check its permissions"
+        return "cannot access %s, although it belongs to the current user (%s): check its permissions"
             .formatted(wanted, user);
       }
       Path all = Files.isDirectory(file) ? file : file.getParent();
       if (Files.getOwner(all).getName().equals(user)) {
-        return "%s belongs to %s, and this runs as %s: chown -R %s %s"
+        return "%s belongs to %s, but this process runs as %s: run chown -R %s %s"
             .formatted(file, owner, user, user, all);
       }
-      return "%s belongs to %s, and this runs as %s: run it as %s, or, if that is wrong, chown -R %s %s"
+      return "%s belongs to %s, but this process runs as %s: run it as %s, or change the owner with chown -R %s %s"
           .formatted(file, owner, user, owner, user, all);
     } catch (IOException e) {
-      return wanted + " cannot be used by " + user;
+      return wanted + " is not accessible to " + user;
     }
   }
 
-  /// Returns why this user must not run a server in `directory`, or empty. Either there are files
-  /// of another user that it cannot use, or it is root and would create files that the directory's
-  /// owner cannot use.
+  /// Returns the reason why the current user must not run a server in `directory`, or empty if
+  /// there is none. Either the directory contains files that the user cannot access, or the user is
+  /// root and would create files that the directory's owner cannot access.
   public static Optional<String> refusal(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
@@ -71,7 +71,7 @@ public final class FileOwner {
     String owner = Files.getOwner(directory).getName();
     if (System.getProperty("user.name").equals(ROOT) && !owner.equals(ROOT)) {
       return Optional.of(
-          "%s belongs to %s, who could not open what root writes there: run the server as %s (sudo -u %s)"
+          "%s belongs to %s, who would be unable to open files that root creates there: run the server as %s (sudo -u %s)"
               .formatted(directory, owner, owner, owner));
     }
     try (Stream<Path> files = Files.list(directory)) {
@@ -83,8 +83,7 @@ public final class FileOwner {
     }
   }
 
-  /// Gives a file or directory created by root, with its content, to the owner of the parent
-  /// directory.
+  /// If root owns `path`, transfers it and its content to the owner of the parent directory.
   public static void inherit(Path made) throws IOException {
     PosixFileAttributeView own = view(made);
     if (own == null || !own.getOwner().getName().equals(ROOT)) {

@@ -22,7 +22,7 @@ public final class IsolatedJsonFactory extends JsonFactory {
 
   private static final int CANONICALIZE = Feature.CANONICALIZE_PROPERTY_NAMES.getMask();
 
-  /// Gives every parser a table that finds nothing and stores nothing.
+  /// Gives every parser a symbol table that always stays empty.
   private static final ByteQuadsCanonicalizer NO_SYMBOLS =
       new ByteQuadsCanonicalizer(/* size= */ 0, /* seed= */ 1) {
         private final ByteQuadsCanonicalizer empty = makeChildOrPlaceholder(/* flags= */ 0);

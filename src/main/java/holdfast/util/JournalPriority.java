@@ -8,16 +8,18 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The prefix by which systemd's journal knows how urgent a line is (sd-daemon(3)), so that
-/// `journalctl -p warning` shows the warnings. Only where standard error leads to the journal.
+/// Prefixes log lines with their priority for the systemd journal (see sd-daemon(3)), so that
+/// `journalctl -p warning` works. Used only if standard error is connected to the journal.
 public final class JournalPriority {
-  /// Whether standard error leads to the journal.
+  /// Whether standard error is connected to the journal.
   static final boolean IS_JOURNAL =
       isJournal(Optional.ofNullable(System.getenv("JOURNAL_STREAM")), Path.of("/proc/self/fd/2"));
 
   private JournalPriority() {}
 
-  /// @param stream device and inode of the stream to the journal, as systemd states them
+  /// Returns whether `standardError` is the journal stream.
+  ///
+  /// @param stream the value of `JOURNAL_STREAM`: the device and inode numbers of that stream
   static boolean isJournal(Optional<String> stream, Path standardError) {
     if (stream.isEmpty()) {
       return false;
@@ -30,7 +32,7 @@ public final class JournalPriority {
     }
   }
 
-  /// Puts the priority before each line of `text`.
+  /// Prefixes each line of `text` with the priority.
   static byte[] prefixed(byte[] text, Level level) {
     String prefix = "<" + priority(level) + ">";
     String lines = new String(text, StandardCharsets.UTF_8);
@@ -38,7 +40,7 @@ public final class JournalPriority {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /// The prefix of an error that ends the process; empty without a journal.
+  /// Returns the prefix for a fatal error, or an empty string if the journal is not in use.
   public static String ofError() {
     return IS_JOURNAL ? "<" + priority(Level.ERROR) + ">" : "";
   }

@@ -15,12 +15,12 @@ public final class LogEncoder extends EncoderBase<ILoggingEvent> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
-  /// The environment sets it for the lines before the configuration is read.
+  /// Initialized from the environment, for lines that are logged before the configuration is read.
   private static volatile boolean json = "json".equals(System.getenv("HOLDFAST_LOG_FORMAT"));
 
   private final PatternLayoutEncoder text = new PatternLayoutEncoder();
 
-  /// Whether later lines are JSON, from `log.format`.
+  /// Sets whether subsequent lines are written as JSON (the `log.format` setting).
   public static void useJson(boolean wanted) {
     json = wanted;
   }
@@ -71,7 +71,7 @@ public final class LogEncoder extends EncoderBase<ILoggingEvent> {
     return line.append("}\n").toString();
   }
 
-  /// An error as a JSON object, for a process that can no longer log.
+  /// Formats an error as a JSON log line, for a process that can no longer use the logger.
   public static String errorObject(String logger, String message) {
     return object(
             System.currentTimeMillis(), "ERROR", Thread.currentThread().getName(), logger, message)

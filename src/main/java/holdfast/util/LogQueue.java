@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A bounded queue in front of the thread that writes the log, so that a blocked terminal or pipe
-/// never blocks the thread that logs. Lines that do not fit are dropped; the next line that fits is
-/// preceded by their number.
+/// never blocks the caller. If the queue is full, lines are dropped. Their number is logged as soon
+/// as there is space again.
 public final class LogQueue extends AsyncAppender {
-  /// The maximum number of waiting lines.
+  /// The maximum number of queued lines.
   static final int LINES_MAX = 1_024;
 
-  /// The maximum time for writing the waiting lines before the process ends, in milliseconds.
+  /// The maximum time for writing the queued lines before the process exits, in milliseconds.
   static final int FLUSH_MAX_MS = 1_000;
 
   /// The appender's name in logback.xml.
@@ -53,7 +53,7 @@ public final class LogQueue extends AsyncAppender {
     super.append(event);
   }
 
-  /// Writes the waiting lines before the process ends. Later lines are lost.
+  /// Writes the queued lines before the process exits. Lines that are logged afterwards are lost.
   public static synchronized void flush() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       Optional.ofNullable(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(NAME))

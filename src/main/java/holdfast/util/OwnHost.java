@@ -16,12 +16,12 @@ import java.util.List;
 public final class OwnHost {
   private OwnHost() {}
 
-  /// Whether `host`, a name or an address, belongs to this machine.
+  /// Returns whether `host`, a name or an address, refers to this machine.
   public static boolean has(String host) {
     return addresses(host).stream().anyMatch(OwnHost::isOurs);
   }
 
-  /// The addresses of `host`; none if it cannot be resolved.
+  /// Returns the addresses of `host`, or an empty list if it cannot be resolved.
   public static List<InetAddress> addresses(String host) {
     try {
       return List.of(InetAddress.getAllByName(host));
@@ -30,11 +30,12 @@ public final class OwnHost {
     }
   }
 
-  /// The address by which others in its network most likely reach this machine: that of the route
-  /// to everywhere, or else any that is not for this machine only.
+  /// Returns the address at which other hosts can most likely reach this machine. That is the
+  /// source address of the default route, or else any address that is neither loopback nor
+  /// link-local.
   public static String onNetwork() {
     try (DatagramSocket socket = new DatagramSocket()) {
-      // Nothing is sent.
+      // Connecting a UDP socket selects a route without sending a packet.
       socket.connect(new InetSocketAddress("192.0.2.1", 9));
       return text(socket.getLocalAddress());
     } catch (IOException | UncheckedIOException e) {
@@ -55,7 +56,7 @@ public final class OwnHost {
     }
   }
 
-  /// Without the network interface, which Java appends to some addresses.
+  /// Formats an address without the scope suffix (`%eth0`) that Java appends to some addresses.
   private static String text(InetAddress address) {
     return address.getHostAddress().replaceFirst("%.*", "");
   }

@@ -15,8 +15,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Creates files and folders that only the user who runs this can read: they hold what people
-/// wrote, who they are, or a secret.
+/// Creates files and directories that only the current user can read, for messages, account data
+/// and secrets.
 public final class OwnerOnly {
   private static final Set<PosixFilePermission> OTHERS =
       EnumSet.of(
@@ -44,19 +44,20 @@ public final class OwnerOnly {
     }
   }
 
-  /// Creates a folder and its missing parents.
+  /// Creates a directory and its missing parents.
   public static Path createDirectories(Path folder) throws IOException {
     return Files.createDirectories(folder, attributes(folder, "rwx------"));
   }
 
-  /// Creates a folder.
+  /// Creates a directory.
   ///
   /// @throws IOException if it exists or cannot be created
   public static void createDirectory(Path folder) throws IOException {
     Files.createDirectory(folder, attributes(folder, "rwx------"));
   }
 
-  /// Closes a folder that exists to everybody but its owner and group, who may collect logs there.
+  /// Removes all permissions of other users from an existing directory. The group keeps its
+  /// permissions, because it may collect logs there.
   public static void closeToOthers(Path folder) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
     if (view != null) {
@@ -67,7 +68,7 @@ public final class OwnerOnly {
     }
   }
 
-  /// The attributes of a new file.
+  /// Returns the attributes that make a new file accessible only to its owner.
   public static FileAttribute<?>[] ofFile(Path file) {
     return attributes(file, "rw-------");
   }

@@ -6,9 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 
-/// The scripts that the web pages take from WebJars. The versions are those in `pom.xml`.
+/// The JavaScript libraries that the web client loads from WebJars. The versions must match
+/// `pom.xml`.
 public final class PageLibraries {
-  /// The resource behind each path of the page.
+  /// Maps each URL path to its WebJar resource.
   private static final Map<String, String> RESOURCES =
       Map.of(
           "/lib/htm.js", "_static/htm/3.1.1/dist/htm.module.js",
@@ -18,7 +19,7 @@ public final class PageLibraries {
 
   private PageLibraries() {}
 
-  /// The paths at which the pages import libraries.
+  /// Returns the URL paths from which the web client imports libraries.
   public static Set<String> paths() {
     return RESOURCES.keySet();
   }
@@ -28,9 +29,10 @@ public final class PageLibraries {
     String name = "/META-INF/resources/" + RESOURCES.get(path);
     try (InputStream content = PageLibraries.class.getResourceAsStream(name)) {
       if (content == null) {
-        throw new IOException("the program has no file " + name);
+        throw new IOException("missing class path resource " + name);
       }
-      // Browsers resolve a package's name only by an import map, which is an inline script.
+      // Browsers resolve a bare package name only through an import map, which would be an inline
+      // script.
       return new String(content.readAllBytes(), StandardCharsets.UTF_8)
           .replace("from\"preact\"", "from\"./preact-core.js\"")
           .getBytes(StandardCharsets.UTF_8);

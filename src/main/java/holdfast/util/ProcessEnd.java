@@ -5,10 +5,11 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends the process at once: on request, or when a thread fails that the process cannot work
-/// without. Its status is 1, or 4 if another start would not help. Waiting log lines are written
-/// first, if possible. The end does not depend on the logger, on a blocked terminal, or on a class
-/// that can no longer be loaded.
+/// Terminates the process immediately, on request or when a critical thread fails. After a failure
+/// the exit status is 1, or 4 if a restart would not help.
+///
+/// Queued log lines are written first, if possible. The process exits even if the logger fails, the
+/// terminal is blocked, or a class can no longer be loaded.
 public final class ProcessEnd implements Runnable {
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(1);
   private static final int FAILED = 1;
@@ -22,13 +23,14 @@ public final class ProcessEnd implements Runnable {
     this.failure = failure;
   }
 
-  /// Builds a platform thread that must not fail: an uncaught exception or error ends the process.
+  /// Returns a builder for a platform thread whose uncaught exceptions and errors terminate the
+  /// process.
   public static Thread.Builder.OfPlatform vitalThread(String name) {
     return Thread.ofPlatform().name(name).uncaughtExceptionHandler(ProcessEnd::onFailure);
   }
 
-  /// Runs `action` if the process is asked to end, for example by Ctrl-C, before the result is
-  /// closed.
+  /// Registers `action` as a shutdown hook, which runs on Ctrl-C, for example. Closing the result
+  /// removes the hook.
   public static Hook onShutdown(String name, Runnable action) {
     Thread thread = new Thread(action, name);
     Runtime.getRuntime().addShutdownHook(thread);
@@ -47,7 +49,7 @@ public final class ProcessEnd implements Runnable {
     }
   }
 
-  /// Ends the process without running shutdown hooks. Never returns.
+  /// Terminates the process without running shutdown hooks. Never returns.
   public static void halt(int status) {
     try {
       LogQueue.flush();
@@ -56,7 +58,7 @@ public final class ProcessEnd implements Runnable {
     }
   }
 
-  /// Ends the process because work that it cannot do without will never end.
+  /// Terminates the process because essential work is stuck.
   public static void onHang(String what) {
     onFailure(Thread.currentThread(), new IllegalStateException(what));
   }
@@ -78,7 +80,7 @@ public final class ProcessEnd implements Runnable {
     return failure instanceof LostData lost ? lost.remedy() : Optional.empty();
   }
 
-  /// Logs the failure, on a thread of its own because that may block.
+  /// Logs the failure. Runs on a separate thread, because logging may block.
   @Override
   public void run() {
     try {
@@ -88,7 +90,7 @@ public final class ProcessEnd implements Runnable {
               sentence -> log.error("this server must stop: {}", sentence),
               () ->
                   log.error(
-                      "thread {} failed, which ends this server: {}",
+                      "thread {} failed, so this server must exit: {}",
                       thread.getName(),
                       failure.getMessage(),
                       failure));
@@ -98,9 +100,11 @@ public final class ProcessEnd implements Runnable {
     }
   }
 
-  /// A failure after which a server must not go on with its data, however often it is started.
+  /// A failure that may mean that the server has lost data, and must not continue even after a
+  /// restart.
   public interface LostData {
-    /// What happened and what the operator must do, as a sentence; empty if another start may help.
+    /// Returns a message that says what happened and what the operator must do, or empty if a
+    /// restart may help.
     Optional<String> remedy();
   }
 }

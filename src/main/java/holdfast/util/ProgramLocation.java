@@ -3,14 +3,15 @@ package holdfast.util;
 import java.net.URI;
 import java.nio.file.Path;
 
-/// Where the running program's classes are.
+/// Locates the classes of the running program.
 public final class ProgramLocation {
   private static final String RESOURCE = "holdfast/util/ProgramLocation.class";
 
   private ProgramLocation() {}
 
-  /// Returns the program's jar, or its folder of classes. A class's `CodeSource` cannot tell: it
-  /// has no location if the start-up cache was recorded in another folder, as in every package.
+  /// Returns the program's jar file or class directory. `CodeSource` is not reliable for this: it
+  /// has no location if the start-up cache was recorded in another directory, as it is for all
+  /// installation packages.
   public static Path path() {
     String url = ProgramLocation.class.getResource("/" + RESOURCE).toString();
     String root = url.substring(0, url.length() - RESOURCE.length());

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/// A record's name and components as the protocol has them. Payload digests, command versions and
-/// the defaults of absent fields are derived from it.
+/// Describes a record's name and components as they appear in the protocol. Payload digests,
+/// command versions and the defaults of absent fields are derived from this description.
 ///
-/// @param typeName like MESSAGE_EDITED for `MessageEdited`
-/// @param constructor the canonical one
+/// @param typeName the name on the wire, such as MESSAGE_EDITED for `MessageEdited`
+/// @param constructor the canonical constructor
 public record RecordShape(String typeName, List<Component> components, Constructor<?> constructor) {
   private static final Map<Class<?>, Object> EMPTY_VALUES =
       Map.ofEntries(
@@ -52,11 +52,11 @@ public record RecordShape(String typeName, List<Component> components, Construct
 
   /// A component of a record.
   ///
-  /// @param name of its JSON field
-  /// @param absent its value if the field is absent; empty if the field is required
+  /// @param name the name of its JSON field
+  /// @param absent the value to use if the field is absent, or empty if the field is required
   /// @param omitsEmpty whether `@JsonInclude` omits `false`, 0 or an empty list
-  /// @param secret see [Secret]
-  /// @param since see [Since]; 0 if it is as old as the record
+  /// @param secret whether it is annotated with [Secret]
+  /// @param since the version in its [Since] annotation, or 0 if it has none
   public record Component(
       String name,
       Optional<Object> absent,
@@ -73,7 +73,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
       }
     }
 
-    /// Whether an absent field stands for `value`.
+    /// Returns whether `value` is the default that an absent field gets.
     public boolean isDefault(Object value) {
       return absent.isPresent() && absent.get().equals(value);
     }
@@ -126,7 +126,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
     return SHAPES.get(type);
   }
 
-  /// Returns all records below the sealed interface `common`, each once.
+  /// Returns all records that implement the sealed interface `common`, without duplicates.
   public static <T> List<Class<? extends T>> records(Class<T> common) {
     Set<Class<? extends T>> found = new LinkedHashSet<>();
     for (Class<?> permitted : common.getPermittedSubclasses()) {
@@ -136,7 +136,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
     return List.copyOf(found);
   }
 
-  /// Returns the records below the sealed interface `common` by their type names.
+  /// Returns the records that implement the sealed interface `common`, by type name.
   public static <T> Map<String, Class<? extends T>> byTypeName(Class<T> common) {
     Map<String, Class<? extends T>> byName = new LinkedHashMap<>();
     records(common).forEach(type -> byName.put(of(type).typeName(), type));

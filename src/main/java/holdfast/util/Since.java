@@ -5,8 +5,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// The version that introduced a record, one of its components, or a constant in one. Servers of
-/// earlier versions cannot read it. What version 1 has needs no annotation.
+/// The version that introduced a record, a record component or an enum constant. Servers of earlier
+/// versions cannot read it. Elements of version 1 need no annotation.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface Since {

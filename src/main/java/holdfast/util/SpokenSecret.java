@@ -2,17 +2,17 @@ package holdfast.util;
 
 import java.security.SecureRandom;
 
-/// Makes one-time passwords and invite codes that can be read out on the telephone, such as
+/// Generates one-time passwords and invite codes that are easy to read out over the phone, such as
 /// `kibomu-tasole-refina`.
 public final class SpokenSecret {
-  /// Letters that are not mistaken for each other, written or spoken.
+  /// Consonants that are hard to confuse in writing and in speech.
   private static final String CONSONANTS = "bdfgkmnprstvz";
 
   private static final String VOWELS = "aeiou";
 
   private static final int WORDS = 3;
 
-  /// Nine syllables have 54 bits.
+  /// Nine syllables in total give 54 bits of entropy.
   private static final int SYLLABLES_PER_WORD = 3;
 
   private SpokenSecret() {}

@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 
-/// Standard output of a command, which notices when it is cut: the disk is full, or the reader has
-/// gone. Java's own streams do not say so, and a command would end with status 0.
+/// Standard output that detects write failures, such as a full disk or a closed pipe. `System.out`
+/// hides them, so a command would exit with status 0.
 ///
-/// A command finishes its work and then fails. One whose only work is its output ends at once, see
-/// `endWhenCut`.
+/// By default, a command finishes its work and then reports the failure. A command that only
+/// produces output can exit immediately instead; see [#exitOnFailure].
 public final class StandardOutput extends OutputStream {
   private static final int FAILED = 1;
 
@@ -37,34 +37,34 @@ public final class StandardOutput extends OutputStream {
 
   private StandardOutput() {}
 
-  /// Makes `System.out` this output.
+  /// Replaces `System.out` with this stream.
   ///
-  /// @param exit ends the process with a status
+  /// @param exit terminates the process with the given status
   public static void install(IntConsumer exit) {
     INSTANCE.exit = exit;
     System.setOut(new PrintStream(INSTANCE, true, System.out.charset()));
   }
 
-  /// Whether a user works at a terminal: neither input nor output is redirected.
+  /// Returns whether the process is interactive, with neither input nor output redirected.
   public static boolean isTerminal() {
     return Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
   }
 
-  /// From now on the process ends with status 1 when its output is cut, also while it has nothing
-  /// to write.
+  /// Makes the process exit with status 1 as soon as its output fails. A closed pipe is detected
+  /// even while nothing is being written.
   public static void endWhenCut() {
     INSTANCE.endsWhenCut = true;
     Thread.ofPlatform().name("reader-watch").daemon().start(INSTANCE::awaitReaderGone);
   }
 
-  /// The exit status of a command that would end with `status`: 1 instead of 0 if its output was
-  /// cut.
+  /// Returns the exit status to use for a command that returned `status`. A status of 0 becomes 1
+  /// if the output is incomplete.
   public static int exitStatus(int status) {
     System.out.flush();
     if (INSTANCE.failure.isEmpty()) {
       return status;
     }
-    // Two threads may end the process at the same time.
+    // Two threads may be exiting at the same time. Only one of them prints the reason.
     String reason = INSTANCE.unsaid.getAndSet("");
     if (!reason.isEmpty()) {
       System.err.println("holdfast: the output is incomplete: " + reason);
@@ -87,13 +87,15 @@ public final class StandardOutput extends OutputStream {
     }
   }
 
-  /// @param reason empty: the reader has gone, which needs no words
+  /// Records the first failure.
+  ///
+  /// @param reason the error to print, or an empty string for a closed pipe, which is not reported
   private void cut(String reason) {
     if (failure.isEmpty()) {
       unsaid.set(reason);
       failure = Optional.of(reason);
       if (endsWhenCut) {
-        // Not on this thread: it may hold a lock that a shutdown hook needs.
+        // Exit on another thread, because this one may hold a lock that a shutdown hook needs.
         Thread.ofPlatform().name("output-cut").start(() -> exit.accept(exitStatus(FAILED)));
       }
     }
@@ -105,9 +107,9 @@ public final class StandardOutput extends OutputStream {
     }
   }
 
-  /// Asks the system whether nobody can read what is written. A file always can be.
+  /// Returns whether the reader has closed standard output, using poll(2). Never true for a file.
   ///
-  /// @param waitMs how long to wait until that is so; -1: for ever
+  /// @param waitMs how long to wait for that, or -1 to wait indefinitely
   @SuppressWarnings("restricted")
   private static boolean isReaderGone(int waitMs) {
     try (Arena arena = Arena.ofConfined()) {
@@ -120,13 +122,14 @@ public final class StandardOutput extends OutputStream {
                   ValueLayout.ADDRESS,
                   ValueLayout.JAVA_LONG,
                   ValueLayout.JAVA_INT));
-      // struct pollfd: int fd, short events, short revents. Errors are reported without asking.
+      // struct pollfd: int fd, short events, short revents. Errors are reported even if `events` is
+      // 0.
       MemorySegment question = arena.allocate(ValueLayout.JAVA_INT, 2);
       question.set(ValueLayout.JAVA_INT, 0, FILE_DESCRIPTOR);
       int ready = (int) poll.invokeExact(question, 1L, waitMs);
       return ready > 0;
     } catch (Throwable e) {
-      // Then only a write notices.
+      // Without poll, the next write detects the closed pipe.
       return false;
     }
   }

@@ -10,9 +10,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads text files written by people: configuration, secrets, passwords.
+/// Reads hand-written text files, such as configuration files, secrets and passwords.
 public final class TextFile {
-  /// The largest file read, in bytes.
+  /// The maximum file size, in bytes.
   public static final long BYTES_MAX = 1L << 20;
 
   private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -39,11 +39,11 @@ public final class TextFile {
     return read(file).lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
   }
 
-  /// Returns a warning if the file, which has a secret, is readable by every user of this machine.
+  /// Returns a warning if `file`, which contains a secret, is world-readable.
   public static Optional<String> exposureWarning(Path file) throws IOException {
     boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
     return posix && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
-        ? Optional.of(file + " holds a secret and every user can read it: chmod o= " + file)
+        ? Optional.of(file + " contains a secret, but every user can read it: run chmod o= " + file)
         : Optional.empty();
   }
 

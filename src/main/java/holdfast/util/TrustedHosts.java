@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public record TrustedHosts(Pattern names) {
   public static final int HTTPS_PORT = 443;
 
-  /// Whether `url` is an HTTPS address of a trusted host, on the default port.
+  /// Returns whether `url` is an HTTPS URL of a trusted host, on the default port.
   public boolean allows(URI url) {
     return "https".equals(url.getScheme())
         && url.getRawUserInfo() == null

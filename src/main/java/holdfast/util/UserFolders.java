@@ -4,26 +4,26 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// The folders in which a user's files are kept, by the XDG Base Directory Specification. They
+/// Locates the user's directories according to the XDG Base Directory Specification. The results
 /// never depend on the working directory.
 public final class UserFolders {
-  /// By Debian's convention, the home folder of a user who has none. Nothing can be written there.
+  /// Debian's conventional home directory for a user who has none. It is not writable.
   private static final Path NO_HOME = Path.of("/nonexistent");
 
   private UserFolders() {}
 
-  /// Returns the home folder. Java reports `?` for a user without `HOME` and without an entry in
-  /// `/etc/passwd`, as in many containers.
+  /// Returns the home directory, or `/nonexistent` if there is none. Java reports `?` for a user
+  /// without `HOME` and without an entry in `/etc/passwd`, as in many containers.
   public static Path home() {
     return absolute(System.getProperty("user.home")).orElse(NO_HOME);
   }
 
-  /// Returns Holdfast's folder in `$XDG_CONFIG_HOME`, by default in `~/.config`.
+  /// Returns Holdfast's directory in `$XDG_CONFIG_HOME`, by default in `~/.config`.
   public static Path config(Map<String, String> environment) {
     return folder(environment.getOrDefault("XDG_CONFIG_HOME", ""), ".config");
   }
 
-  /// Returns Holdfast's folder in `$XDG_STATE_HOME`, by default in `~/.local/state`.
+  /// Returns Holdfast's directory in `$XDG_STATE_HOME`, by default in `~/.local/state`.
   public static Path state(Map<String, String> environment) {
     return folder(environment.getOrDefault("XDG_STATE_HOME", ""), ".local/state");
   }

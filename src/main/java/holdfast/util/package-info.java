@@ -1,8 +1,7 @@
-/// Small helpers that know nothing of chat or replication: invariants that stay on in production
-/// ([Check]), the end of the process when a thread must not die ([ProcessEnd]), the asynchronous
-/// log ([LogQueue], [LogThrottle]), files that only their owner can read ([OwnerOnly]), durations,
-/// this machine's addresses ([OwnHost]), one-time passwords ([SpokenSecret]), and the annotations
-/// that records carry for the wire, such as [Since].
+/// Small utilities that are independent of chat and replication. They include assertions that stay
+/// enabled in production ([Check]), process termination after a fatal failure ([ProcessExit]),
+/// asynchronous logging ([LogQueue]), private files ([OwnerOnly]), local addresses ([LocalHost]),
+/// one-time passwords ([SpokenSecret]), and annotations for wire records, such as [Since].
 ///
-/// Imports nothing of Holdfast; every package may import it.
+/// This package depends on no other Holdfast package, and every package may use it.
 package holdfast.util;

@@ -8,10 +8,11 @@ import holdfast.replication.member.MemberChange;
 import holdfast.util.Max;
 import java.util.Optional;
 
-/// The fields of a change of members besides its kind and subject, in requests and between servers.
+/// The fields of a membership change other than its kind and subject. Used both in client requests
+/// and between servers.
 ///
-/// @param successor who replaces the subject
-/// @param host with the ports: where the new or moved member listens
+/// @param successor the server that replaces the subject
+/// @param host the host on which the new or moved member listens
 public record ChangeFields(
     Optional<ServerId> successor,
     Optional<String> host,

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The client port's frames as bytes, for both sides. Lines go in without their newline and come
-/// out with it.
+/// Encodes and decodes the frames of the client protocol, for both clients and servers. Input lines
+/// have no trailing newline; output lines end with one.
 public final class ClientCodec {
-  /// The longest line of the client port in bytes, without the newline.
+  /// The maximum length of a line in bytes, excluding the newline.
   public static final int LINE_BYTES_MAX = 262_144;
 
   private static final Map<String, Class<? extends ServerEvent>> EVENTS =
@@ -30,23 +30,24 @@ public final class ClientCodec {
 
   private ClientCodec() {}
 
-  /// Reads a request as far as the frame alone allows: types, lengths, name syntax, limits; names
-  /// are folded to lower case. Bare words (PING, STATUS, HELP, QUIT) are requests without `id`. A
-  /// name that stands twice in one object is BAD_FRAME.
+  /// Parses a request and performs the checks that need no server state: types, lengths, name
+  /// syntax and limits. Names are converted to lower case. The bare words PING, STATUS, HELP and
+  /// QUIT are requests without an `id`. A duplicate field is a BAD_FRAME error.
   ///
-  /// @throws FrameException BAD_FRAME, UNKNOWN_TYPE or BAD_REQUEST, with the request's `id` where
-  ///   it could be read
+  /// @throws FrameException BAD_FRAME, UNKNOWN_TYPE or BAD_REQUEST, with the request's `id` if it
+  ///     could be read
   public static RequestFrame parse(byte[] line) throws FrameException {
     return RequestReader.read(line);
   }
 
-  /// The reply to the request with this `id` (JSON text, as `RequestFrame` holds it).
+  /// Encodes a successful response. `id` is JSON text, as in `RequestFrame`.
   public static byte[] ok(Optional<String> id, OkPayload payload) {
     return frame(
         "OK", id, payload instanceof OkPayload.Accepted ? new AcceptedPayload(true) : payload);
   }
 
-  /// The refusal of the request with this `id`, or, without, what is said before closing.
+  /// Encodes an error response. An error without an `id` says why the server is closing the
+  /// connection.
   public static byte[] error(
       Optional<String> id, ErrorCode code, String message, OptionalLong retryAfterMs) {
     Optional<Long> after = retryAfterMs.stream().boxed().findFirst();
@@ -66,14 +67,14 @@ public final class ClientCodec {
         });
   }
 
-  /// The request's line. `id` is JSON text, as `RequestFrame` holds it.
+  /// Encodes a request. `id` is JSON text, as in `RequestFrame`.
   public static byte[] request(Optional<String> id, ClientRequest request) {
     return RequestWriter.line(id, request);
   }
 
-  /// Reads a server's line.
+  /// Parses a line from a server.
   ///
-  /// @throws FrameException if it is no frame, or lacks a field that its type always has
+  /// @throws FrameException if the line is not a valid frame, or a required field is missing
   public static ServerFrame parseServer(byte[] line) throws FrameException {
     Envelope frame = Envelope.of(line);
     String type = frame.type();
@@ -100,17 +101,17 @@ public final class ClientCodec {
         error.retryAfterMs().map(OptionalLong::of).orElse(OptionalLong.empty()));
   }
 
-  /// Reads an OK's payload as what the request asked for.
+  /// Parses the payload of an OK response as the type that the request expects.
   ///
-  /// @throws FrameException if a field is missing or of another kind
+  /// @throws FrameException if a field is missing or has the wrong type
   public static <T extends OkPayload> T payload(Class<T> type, byte[] payload)
       throws FrameException {
     return Json.read(type, payload);
   }
 
-  /// A client's line: a request, and the `id` by which its reply is known.
+  /// A request, and the `id` that matches it with its response.
   ///
-  /// @param id JSON text (a number, or a string with its quotes), given back as it came
+  /// @param id JSON text (a number or a quoted string), which the response repeats unchanged
   public record RequestFrame(Optional<String> id, ClientRequest request) {
     static final int ID_CHARACTERS_MAX = 64;
   }

@@ -28,20 +28,22 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 
-/// The log's commands as bytes: compact JSON text that begins `{"v":1,`. A command is turned into
-/// bytes once, without its time; the primary splices its stamp in, and from there on only these
-/// bytes travel.
+/// Encodes and decodes log commands, as compact JSON that begins with the version: `{"v":1,`.
+///
+/// A command is encoded only once, without a timestamp. The primary splices the timestamp in. After
+/// that, the same bytes are replicated and stored.
 public final class CommandCodec implements MembershipReader, WriteCodec {
-  /// The newest command version that this server writes and reads. A command has the version that
-  /// introduced it (`Since`), so that older servers can read everything else.
+  /// The newest command version that this server can write and read. Each command is written with
+  /// the lowest version that can express it (see `Since`), so that older servers can read it
+  /// whenever possible.
   public static final int VERSION = Command.VERSION_1_2;
 
-  /// The largest version that fits into the one digit of a command's beginning.
+  /// The largest possible version, since the command prefix has room for one digit.
   private static final int VERSION_MAX = 9;
 
   private static final byte[] VERSION_NAME = ascii("{\"v\":");
 
-  /// The length of a command's beginning: its version, which has one digit, and a comma.
+  /// The length of the command prefix, which ends with the version digit and a comma.
   private static final int HEAD_BYTES = VERSION_NAME.length + 2;
 
   private static final byte[] TIME = ascii("\"time\":");
@@ -50,11 +52,10 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   private static final Map<String, Class<? extends Command>> TYPES =
       RecordShape.byTypeName(Command.class);
 
-  /// Digits of a number below 2^53.
+  /// The maximum number of digits of a number below 2^53.
   private static final int TIME_DIGITS_MAX = 16;
 
-  /// The bytes of a command of clients or servers, without its time: its fields as its record has
-  /// them.
+  /// Encodes a command without its timestamp.
   public static byte[] body(Command command) {
     return body(versionNeeded(command), RecordShape.of(command.getClass()).typeName(), command);
   }
@@ -69,8 +70,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return body;
   }
 
-  /// The version that a server must know to read the command: the newest of its type and of the
-  /// fields that it has.
+  /// Returns the version that a server needs to read `command`. That is the highest version among
+  /// its type and its non-default fields.
   static int versionNeeded(Object command) {
     int version = Math.max(1, since(command.getClass()));
     for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
@@ -91,7 +92,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return since == null ? 0 : since.value();
   }
 
-  /// A constant may be newer than its enum.
+  /// Returns the version of an enum constant, which may be newer than its enum.
   private static int since(Enum<?> constant) {
     try {
       return since(constant.getDeclaringClass().getField(constant.name()));
@@ -100,7 +101,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     }
   }
 
-  /// The version of a command, which a server must know to read it; 0: these bytes are no command.
+  /// Returns the version of an encoded command, or 0 if the bytes are not a command.
   public static int versionOf(byte[] command) {
     return versionAt(command, 0);
   }
@@ -115,10 +116,10 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return version >= 1 && version <= VERSION_MAX ? version : 0;
   }
 
-  /// The command `body` with its time, ms since the epoch.
+  /// Returns a copy of `body` with the timestamp `time`, in milliseconds since the epoch.
   public static byte[] stamp(byte[] body, long time) {
     Check.that(versionOf(body) > 0, "a command must begin with its version");
-    Check.that(!startsWith(body, HEAD_BYTES, TIME), "the command is stamped already");
+    Check.that(!startsWith(body, HEAD_BYTES, TIME), "the command already has a timestamp");
     Check.that(time >= 0 && time <= Json.INTEGER_MAX, "time %d", time);
     byte[] digits = ascii(Long.toString(time));
     byte[] stamped = new byte[body.length + TIME.length + digits.length + 1];
@@ -130,7 +131,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamped;
   }
 
-  /// The time stamped into the command; empty if it has none.
+  /// Returns the timestamp of an encoded command, or empty if it has none.
   public static OptionalLong timeOf(byte[] command) {
     if (versionOf(command) == 0 || !startsWith(command, HEAD_BYTES, TIME)) {
       return OptionalLong.empty();
@@ -147,17 +148,20 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return OptionalLong.of(time);
   }
 
-  /// Reads a command as it stands in the log.
+  /// Decodes a command from the log.
   ///
-  /// @throws UnreadableCommandException if this version cannot; never skip it
+  /// @throws UnreadableCommandException if this version cannot read it. The caller must not skip
+  ///     the command
   public static Command decode(byte[] command) throws UnreadableCommandException {
     return read(command, parser -> command(typeAt(command, 0), parser));
   }
 
-  /// Reads the command that begins at the parser's current token, as `decode` would read its bytes.
-  /// `line` is the text that the parser reads. The parser is always left at the command's end.
+  /// Decodes the command that begins at the parser's current token, with the same result as
+  /// `decode`. Always leaves the parser at the end of the command.
   ///
-  /// @return empty if this version cannot read it. `decode` reports why when it is to be applied
+  /// @param line the input of the parser
+  /// @return the command, or empty if this version cannot read it. `decode` reports the reason when
+  ///     the entry is applied
   public static Optional<Command> decodeEmbedded(JsonParser parser, byte[] line) {
     int start = (int) parser.currentTokenLocation().getByteOffset();
     int depth = parser.streamReadContext().getNestingDepth() - 1;
@@ -168,7 +172,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     } catch (StreamReadException | StreamConstraintsException malformedFrame) {
       throw malformedFrame;
     } catch (FrameException | RuntimeException _) {
-      // The entry must be stored and acknowledged even so.
+      // An unreadable entry must still be stored and acknowledged.
     }
     Json.skipTo(depth, parser);
     return Optional.empty();
@@ -193,7 +197,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     }
   }
 
-  /// Unknown fields are ignored; an unknown version or type never is.
+  /// Binds a command of the type `name`. Unknown fields are ignored, but an unknown type is an
+  /// error.
   private static Command command(String name, JsonParser parser) throws FrameException {
     Class<? extends Command> type = TYPES.get(name);
     if (type == null) {
@@ -216,15 +221,15 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return Json.bind(type, parser);
   }
 
-  /// What a primary appends first in its term.
+  /// Encodes the no-op command, which is a primary's first entry in its term.
   public static byte[] noop() {
     return body(new Command.Noop());
   }
 
-  /// The entry that founds a cluster.
+  /// Encodes the command that bootstraps a cluster.
   ///
-  /// @param clusterId 128 bits, hex
-  /// @param tokenKey signs sign-in tokens, 32 bytes
+  /// @param clusterId 128 bits in hex
+  /// @param tokenKey the 32-byte key that signs sign-in tokens
   /// @param version see `Command.Members`
   public static byte[] founding(
       long time, String clusterId, byte[] tokenKey, List<Member> members, int version) {
@@ -233,12 +238,12 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(versionToRaiseTo(version), "FOUND", fields), time);
   }
 
-  /// A list of members that says nothing about versions.
+  /// Encodes a membership without raising the command version.
   public static byte[] members(long time, Membership membership, boolean outside) {
     return members(time, membership, outside, 1);
   }
 
-  /// An entry that states a new list of members, and the ids that are never given again.
+  /// Encodes a new membership, including the retired server ids.
   ///
   /// @param outside see `Command.Members`
   /// @param version see `Command.Members`
@@ -250,18 +255,20 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(versionToRaiseTo(version), "MEMBERS", fields), time);
   }
 
-  /// The version of an entry that raises the command version. From version 3 on, that migrates the
-  /// schema and changes rules, so a server that was downgraded must not be able to apply the entry.
+  /// Returns the version with which to encode an entry that raises the command version. From
+  /// version 3 on, such an entry migrates the schema and changes rules, so a downgraded server must
+  /// not be able to apply it.
   private static int versionToRaiseTo(int version) {
     return version >= Command.VERSION_1_2 ? version : 1;
   }
 
-  /// Version 1 is not stated.
+  /// Returns the value of the `command_version` field, which is omitted for version 1.
   private static Optional<Integer> stated(int version) {
     return Optional.of(version).filter(_ -> version > 1);
   }
 
-  /// The list that a FOUND or MEMBERS entry states. Looks at the first bytes only of any other.
+  /// Returns the membership in a FOUND or MEMBERS entry, or empty for other entries. Reads only the
+  /// first bytes of other entries.
   @Override
   public Optional<Membership> membershipOf(LogEntry entry) {
     byte[] command = entry.command();
@@ -271,7 +278,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     try {
       return Optional.of(read(command, parser -> Json.bind(MembersFields.class, parser).of(entry)));
     } catch (UnreadableCommandException e) {
-      // Going on with another list than the other servers' could elect two primaries.
+      // Continuing with a different membership than the other servers could elect two primaries.
       throw new IllegalStateException("entry " + entry + ": " + e.getMessage(), e);
     }
   }
@@ -290,7 +297,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(write), write.time());
   }
 
-  /// Whether a stamped command is `Command.SetReadOnly`. Reads only its first bytes.
+  /// Returns whether an encoded command is `Command.SetReadOnly`. Reads only its first bytes.
   public static boolean isSetReadOnly(byte[] command) {
     return typeAt(command, 0).equals("SET_READ_ONLY");
   }
@@ -300,8 +307,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return type.equals("FOUND") || type.equals("MEMBERS");
   }
 
-  /// Returns the `type` of the command at `start`. It follows the version and the time; empty if it
-  /// is not there.
+  /// Returns the `type` of the command at `start`, or an empty string if the type does not directly
+  /// follow the version and the timestamp.
   private static String typeAt(byte[] bytes, int start) {
     int field = start + HEAD_BYTES;
     if (startsWith(bytes, field, TIME)) {
@@ -318,12 +325,12 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return new String(bytes, name, end - name, StandardCharsets.ISO_8859_1);
   }
 
-  /// Checks a list of members that was read.
+  /// Checks that a decoded member list has no duplicates, and returns it.
   ///
-  /// @throws FrameException if it has an id twice
+  /// @throws FrameException if a server id occurs twice
   public static List<Member> distinct(List<Member> members) throws FrameException {
     if (members.stream().map(Member::id).distinct().count() < members.size()) {
-      throw FrameException.badRequest("`members` has one twice");
+      throw FrameException.badRequest("`members` contains a duplicate server id");
     }
     return members;
   }
@@ -358,9 +365,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       List<Member> members,
       Optional<Integer> commandVersion) {}
 
-  /// The fields of MEMBERS. Those of FOUND can be read as these, too.
+  /// The fields of MEMBERS. A FOUND command can also be read as this record.
   ///
-  /// @param retired the ids that are never given again; absent in FOUND
+  /// @param retired the ids of former members, which are never reused; absent in FOUND
   @JsonIgnoreProperties(value = "time", allowSetters = true)
   private record MembersFields(
       long time,
@@ -374,7 +381,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
         if (id < 1
             || id > ServerId.MAX
             || members.stream().anyMatch(member -> member.id().value() == id)) {
-          throw FrameException.badRequest("`retired` has a member in it, or no id");
+          throw FrameException.badRequest("`retired` contains a current member or an invalid id");
         }
         ids.add(new ServerId(id));
       }
@@ -382,9 +389,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     }
   }
 
-  /// A command of the log that this version cannot apply: of a newer version, of an unknown type,
-  /// or damaged. Skipping it would make this replica differ from the others, so the server stops
-  /// applying and says so.
+  /// Thrown if a logged command has a newer version or an unknown type, or is corrupt. Skipping the
+  /// command would make this replica diverge from the others, so the server stops applying entries
+  /// and reports the problem.
   public static final class UnreadableCommandException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -396,7 +403,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
       this.isNewer = isNewer;
     }
 
-    /// Whether the command states a later version than this server reads. Otherwise it is corrupt.
+    /// Returns true if the command has a newer version than this server can read, and false if it
+    /// is corrupt.
     public boolean isNewer() {
       return isNewer;
     }

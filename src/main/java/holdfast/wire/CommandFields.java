@@ -11,8 +11,8 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
-/// The codec of the two values that are several fields of a command: its request key and its
-/// conversation. An instance collects the fields of one command; an absent one is `null`.
+/// Encodes and decodes a command's request key and conversation, each of which spans several JSON
+/// fields. An instance collects the fields of one command. Absent fields are `null`.
 final class CommandFields {
   private Long account;
   private String username;
@@ -62,7 +62,7 @@ final class CommandFields {
       return ConversationId.room(room);
     }
     if (direct.size() != 2 || direct.getFirst() < 1 || direct.getLast() < direct.getFirst()) {
-      throw new InvalidRequestException("`direct` must be two accounts, the lower one first");
+      throw new InvalidRequestException("`direct` must be two account ids in ascending order");
     }
     return new ConversationId(direct.getFirst(), direct.getLast());
   }

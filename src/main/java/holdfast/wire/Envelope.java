@@ -10,37 +10,38 @@ import java.util.function.BiConsumer;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// The outer fields of a frame from an untrusted sender, in any order. The whole line is checked
-/// against the limits. A field that is `null` counts as absent.
+/// The top-level fields of a frame from an untrusted sender, which may appear in any order. The
+/// whole line is checked against the limits. A field that is `null` counts as absent.
 public final class Envelope {
   private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
-  /// Stands for a value that is neither a string nor a long.
+  /// A placeholder for a value that is neither a string nor a long.
   private static final Object OTHER = new Object();
 
-  /// Where the payload's object is on the line.
+  /// The byte range of the payload object within the line.
   private record Span(int start, int end) {}
 
   private final byte[] line;
 
-  /// Strings, longs, `OTHER`, and the payload's `Span`.
+  /// The fields by name. Each value is a `String`, a `Long`, `OTHER` or the payload's `Span`.
   private final Map<String, Object> fields = new HashMap<>();
 
   private Envelope(byte[] line) {
     this.line = line;
   }
 
-  /// Reads a frame.
+  /// Parses a frame.
   ///
-  /// @throws FrameException BAD_FRAME, with the frame's `id` where it could be read
+  /// @throws FrameException BAD_FRAME, with the frame's `id` if it could be read
   public static Envelope of(byte[] line) throws FrameException {
     return of(line, (_, _) -> {});
   }
 
-  /// Reads a frame. If `type` precedes the payload, `onPayload` gets the type, and the parser on
-  /// the payload's opening brace. It may read any part of the payload.
+  /// Parses a frame. If `type` precedes the payload, calls `onPayload` with the type and with the
+  /// parser positioned on the payload's opening brace. The callback may consume any part of the
+  /// payload.
   static Envelope of(byte[] line, BiConsumer<String, JsonParser> onPayload) throws FrameException {
-    // What stands before a bad byte is read all the same: there may be an `id`.
+    // Parse up to the first invalid byte anyway, so that the error can include the `id`.
     int bad = Utf8.firstBad(line);
     Envelope frame = new Envelope(line);
     try {
@@ -52,7 +53,7 @@ public final class Envelope {
     }
     if (bad >= 0) {
       throw FrameException.badFrame(
-              "the line is not UTF-8 text without control characters, see byte " + bad)
+              "the line contains invalid UTF-8 or a control character at byte " + bad)
           .in(frame.id(), "");
     }
     return frame;
@@ -80,7 +81,7 @@ public final class Envelope {
     return this;
   }
 
-  /// The payload's JSON object as it came; an empty one if there is none.
+  /// Returns the raw JSON of the payload, or an empty object if there is no payload.
   byte[] payload() throws FrameException {
     return switch (fields.get("payload")) {
       case null -> EMPTY_OBJECT;
@@ -98,17 +99,17 @@ public final class Envelope {
     return fields.containsKey(name);
   }
 
-  /// The frame's `type`.
+  /// Returns the frame's `type`.
   ///
-  /// @throws FrameException BAD_FRAME if it is not a string
+  /// @throws FrameException BAD_FRAME if it is missing or not a string
   public String type() throws FrameException {
     if (fields.get("type") instanceof String type) {
       return type;
     }
-    throw FrameException.badFrame("the frame has no string `type`").in(id(), "");
+    throw FrameException.badFrame("the frame's `type` is missing or not a string").in(id(), "");
   }
 
-  /// The `id` as JSON text; empty if it is absent or not one that can be given back.
+  /// Returns the `id` as JSON text, or empty if it is absent or invalid.
   Optional<String> id() {
     return switch (fields.get("id")) {
       case Long number when number >= -Json.INTEGER_MAX && number <= Json.INTEGER_MAX ->
@@ -121,12 +122,12 @@ public final class Envelope {
     };
   }
 
-  /// The server that claims to have sent the frame.
+  /// Returns the server that claims to have sent the frame.
   public ServerId sender() throws FrameException {
     return serverId(FrameException.require("server_id", text("server_id")));
   }
 
-  /// Reads the text of a `server_id`.
+  /// Parses the value of a `server_id` field.
   public static ServerId serverId(String text) throws FrameException {
     return JsonValues.serverId(text)
         .orElseThrow(

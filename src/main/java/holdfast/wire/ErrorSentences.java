@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What people read when a request fails. The sentences are in `errors.json`, which the page loads,
-/// too; its `errors.js` explains their placeholders and fills them in by the same rules.
+/// Builds the user-facing message for a failed request. The templates are in `errors.json`, which
+/// the web client also loads. Its `errors.js` documents the placeholders and fills them in by the
+/// same rules.
 public final class ErrorSentences {
   private static final String FILE = "/holdfast/web/core/errors.json";
   private static final Pattern FIELD = Pattern.compile("`([a-z][a-z_]*)`");
@@ -37,21 +38,21 @@ public final class ErrorSentences {
     }
   }
 
-  /// The sentence for a refused request.
+  /// Returns the message for a rejected request.
   public static String of(Response.Rejected refused) {
     return of(
         refused.code(), refused.message(), Duration.ofMillis(refused.retryAfterMs().orElse(0)));
   }
 
-  /// The sentence for a request that breaks the protocol's rules.
+  /// Returns the message for a request that violates the protocol.
   public static String of(InvalidRequestException e) {
     return of(ErrorCode.BAD_REQUEST, e.getMessage(), Duration.ZERO);
   }
 
-  /// The sentence for an error.
+  /// Returns the message for an error.
   ///
-  /// @param message the protocol's, which may be for programs
-  /// @param wait until the same request may succeed; zero if unknown
+  /// @param message the message from the protocol, which may be too technical for users
+  /// @param wait the time until a retry may succeed, or zero if unknown
   public static String of(ErrorCode code, String message, Duration wait) {
     String said =
         FIELD

@@ -14,7 +14,8 @@ final class FieldLimitParser extends JsonParserDelegate {
     super(parser);
   }
 
-  /// Checks on the way from a name to its value, since there are many ways to read a name.
+  /// Checks the limit when advancing from a field name to its value. Names can be read through many
+  /// methods, but values only through this one.
   @Override
   public JsonToken nextToken() {
     if (delegate.hasToken(JsonToken.PROPERTY_NAME)

@@ -3,8 +3,8 @@ package holdfast.wire;
 import holdfast.api.ErrorCode;
 import java.util.Optional;
 
-/// A frame that cannot be taken as it is. The message is one sentence that names the field or the
-/// place, and never repeats what stood there: it may be logged.
+/// Thrown if a frame is invalid. The message names the field or the byte offset. It never quotes
+/// the input, so it is safe to log.
 public final class FrameException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -17,15 +17,15 @@ public final class FrameException extends Exception {
   }
 
   private FrameException(ErrorCode code, String message, String id, String type) {
-    // No stack trace: bad lines are ordinary, and must not cost more than good ones.
+    // No stack trace: invalid lines are common, and must not cost more than valid ones.
     super(message, null, false, false);
     this.code = code;
     this.id = id;
     this.type = type;
   }
 
-  /// Returns a copy that names the frame's id and type; an empty string stands for one that could
-  /// not be read.
+  /// Returns a copy that carries the frame's id and type. Either may be empty if it could not be
+  /// read.
   FrameException in(Optional<String> frameId, String frameType) {
     return new FrameException(code, getMessage(), frameId.orElse(""), frameType);
   }
@@ -45,18 +45,18 @@ public final class FrameException extends Exception {
     return value.orElseThrow(() -> badRequest("`" + field + "` is missing"));
   }
 
-  /// What to answer: BAD_FRAME, UNKNOWN_TYPE or BAD_REQUEST.
+  /// Returns the error code for the response: BAD_FRAME, UNKNOWN_TYPE or BAD_REQUEST.
   public ErrorCode code() {
     return code;
   }
 
-  /// The request's `id` as JSON text, where it could be read.
+  /// Returns the request's `id` as JSON text, if it could be read.
   public Optional<String> id() {
     return id.isEmpty() ? Optional.empty() : Optional.of(id);
   }
 
-  /// The frame's `type`, once it is known to be one of ours. NOT_LOGGED_IN comes before
-  /// BAD_REQUEST: the caller checks `RequestTypes.needsLogin` first.
+  /// Returns the frame's `type`, if it is a known one. The caller needs it to check
+  /// `RequestTypes.needsLogin`, because NOT_LOGGED_IN takes precedence over BAD_REQUEST.
   public Optional<String> type() {
     return type.isEmpty() ? Optional.empty() : Optional.of(type);
   }

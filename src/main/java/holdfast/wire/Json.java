@@ -49,19 +49,19 @@ import tools.jackson.databind.json.JsonMapper;
 /// - `@JsonInclude(NON_DEFAULT)` or `@JsonInclude(NON_EMPTY)`: `false`, 0 or an empty list, omitted
 /// - `@JsonProperty(defaultValue = "50")`, or `@JsonSetter(nulls = AS_EMPTY)` for an empty string
 public final class Json {
-  /// The largest integer that every JSON reader holds exactly.
+  /// The largest integer that every JSON parser represents exactly.
   public static final long INTEGER_MAX = (1L << 53) - 1;
 
-  /// Levels of objects and arrays, the frame itself counted.
+  /// The maximum nesting depth of objects and arrays, including the frame itself.
   private static final int DEPTH_MAX = 32;
 
-  /// Bytes of a field's name; a longer one is in no protocol.
+  /// The maximum length of a field name, in bytes.
   private static final int NAME_BYTES_MAX = 1_024;
 
-  /// Digits of a number, its fraction and exponent included; more are in no protocol.
+  /// The maximum number of digits in a number, including fraction and exponent.
   private static final int DIGITS_MAX = 100;
 
-  /// Bytes of a small frame; larger ones grow.
+  /// The initial size of the buffer for a frame, in bytes.
   private static final int FRAME_BYTES = 512;
 
   private static final JsonMapper MAPPER = mapper();
@@ -115,8 +115,8 @@ public final class Json {
         .build();
   }
 
-  /// Builds the reader and the writer of each record now. Otherwise its first use takes
-  /// milliseconds, and the very first use of this class much longer.
+  /// Builds the reader and the writer of each record in advance. Otherwise the first use of a
+  /// record takes milliseconds, and the first use of this class much longer.
   public static void prepare(Collection<? extends Class<?>> records) {
     for (Class<?> type : records) {
       ObjectReader _ = READERS.get(type);
@@ -131,7 +131,8 @@ public final class Json {
     return MAPPER.writeValueAsBytes(value);
   }
 
-  /// Returns a frame with its newline: `type`, and the fields that `rest` writes.
+  /// Encodes a frame that consists of `type` and the fields that `rest` writes, followed by a
+  /// newline.
   public static byte[] frame(String type, Consumer<JsonGenerator> rest) {
     ByteArrayOutputStream line = new ByteArrayOutputStream(FRAME_BYTES);
     try (JsonGenerator json = MAPPER.createGenerator(line)) {
@@ -141,8 +142,8 @@ public final class Json {
     return line.toByteArray();
   }
 
-  /// Embeds JSON text in a frame as exactly these bytes. The generator itself takes raw values only
-  /// as strings, which would decode and encode them.
+  /// Writes a field whose value is already encoded, copying its bytes unchanged. The generator
+  /// accepts raw values only as strings, which would need decoding and re-encoding.
   public static void writeRaw(String name, byte[] value, JsonGenerator frame) {
     frame.writeName(name).writeRawValue("").flush();
     ((ByteArrayOutputStream) frame.streamWriteOutputTarget()).writeBytes(value);
@@ -157,7 +158,8 @@ public final class Json {
 
   /// Reads a record from a JSON object that a server wrote, or that [Envelope] has checked.
   ///
-  /// @throws FrameException if a field is missing or of another type, or the record rejects it
+  /// @throws FrameException if a field is missing or has the wrong type, or the record rejects its
+  ///     value
   public static <T> T read(Class<T> type, byte[] json) throws FrameException {
     return parse(json, parser -> bind(type, parser));
   }
@@ -176,7 +178,8 @@ public final class Json {
     return parse(new FieldLimitParser(STRICT.createParser(json, 0, length)), reading);
   }
 
-  /// Jackson would accept a byte order mark, and guess other encodings than UTF-8.
+  /// Checks that the input begins with `{`. Jackson would accept a byte order mark, and detect
+  /// encodings other than UTF-8.
   private static void checkStart(byte[] json, int length) throws FrameException {
     int start = 0;
     while (start < length && (json[start] == ' ' || json[start] == '\t')) {
@@ -192,7 +195,7 @@ public final class Json {
       parser.nextToken();
       T value = read(parser, reading);
       if (parser.nextToken() != null) {
-        throw FrameException.badFrame("there is more on the line than one JSON object");
+        throw FrameException.badFrame("the line has extra data after the JSON object");
       }
       return value;
     } catch (StreamReadException | StreamConstraintsException e) {
@@ -231,7 +234,7 @@ public final class Json {
     }
   }
 
-  /// Binds the object that begins at the current token. Call it only within a [Reading].
+  /// Binds the object that begins at the current token. Must be called from an [ObjectParser].
   public static <T> T bind(Class<T> type, JsonParser parser) {
     JsonValues.expectObject(parser);
     return READERS.get(type).readValue(parser);
@@ -251,7 +254,7 @@ public final class Json {
     if (e instanceof InvalidNullException) {
       kind = "a value other than null";
     } else if (type.isEnum()) {
-      kind = "a name that this version knows";
+      kind = "a value that this version supports";
     } else {
       kind = Collection.class.isAssignableFrom(type) ? "an array" : "an object";
     }
@@ -263,7 +266,7 @@ public final class Json {
         .orElseGet(() -> JsonValues.mustBe(kind, parser));
   }
 
-  /// Says why a record's constructor has rejected its values.
+  /// Returns the reason why a record's constructor rejected its arguments.
   private static String rejection(ValueInstantiationException e) {
     return switch (e.getCause()) {
       case Error error -> throw error;
@@ -283,9 +286,9 @@ public final class Json {
     String fault =
         e.getOriginalMessage().startsWith("Duplicate")
             ? "an object has a duplicate field"
-            : "the line is not one JSON object within the limits";
+            : "the line is not valid JSON, or exceeds a limit";
     TokenStreamLocation location = e.getLocation();
     long offset = location == null ? -1 : location.getByteOffset();
-    return FrameException.badFrame(offset < 0 ? fault : fault + ", see byte " + offset);
+    return FrameException.badFrame(offset < 0 ? fault : fault + " at byte " + offset);
   }
 }

@@ -39,7 +39,7 @@ public final class JsonValues {
     return value;
   }
 
-  /// Checks that an object begins.
+  /// Checks that the current token starts an object.
   public static void expectObject(JsonParser parser) {
     if (!parser.isExpectedStartObjectToken()) {
       throw mustBe("an object", parser);
@@ -81,7 +81,7 @@ public final class JsonValues {
         && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
   }
 
-  /// Reads an array with `item`.
+  /// Reads an array, using `item` to read each element.
   public static <T> List<T> list(JsonParser parser, Function<JsonParser, T> item) {
     if (!parser.isExpectedStartArrayToken()) {
       throw mustBe("an array", parser);
@@ -99,7 +99,7 @@ public final class JsonValues {
         .orElseThrow(() -> mustBe("a decimal number as a string", parser));
   }
 
-  /// Parses a server's id from its only decimal form.
+  /// Parses a server id in canonical decimal form, or returns empty if `text` is not one.
   static Optional<ServerId> serverId(String text) {
     if (text.isEmpty() || text.length() > SERVER_ID_DIGITS_MAX || text.charAt(0) == '0') {
       return Optional.empty();
@@ -136,7 +136,7 @@ public final class JsonValues {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /// Returns the error for a current value that is not of this `kind`.
+  /// Returns an exception which says that the current field must be `kind`, such as "a string".
   public static InvalidRequestException mustBe(String kind, JsonParser parser) {
     TokenStreamContext context = parser.streamReadContext();
     if (parser.isExpectedStartObjectToken() || parser.isExpectedStartArrayToken()) {

@@ -14,10 +14,10 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
-/// Streaming codecs for the shapes that every chat message passes: the SEND request, its command,
-/// its response and the MESSAGE event. They replace data binding for these records, so a new
-/// component must be added here; `MessageCodecsTest` fails otherwise. Only clients read responses
-/// and events, and they use data binding.
+/// Streaming codecs for the records on the path of every chat message: the SEND request, its
+/// command, its response and the MESSAGE event. They replace data binding for these records, so a
+/// new component must be added here; `MessageCodecsTest` fails otherwise. Only clients read
+/// responses and events, and they use data binding.
 final class MessageCodecs {
   private MessageCodecs() {}
 
@@ -101,7 +101,7 @@ final class MessageCodecs {
         broadcast);
   }
 
-  /// Every message to a room has an audience.
+  /// Reads an audience without data binding, because every message to a room has one.
   static Audience readAudience(JsonParser parser) {
     JsonValues.expectObject(parser);
     List<Long> accounts = List.of();

@@ -32,7 +32,8 @@ final class RequestPayloads {
     return request;
   }
 
-  /// A payload that has been read. The header's fields may follow it on the line.
+  /// A parsed payload. It becomes a request once the header is known, whose fields may come later
+  /// in the line.
   interface Payload {
     ClientRequest request(RequestHeader header) throws FrameException;
   }

@@ -13,12 +13,14 @@ import java.util.Locale;
 import java.util.Optional;
 import tools.jackson.core.JsonParser;
 
-/// Reads a client's line. First the line as a frame (BAD_FRAME), then its type (UNKNOWN_TYPE), then
-/// the fields (BAD_REQUEST); each failure carries the request's `id`, where it could be read.
+/// Parses a line from a client. Checks the frame syntax first (BAD_FRAME), then the type
+/// (UNKNOWN_TYPE), then the fields (BAD_REQUEST). Each error carries the request's `id`, if it
+/// could be read.
 final class RequestReader {
   private static final int BARE_WORD_BYTES_MAX = 64;
 
-  /// The payload, if it was read in the same pass as the envelope. That needs `type` to precede it.
+  /// The payload, if it was read in the same pass as the envelope. That is possible only if `type`
+  /// precedes it.
   private Optional<RequestPayloads.Payload> payload = Optional.empty();
 
   private RequestReader() {}
@@ -37,7 +39,7 @@ final class RequestReader {
     Optional<Class<? extends ClientRequest>> type = RequestTypes.find(name);
     if (type.isEmpty()) {
       throw new FrameException(
-              ErrorCode.UNKNOWN_TYPE, "no request has this `type`; HELP lists them")
+              ErrorCode.UNKNOWN_TYPE, "unknown request `type`; HELP lists the valid types")
           .in(frame.id(), "");
     }
     try {
@@ -59,7 +61,8 @@ final class RequestReader {
     payload = RequestTypes.find(name).map(type -> readPayload(type, parser));
   }
 
-  /// Defers an error: a malformed rest of the line takes precedence, and `id` may still follow.
+  /// Reads the payload, but defers any error. A syntax error later in the line takes precedence,
+  /// and the `id` may not have been read yet.
   private static RequestPayloads.Payload readPayload(
       Class<? extends ClientRequest> type, JsonParser parser) {
     try {
@@ -77,14 +80,14 @@ final class RequestReader {
       throw FrameException.badRequest(
           "`id` must be a string of at most "
               + RequestFrame.ID_CHARACTERS_MAX
-              + " characters or an integer within 2^53");
+              + " characters or an integer whose magnitude is below 2^53");
     }
     return id;
   }
 
   /// Reads the header of a frame.
   ///
-  /// @throws FrameException BAD_REQUEST if a field is ill-typed or out of bounds
+  /// @throws FrameException BAD_REQUEST if a field has the wrong type or is out of range
   private static RequestHeader header(Envelope frame) throws FrameException {
     AckLevel ack = AckLevel.of(frame.text("ack").orElse("majority"));
     ReadLevel level =

@@ -8,7 +8,7 @@ import holdfast.api.RequestTypes;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/// Writes a request as a client sends it. Fields at their defaults are left out.
+/// Encodes requests for clients. Fields with default values are omitted.
 final class RequestWriter {
   private RequestWriter() {}
 

@@ -6,19 +6,20 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A line that a server sent, as a client reads it.
+/// A frame that a client has received from a server.
 public sealed interface ServerFrame {
-  /// The reply to the request with that `id` (JSON text). What the payload holds depends on the
-  /// request: `ClientCodec.payload` reads it.
+  /// A successful response. The type of the payload depends on the request; `ClientCodec.payload`
+  /// parses it.
   ///
-  /// @param payload a JSON object, as it came
+  /// @param id the request's id as JSON text
+  /// @param payload the raw JSON object
   record Ok(Optional<String> id, byte[] payload) implements ServerFrame {}
 
-  /// The request was not done, or (without `id`) why the server closes.
+  /// An error response. An error without an `id` says why the server is closing the connection.
   ///
-  /// @param name the code as it came
-  /// @param code the same, if this version knows it
-  /// @param retry the same request may succeed later or on another server
+  /// @param name the error code as received
+  /// @param code the parsed error code, or empty if this version does not know it
+  /// @param retry whether the same request may succeed later or on another server
   @SuppressWarnings("AvoidCommonTypeNames") // the protocol's name; always written ServerFrame.Error
   record Error(
       Optional<String> id,
@@ -28,8 +29,8 @@ public sealed interface ServerFrame {
       boolean retry,
       OptionalLong retryAfterMs)
       implements ServerFrame {
-    /// How long to wait before the request is sent again: what the server asks for, but at least
-    /// `least`.
+    /// Returns how long to wait before a retry: the delay that the server requested, but at least
+    /// `minimum`.
     public Duration pause(Duration least) {
       Duration asked = Duration.ofMillis(retryAfterMs.orElse(0));
       return asked.compareTo(least) > 0 ? asked : least;
@@ -38,6 +39,6 @@ public sealed interface ServerFrame {
 
   record Pushed(ServerEvent event) implements ServerFrame {}
 
-  /// A frame of a newer server: to be ignored.
+  /// A frame of an unknown type, from a newer server. Clients ignore it.
   record Unknown(String type) implements ServerFrame {}
 }

@@ -1,20 +1,20 @@
 package holdfast.wire;
 
-/// Tells strict UTF-8 text (RFC 3629) from other bytes. JSON parsers let some of it pass: overlong
-/// forms, encoded surrogates, even UTF-16.
+/// Validates UTF-8 strictly (RFC 3629). JSON parsers accept some invalid input, such as overlong
+/// forms, encoded surrogates and even UTF-16.
 public final class Utf8 {
   private Utf8() {}
 
-  /// Checks that a line is UTF-8 text without control characters.
+  /// Checks that a line is valid UTF-8 without control characters.
   ///
-  /// @throws FrameException if a byte is one that `firstBad` finds
+  /// @throws FrameException if it is not
   public static void check(byte[] line) throws FrameException {
     if (firstBad(line) >= 0) {
-      throw FrameException.badFrame("the line is not UTF-8 text without control characters");
+      throw FrameException.badFrame("the line contains invalid UTF-8 or a control character");
     }
   }
 
-  /// Whether `text` is UTF-8, control characters included.
+  /// Returns whether `text` is valid UTF-8. Control characters are allowed.
   public static boolean isValid(byte[] text) {
     int i = 0;
     while (i < text.length) {
@@ -27,8 +27,8 @@ public final class Utf8 {
     return true;
   }
 
-  /// The offset of the first byte that no line of JSON may hold there, or -1: what is not UTF-8,
-  /// and control characters other than the tab and the carriage return.
+  /// Returns the offset of the first byte that is invalid UTF-8 or a control character, or -1 if
+  /// there is none. Tabs and carriage returns are allowed.
   static int firstBad(byte[] line) {
     return firstBad(line, 0, line.length);
   }
@@ -54,7 +54,7 @@ public final class Utf8 {
     return -1;
   }
 
-  /// The bytes of the multi-byte character at `i`; 0 if there is none.
+  /// Returns the length of the multi-byte sequence at `i`, or 0 if it is invalid.
   private static int sequenceLength(byte[] line, int i, int end) {
     int first = line[i] & 0xff;
     if (first < 0xc2 || first > 0xf4) {

@@ -75,7 +75,8 @@ final class WireModule extends SimpleModule {
     addSerializer(ServerEvent.Message.class, new Writer<>(MessageCodecs::writeEvent));
   }
 
-  /// Snapshots and files are megabytes, and the JDK's encoder is much faster than Jackson's.
+  /// Uses the JDK's encoder, which is much faster than Jackson's. Snapshots and files can be many
+  /// megabytes.
   private static void writeBase64(byte[] bytes, JsonGenerator json) {
     byte[] text = Base64.getEncoder().encode(bytes);
     json.writeRawUTF8String(text, 0, text.length);
@@ -118,7 +119,7 @@ final class WireModule extends SimpleModule {
       return read.apply(parser);
     }
 
-    /// Another instance tells Jackson that `@JsonUnwrapped` is supported.
+    /// Returns a new instance, which signals to Jackson that `@JsonUnwrapped` is supported.
     @Override
     public ValueDeserializer<T> unwrappingDeserializer(
         DeserializationContext context, NameTransformer names) {
@@ -126,7 +127,8 @@ final class WireModule extends SimpleModule {
     }
   }
 
-  /// Replaces Jackson's own, which accepts `[["a"]]` as a list of strings even without coercion.
+  /// Replaces Jackson's string deserializer, which accepts `[["a"]]` as a list of strings even with
+  /// coercion disabled.
   private static final class StringReader extends Reader<String> {
     StringReader() {
       super(JsonValues::string);

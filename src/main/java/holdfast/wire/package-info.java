@@ -1,8 +1,8 @@
-/// The JSON of the protocol: requests, replies and events of the client port, whose records are in
-/// `api`; and commands as the log holds them.
+/// JSON encoding of the client protocol (requests, responses and events, whose records are in
+/// `api`) and of log commands.
 ///
 /// Start with [ClientCodec]; docs/PROTOCOL.md describes every frame. [Json] configures
-/// jackson-databind, [MessageCodecs] has the streaming codecs of a chat message, [CommandCodec] is
-/// the format of the log, and [ErrorSentences] turns an error into a sentence for people. Imports
-/// `chat` and `replication` for their values only.
+/// jackson-databind, [MessageCodecs] has the streaming codecs for chat messages, [CommandCodec]
+/// defines the log format, and [ErrorMessages] turns errors into messages for users. Uses only
+/// value types from `chat` and `replication`.
 package holdfast.wire;

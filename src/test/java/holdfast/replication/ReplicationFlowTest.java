@@ -342,7 +342,7 @@ final class ReplicationFlowTest {
     TestServer server = primary();
     proposeMany(server, 6);
     ack(server, 2, 8);
-    server.replica().compacted(at(5, 2));
+    server.replica().onCompacted(at(5, 2));
     assertEquals(at(5, 2), server.replica().compacted());
     assertEquals(List.of(), server.replica().lacking(), "not known yet");
     server.takeSent();
@@ -370,7 +370,7 @@ final class ReplicationFlowTest {
     TestServer server = primary();
     proposeMany(server, 6);
     ack(server, 2, 8);
-    server.replica().compacted(at(5, 2));
+    server.replica().onCompacted(at(5, 2));
     server.receive(3, new ReplicateConflict(2, 1, at(1, 0)));
     heartbeatRound(server, 3, 1);
     assertEquals(List.of(id(3)), server.replica().lacking());
@@ -389,7 +389,7 @@ final class ReplicationFlowTest {
     TestServer server = primary();
     proposeMany(server, 6);
     ack(server, 2, 8);
-    server.replica().compacted(at(5, 2));
+    server.replica().onCompacted(at(5, 2));
     server.receive(3, new ReplicateConflict(2, 1, at(1, 0)));
     assertEquals(List.of(id(3)), server.replica().lacking());
     server.takeSent();

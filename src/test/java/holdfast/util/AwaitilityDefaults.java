@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.Extension;
 
 /// Configures `await()` for all tests. JUnit finds this extension through `META-INF/services`.
 public final class AwaitilityDefaults implements Extension {
-  /// Generous, because it only ends a test that has failed, and machines may be busy.
+  /// Generous, because only failing tests reach it, and the machine may be busy.
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -17,7 +17,7 @@ public final class AwaitilityDefaults implements Extension {
     Awaitility.setDefaultPollInterval(POLL_INTERVAL);
     // Conditions use the test's clients, which are not thread-safe.
     Awaitility.pollInSameThread();
-    // Classes run side by side: an exception in another thread may belong to another test.
+    // Test classes run in parallel, so an exception in another thread may belong to another test.
     Awaitility.doNotCatchUncaughtExceptionsByDefault();
   }
 }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/// Selects the cases of randomized and long parameterized tests. `mvn verify` and `.ci/run` try a
-/// fixed fifth of them. `-Pall` and `.ci/run all` try all.
+/// Selects the cases of randomized and long parameterized tests. `mvn verify` and `.ci/run` run a
+/// fixed fifth of the cases. `-Pall` and `.ci/run all` run all of them.
 public final class Cases {
   private static final boolean ALL = Boolean.getBoolean("test.all");
   private static final int STRIDE = ALL ? 1 : 5;
 
-  /// Fresh seeds begin above all fixed ones.
+  /// Random seeds are larger than all fixed seeds.
   private static final int FRESH_SEED_MIN = 1_000_000;
 
   private static final int FRESH_SEED_MAX = 1_000_000_000;
@@ -27,8 +27,8 @@ public final class Cases {
     return IntStream.range(0, of(all.size())).mapToObj(i -> all.get(i * STRIDE)).toList();
   }
 
-  /// Returns a fresh seed in the full run, and a fixed one otherwise. A test that fails must report
-  /// its seed.
+  /// Returns a random seed in the full run, and a fixed one otherwise. A test that fails must
+  /// report its seed.
   public static int seed() {
     return ALL ? ThreadLocalRandom.current().nextInt(FRESH_SEED_MIN, FRESH_SEED_MAX) : 1;
   }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 
-/// Asserts that a message for people has the right facts (names, numbers, settings, commands), and
-/// leaves its wording free.
+/// Asserts that a user-facing message contains the right facts (names, numbers, settings,
+/// commands), without fixing its wording.
 public final class Facts {
   private Facts() {}
 

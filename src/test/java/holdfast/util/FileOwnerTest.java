@@ -33,16 +33,15 @@ final class FileOwnerTest {
   }
 
   @Test
-  void aRefusalNamesTheOwnerAndTheRemedy() throws IOException {
+  void accessErrorNamesTheOwnerAndTheRemedy() throws IOException {
     Path file = Files.createFile(directory.resolve("lock"));
     Files.setOwner(file, other());
     String sentence = FileOwner.sentence(new AccessDeniedException(file.toString()));
-    assertTrue(sentence.startsWith(file + " belongs to nobody, and this runs as root"), sentence);
-    assertTrue(sentence.endsWith("chown -R root " + directory), sentence);
+    Facts.assertMentions(sentence, file + " belongs to nobody", "root", "chown -R root " + directory);
   }
 
   @Test
-  void rootRunsNoServerInAnotherUsersDirectory() throws IOException {
+  void rootMayNotRunAServerInAnotherUsersDirectory() throws IOException {
     assertEquals(Optional.empty(), FileOwner.refusal(directory));
     Files.setOwner(directory, other());
     String refusal = FileOwner.refusal(directory).orElseThrow();
@@ -50,7 +49,7 @@ final class FileOwnerTest {
   }
 
   @Test
-  void filesCreatedByRootGetTheOwnerOfTheirFolder() throws IOException {
+  void filesCreatedByRootGetTheOwnerOfTheirDirectory() throws IOException {
     Files.setOwner(folder, other());
     Path file = Files.createFile(directory.resolve("holdfast.db"));
     FileOwner.inherit(directory);

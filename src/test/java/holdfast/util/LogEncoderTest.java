@@ -16,7 +16,7 @@ import tools.jackson.databind.ObjectMapper;
 final class LogEncoderTest {
   private static final String TEXT = "two\nlines, \"quotes\" and ü";
 
-  /// Logs a line, and one with an exception.
+  /// Logs a plain line, and a line with an exception.
   static final class Talker {
     private Talker() {}
 
@@ -43,7 +43,7 @@ final class LogEncoderTest {
   }
 
   @Test
-  void jsonLogHasOneObjectALine() throws Exception {
+  void jsonLogHasOneObjectPerLine() throws Exception {
     List<String> lines = logged("json");
     assertEquals(2, lines.size(), lines.toString());
     ObjectMapper json = new ObjectMapper();
@@ -59,7 +59,7 @@ final class LogEncoderTest {
   }
 
   @Test
-  void lineBreakInATextStartsNoNewLine() throws Exception {
+  void lineBreakInAMessageDoesNotStartANewLine() throws Exception {
     assertTrue(logged("text").getFirst().endsWith("Talker: two | lines, \"quotes\" and ü"));
   }
 }

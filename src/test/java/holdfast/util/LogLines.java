@@ -7,7 +7,8 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/// Collects what a class logs in this thread, as `LEVEL text`. Other threads run other tests.
+/// Collects the lines that a class logs on the current thread, as `LEVEL text`. Other threads are
+/// ignored, because they run other tests.
 public final class LogLines implements AutoCloseable {
   private final Logger logger;
   private final Thread owner = Thread.currentThread();
@@ -24,12 +25,12 @@ public final class LogLines implements AutoCloseable {
   public LogLines(Class<?> type) {
     logger = (Logger) LoggerFactory.getLogger(type);
     appender.start();
-    // A test of commands that ran before in this process may have switched the log off.
+    // An earlier command test in this process may have disabled logging.
     logger.setLevel(Level.INFO);
     logger.addAppender(appender);
   }
 
-  /// The lines since the last call.
+  /// Returns the lines logged since the last call.
   public List<String> take() {
     List<String> lines =
         appender.list.stream()

@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 final class LogQueueTest {
   private static final int STATUS = 7;
 
-  /// Far more lines than a pipe and the queue can take.
+  /// Far more lines than a pipe and the queue can hold.
   private static final int LINES = 10_000;
 
   private static final Pattern DROPPED = Pattern.compile("dropped ([0-9]+) log lines");
 
-  /// Logs all these lines, prints a line, waits for input, logs a last line and ends.
+  /// Logs `LINES` lines, prints a marker, waits for input, logs a last line and exits.
   static final class Talker {
     private Talker() {}
 
@@ -42,7 +42,7 @@ final class LogQueueTest {
       ProcessEnd.halt(STATUS);
     }
 
-    /// Waits until the waiting lines are written.
+    /// Waits until the queued lines are written.
     private static void awaitRoom() {
       LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
       LogQueue queue = (LogQueue) context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("queue");
@@ -93,7 +93,7 @@ final class LogQueueTest {
   }
 
   @Test
-  void theEndOfTheProcessDoesNotWaitForBlockedOutput() throws Exception {
+  void exitDoesNotWaitForBlockedOutput() throws Exception {
     Process process = start();
     awaitLogged(process);
     process.getOutputStream().close();

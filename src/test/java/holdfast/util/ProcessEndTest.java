@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 final class ProcessEndTest {
   private static final int PIPE_BYTES = 1 << 20;
 
-  /// A process whose main thread never ends. `log`: it has logged something before, as a server
-  /// has. `fill`: the pipe of its stderr is full.
+  /// A process whose main thread never returns. With the argument `log`, it first logs a line, as a
+  /// server would. With `fill`, it first fills its stderr pipe.
   static final class Victim {
     private Victim() {}
 
@@ -31,7 +31,7 @@ final class ProcessEndTest {
       if (List.of(arguments).contains("fill")) {
         Thread writer =
             Thread.ofPlatform().daemon().start(() -> System.err.print("x".repeat(PIPE_BYTES)));
-        // From its first write on, it holds the lock of stderr for ever.
+        // Once the writer starts writing, it holds the lock of stderr forever.
         await()
             .until(() ->
                 Stream.of(writer.getStackTrace())
@@ -63,7 +63,7 @@ final class ProcessEndTest {
   }
 
   @Test
-  void theFailureOfAVitalThreadIsLoggedAndEndsTheProcess() throws Exception {
+  void failureOfACriticalThreadIsLoggedAndTerminatesTheProcess() throws Exception {
     Process process = start(classPath(), "log");
     String told = new String(process.getErrorStream().readAllBytes(), UTF_8);
     assertEquals(1, process.waitFor());
@@ -72,7 +72,7 @@ final class ProcessEndTest {
   }
 
   @Test
-  void theProcessEndsEvenIfTheLoggerCannotBeLoaded() throws Exception {
+  void processExitsEvenIfTheLoggerCannotBeLoaded() throws Exception {
     String withoutLogger =
         Stream.of(classPath().split(File.pathSeparator, -1))
             .filter(entry -> !entry.endsWith(".jar"))
@@ -84,7 +84,7 @@ final class ProcessEndTest {
   }
 
   @Test
-  void theProcessEndsEvenIfStderrIsBlocked() throws Exception {
+  void processExitsEvenIfStderrIsBlocked() throws Exception {
     Process process = start(classPath(), "fill");
     assertTrue(process.waitFor(30, TimeUnit.SECONDS));
     assertEquals(1, process.exitValue());

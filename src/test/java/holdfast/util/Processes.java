@@ -14,7 +14,7 @@ public final class Processes {
 
   private Processes() {}
 
-  /// Work that binds ports.
+  /// An action that binds ports.
   public interface Binding<T, E extends Exception> {
     T run() throws E;
   }

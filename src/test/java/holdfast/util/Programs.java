@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/// Programs that some tests need and a newcomer need not install. Without one, its tests are
-/// skipped. With `CI=true` they fail instead, so that no check vanishes from the gate.
+/// Finds optional programs that some tests need. If a program is missing, its tests are skipped.
+/// With `CI=true` they fail instead, so that CI never silently loses a check.
 public final class Programs {
   private Programs() {}
 
@@ -25,10 +25,10 @@ public final class Programs {
         .findFirst();
   }
 
-  /// Returns what to throw: it skips the test, or fails it with `CI=true`.
+  /// Returns an exception that skips the test, or fails it if `CI=true`.
   public static RuntimeException missing(String reason) {
     return "true".equals(System.getenv("CI"))
-        ? new IllegalStateException(reason + ", and with CI=true no test is skipped for that")
+        ? new IllegalStateException(reason + " (with CI=true, tests fail instead of being skipped)")
         : new TestAbortedException(reason);
   }
 }

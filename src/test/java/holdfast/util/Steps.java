@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 /// Repeats a step that makes progress by itself, such as a tick in virtual time. A test that waits
 /// for another thread uses Awaitility instead.
 public final class Steps {
-  /// A timeout cannot end a loop that never blocks, so the steps are counted.
+  /// A timeout cannot interrupt a loop that never blocks, so the steps are counted.
   private static final int STEPS_MAX = 100_000;
 
   private Steps() {}

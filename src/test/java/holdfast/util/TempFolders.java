@@ -7,12 +7,12 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
-/// Makes the folders of `@TempDir` in memory, if the machine has a suitable file system there. On a
-/// disk, syncs are most of a test's time. Tests with real processes (`*IT`) always use the disk.
+/// Creates `@TempDir` directories in memory, if the machine has a suitable file system. On a disk,
+/// fsync takes most of a test's time. Tests with real processes (`*IT`) always use the disk.
 public final class TempFolders implements TempDirFactory {
   private static final Path MEMORY = Path.of("/dev/shm");
 
-  /// Several times what the tests take when they run side by side.
+  /// Several times the space that the tests use when they run in parallel.
   private static final long FREE_BYTES_MIN = 6L << 30;
 
   private static final Path DISK = Path.of(System.getProperty("java.io.tmpdir"));
@@ -25,12 +25,12 @@ public final class TempFolders implements TempDirFactory {
     return Files.createTempDirectory(startsProcesses ? DISK : FASTEST, "junit-");
   }
 
-  /// Makes a folder that outlives a test class. The caller deletes it.
+  /// Creates a directory that outlives a test class. The caller must delete it.
   public static Path create(String prefix) throws IOException {
     return Files.createTempDirectory(FASTEST, prefix);
   }
 
-  /// Whether `folder` has enough space, and allows scripts to run.
+  /// Returns whether `directory` has enough space, and allows scripts to run.
   private static boolean isSuitable(Path folder) {
     try {
       Path probe = Files.createTempFile(folder, "junit-", ".probe");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("changes user.home")
 final class UserFoldersTest {
   @Test
-  void noFolderDependsOnTheWorkingDirectory() {
+  void noDirectoryDependsOnTheWorkingDirectory() {
     String home = System.setProperty("user.home", "?");
     try {
       assertTrue(UserFolders.config(Map.of()).isAbsolute());

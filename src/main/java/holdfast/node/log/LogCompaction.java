@@ -98,7 +98,7 @@ public final class LogCompaction {
 
   private static void moveStart(Replica replica, LogPosition start) {
     if (start.index() > replica.compacted().index()) {
-      replica.compacted(start);
+      replica.onCompacted(start);
     }
   }
 

@@ -8,12 +8,13 @@ import holdfast.util.Check;
 import holdfast.util.Max;
 import java.util.Optional;
 
-/// A member of the cluster. `key` is the random identity of its data directory (128 bits, hex),
-/// absent until the log has it. A founded cluster counts votes and acknowledgements only from
-/// members with a key: a server that lost its disk may have forgotten its vote.
+/// A member of the cluster.
 ///
-/// @param moved whether the address was changed by an operator after the member was added; older
-///   configuration files name another one
+/// @param key the random identity of its data directory (128 bits in hex), or empty until the log
+///     records it. After bootstrap, only votes and acknowledgements from members with a key count,
+///     because a server that has lost its disk may have forgotten its vote.
+/// @param moved whether an operator changed the address after the member was added, so that older
+///     configuration files may have an outdated address
 public record Member(
     @JsonProperty("server_id") ServerId id,
     String host,
@@ -39,7 +40,7 @@ public record Member(
     return new Member(id, host, clientPort, peerPort, newVoter, key, moved);
   }
 
-  /// This member with a new address.
+  /// Returns a copy with a new address.
   public Member movedTo(String newHost, int newClientPort, int newPeerPort) {
     Member there = new Member(id, newHost, newClientPort, newPeerPort, voter, key, true);
     return sameAddress(there) ? this : there;

@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The members of the cluster, ordered by id, as stated by one log entry. `index` is that entry's
-/// index. It is 0 for the list from the configuration file, which is in force until the log has the
-/// founding entry.
+/// The members of the cluster, ordered by id, as recorded in one log entry. Until the log has a
+/// bootstrap entry, the membership comes from the configuration file.
 ///
-/// @param term the term of that entry; 0 for the configured list
-/// @param retired ids of former members, ascending; they are never assigned again
+/// @param index the index of the entry, or 0 for the configured membership
+/// @param term the term of the entry, or 0 for the configured membership
+/// @param retired the ids of former members in ascending order; they are never reused
 public record Membership(long index, long term, List<Member> members, List<ServerId> retired) {
   /// The maximum number of members, learners included.
   public static final int MEMBERS_MAX = 64;
@@ -29,21 +29,21 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     }
     members = List.copyOf(sorted);
     for (Member member : members) {
-      Check.that(!retired.contains(member.id()), "server id %s is given again", member.id());
+      Check.that(!retired.contains(member.id()), "server id %s is retired and cannot be reused", member.id());
     }
   }
 
-  /// A membership of the first timeline, or one that is not in a log yet.
+  /// Creates a membership of the first timeline, or one that is not in a log yet.
   public Membership(long index, List<Member> members, List<ServerId> retired) {
     this(index, 0, members, retired);
   }
 
-  /// A membership without retired ids.
+  /// Creates a membership without retired ids.
   public Membership(long index, List<Member> members) {
     this(index, members, List.of());
   }
 
-  /// Returns whether a log entry states this membership, rather than the configuration file.
+  /// Returns whether this membership comes from a log entry, and not from the configuration file.
   public boolean founded() {
     return index > 0;
   }
@@ -75,8 +75,8 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     return member(id).map(Member::voter).orElse(false);
   }
 
-  /// Returns whether votes and acknowledgements of `id` count: it must be a voter whose key the log
-  /// has. Before the founding entry every configured voter counts.
+  /// Returns whether votes and acknowledgements from `id` count. It must be a voter whose key is in
+  /// the log. Before bootstrap, every configured voter counts.
   public boolean counts(ServerId id) {
     return member(id).map(m -> m.voter() && (!founded() || m.key().isPresent())).orElse(false);
   }
@@ -86,7 +86,7 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     return retired.contains(id);
   }
 
-  /// This membership with `changed` added, or put in place of the member with its id.
+  /// Returns a copy in which `changed` is added, or replaces the member with the same id.
   public Membership with(Member changed) {
     List<Member> changedMembers = new ArrayList<>(members);
     changedMembers.removeIf(member -> member.id().equals(changed.id()));
@@ -94,7 +94,7 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     return new Membership(index, term, changedMembers, retired);
   }
 
-  /// This membership without the member `id`, which is retired.
+  /// Returns a copy in which the member `id` is removed and its id is retired.
   public Membership without(ServerId id) {
     List<Member> others = new ArrayList<>(members);
     List<ServerId> left = new ArrayList<>(retired);
@@ -109,35 +109,35 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     return members.equals(other.members) && retired.equals(other.retired);
   }
 
-  /// Returns whether this membership founded a timeline, given the membership `before` it.
+  /// Returns whether this membership starts a new timeline, given the previous membership `before`.
   boolean foundsAfter(Membership before) {
     return before.founded() && !Timeline.of(term).equals(Timeline.of(before.term));
   }
 
-  /// Describes what differs from `before` in members, votes and addresses, for logs.
+  /// Describes the changes to members, votes and addresses since `before`, for log messages.
   public List<String> changesSince(Membership before) {
     List<String> changes = new ArrayList<>();
     for (Member old : before.members()) {
       if (member(old.id()).isEmpty()) {
-        changes.add("server %s is removed".formatted(old.id()));
+        changes.add("server %s was removed".formatted(old.id()));
       }
     }
     for (Member member : members) {
       Optional<Member> old = before.member(member.id());
       if (old.isEmpty()) {
         changes.add(
-            "server %s is added%s".formatted(member.id(), member.voter() ? "" : " as a learner"));
+            "server %s was added%s".formatted(member.id(), member.voter() ? "" : " as a learner"));
         continue;
       }
       if (member.voter() != old.get().voter()) {
         changes.add(
             "server %s %s"
                 .formatted(
-                    member.id(), member.voter() ? "has caught up and votes" : "has no vote now"));
+                    member.id(), member.voter() ? "has caught up and is now a voter" : "is no longer a voter"));
       }
       if (!member.sameAddress(old.get())) {
         changes.add(
-            "server %s is at %s:%d:%d"
+            "server %s is now at %s:%d:%d"
                 .formatted(member.id(), member.host(), member.clientPort(), member.peerPort()));
       }
     }

@@ -4,8 +4,8 @@ import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The memberships in the log that are in force or may still be rolled back. The latest one is in
-/// force from the moment it is appended (thesis §4.1). Truncating the log restores the one before.
+/// The memberships in the log that are in effect, or that a truncation may restore. The latest one
+/// takes effect as soon as it is appended (thesis §4.1). Truncating it restores the previous one.
 public final class MembershipHistory {
   private final Membership configured;
   private final MembershipReader reader;
@@ -16,8 +16,8 @@ public final class MembershipHistory {
   /// The commit index of this server.
   private long commitIndex;
 
-  /// The highest index known to be committed anywhere: at least `commitIndex`, and the applied
-  /// index of any server.
+  /// The highest index known to be committed: the maximum of `commitIndex` and the applied indexes
+  /// that other servers have reported.
   private long knownCommittedIndex;
 
   private long appliedIndex;
@@ -41,19 +41,20 @@ public final class MembershipHistory {
     this.views = viewsNow();
   }
 
-  /// The membership in force.
+  /// Returns the effective membership.
   public Membership latest() {
     return memberships.isEmpty() ? configured : memberships.getLast();
   }
 
-  /// The voter lists whose majorities a commit needs now. The object stays the same until they
-  /// change.
+  /// Returns the memberships whose majorities are currently needed for a commit. Returns the same
+  /// object until they change.
   public JointMembership views() {
     return views;
   }
 
-  /// The membership right before the latest one is certainly committed, since a primary states no
-  /// other before that. It may be newer than the last one *known* here to be committed.
+  /// Computes the joint membership. The membership just before the latest one is certainly
+  /// committed, because a primary appends a change only after the previous one is committed. This
+  /// server may not have learned of that commit yet.
   private JointMembership viewsNow() {
     Membership latest = latest();
     if (latest.index() <= knownCommittedIndex) {
@@ -61,18 +62,18 @@ public final class MembershipHistory {
     }
     Membership before =
         memberships.size() > 1 ? memberships.get(memberships.size() - 2) : configured;
-    // The founder of a timeline has everything of the previous one, and needs no other
-    // acknowledgement.
+    // The creator of a timeline has all entries of the previous timeline, and needs no
+    // acknowledgement from its voters.
     boolean one = before.voters().equals(latest.voters()) || latest.foundsAfter(before);
     return one ? JointMembership.of(latest) : new JointMembership(before, latest);
   }
 
-  /// The latest committed membership; it can no longer be rolled back.
+  /// Returns the latest committed membership.
   public Membership committed() {
     return latestUpTo(commitIndex);
   }
 
-  /// The latest applied membership; it is remembered as committed after a restart.
+  /// Returns the latest applied membership, which is still known to be committed after a restart.
   public Membership applied() {
     return latestUpTo(appliedIndex);
   }
@@ -92,7 +93,7 @@ public final class MembershipHistory {
         .ifPresent(membership -> {
           Check.that(
               membership.index() == entry.index() && membership.term() == entry.term(),
-              "entry %s states a membership of %d@%d",
+              "entry %s contains a membership with position %d@%d",
               entry,
               membership.index(),
               membership.term());
@@ -117,8 +118,8 @@ public final class MembershipHistory {
     committedSomewhereUpTo(index);
   }
 
-  /// Records that some server has applied everything up to `index`. That is committed, even if this
-  /// server has not counted it yet.
+  /// Records that some server has applied everything up to `index`. Those entries are committed,
+  /// even if this server's commit index is lower.
   public void committedSomewhereUpTo(long index) {
     boolean newlyCommitted = latest().index() > knownCommittedIndex && latest().index() <= index;
     knownCommittedIndex = Math.max(knownCommittedIndex, index);

@@ -6,7 +6,7 @@ import java.util.Optional;
 /// passes this in.
 @FunctionalInterface
 public interface MembershipReader {
-  /// Returns the membership that `entry` states, with the entry's index and term, or empty. Must be
-  /// cheap: it is called for every entry that is appended.
+  /// Returns the membership in `entry`, with the entry's index and term, or empty if it is another
+  /// kind of entry. Must be cheap, because it is called for every appended entry.
   Optional<Membership> membershipOf(LogEntry entry);
 }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The log as the core sees it: the term of every index that is kept, the entries that are not
-/// synced or applied yet, and a bounded number of older ones. Anything older is read through
-/// `LogReader`.
+/// The core's in-memory view of the log. It holds the term of every retained entry, the entries
+/// that are not yet synced or applied, and a bounded cache of older entries. All other entries are
+/// read through `LogReader`.
 ///
 /// Invariant: compacted <= applied <= commit index <= last, and synced <= last. An entry can be
 /// committed before it is on this server's own disk.
@@ -36,15 +36,15 @@ public final class ReplicatedLog {
   private long appliedIndex;
   private long commitIndex;
 
-  /// See `StoredLog.doubtTerm`. Invariant: 0, or at least the term of the last entry. No lost entry
-  /// can follow one of a later term, so with such an entry the log is what it would be without the
-  /// damage.
+  /// See `StoredLog.lostTailTerm`. Invariant: this is 0, or at least the term of the last entry. It
+  /// is reset when an entry of a later term is appended, because no lost entry can follow such an
+  /// entry.
   private long doubtTerm;
 
   /// See `Event.ApplyStopped`.
   private boolean isApplyStopped;
 
-  /// The end of the range already counted in `windowBytesBehind`: applied and synced.
+  /// The last index that `cachedBytes` accounts for. All entries up to it are applied and synced.
   private long cachedIndex;
 
   /// Bytes of commands in the window that are applied and synced.
@@ -104,13 +104,14 @@ public final class ReplicatedLog {
     return doubtTerm > 0;
   }
 
-  /// The latest position at which this log may have ended without damage. Votes compare with it, so
-  /// a server in doubt grants only votes that it would have granted with the lost entries.
+  /// Returns the latest position at which this log could have ended before any corruption.
+  /// Candidates' logs are compared with this position, so that this server grants only votes that
+  /// it would also have granted with the lost entries.
   public LogPosition lastPossible() {
     return isInDoubt() ? new LogPosition(doubtTerm, Long.MAX_VALUE) : last;
   }
 
-  /// Gives up the entries that may be lost.
+  /// Accepts the loss of any entries that may be missing.
   public void endDoubt() {
     doubtTerm = 0;
   }
@@ -131,8 +132,8 @@ public final class ReplicatedLog {
     return commitIndex;
   }
 
-  /// The term of the entry at `index`. Empty if it is compacted or beyond the end. Index 0 has term
-  /// 0.
+  /// Returns the term of the entry at `index`, or empty if it is compacted or beyond the end of the
+  /// log. Index 0 has term 0.
   public Optional<Long> termAt(long index) {
     if (index == compacted.index()) {
       return Optional.of(compacted.term());
@@ -156,8 +157,8 @@ public final class ReplicatedLog {
         || termAt(position.index()).equals(Optional.of(position.term()));
   }
 
-  /// Where the primary should probe next after a REPLICATE whose `prev` did not match (thesis
-  /// §3.5); see `PeerMessage.ReplicateConflict`.
+  /// Returns where the primary should probe next after a REPLICATE whose `prev` did not match
+  /// (thesis §3.5). See `PeerMessage.ReplicateConflict`.
   public LogPosition conflictAt(long prevIndex) {
     if (prevIndex > last.index()) {
       return new LogPosition(0, last.index() + 1);
@@ -168,7 +169,7 @@ public final class ReplicatedLog {
     return new LogPosition(run.getValue(), Math.max(run.getKey(), commitIndex + 1));
   }
 
-  /// The last index of `term`, if the log has an entry of it.
+  /// Returns the last index of `term`, or empty if the log has no entry of that term.
   public Optional<Long> lastIndexOf(long term) {
     for (Map.Entry<Long, Long> run : runs.descendingMap().entrySet()) {
       if (run.getValue() == term) {
@@ -197,9 +198,9 @@ public final class ReplicatedLog {
     memberships.append(entry);
   }
 
-  /// Merges a primary's entries after a matching position. Entries that are already here stay, so
-  /// that a late duplicate never shortens the log. The first entry that differs is removed with all
-  /// after it (thesis §3.5).
+  /// Merges the primary's entries that follow a matching position. Entries that are already present
+  /// are kept, so that a late duplicate never shortens the log. The first conflicting entry is
+  /// removed, along with all later ones (thesis §3.5).
   public void merge(List<LogEntry> entries) {
     for (LogEntry entry : entries) {
       if (entry.index() <= last.index() && !matches(entry.position())) {
@@ -211,11 +212,11 @@ public final class ReplicatedLog {
     }
   }
 
-  /// @param index of an entry that differs from the primary's
+  /// Checks that the entry at `index`, which conflicts with the primary's log, is not committed.
   private void requireUncommitted(long index) {
     if (index <= commitIndex) {
       throw new EntriesLostException(
-          "the primary's log lacks entry %d, which this server knows to be committed: an operator has accepted its loss (`holdfast check accept-loss`), or other disks have lost data; keep the directory, which may have the only copy, and replace this server (`holdfast replace`)"
+          "committed entry %d is missing from the primary's log: either an operator accepted its loss (`holdfast check accept-loss`), or other disks have lost data. Keep this data directory, which may have the only copy, and replace this server (`holdfast replace`)"
               .formatted(index));
     }
   }
@@ -261,18 +262,19 @@ public final class ReplicatedLog {
     trim();
   }
 
-  /// Records that nothing more is applied. Committed entries then leave memory as applied ones do.
+  /// Records that no more entries will be applied. From then on, committed entries are evicted from
+  /// memory as if they were applied.
   public void stopApplying() {
     isApplyStopped = true;
   }
 
-  /// Whether `stopApplying` was called.
+  /// Returns whether `stopApplying` was called.
   public boolean isApplyStopped() {
     return isApplyStopped;
   }
 
-  /// How much of a match up to `index` may be acknowledged in this step's `sendAfterSync`: what
-  /// this step's sync, or an earlier one, makes durable.
+  /// Returns the highest index up to `index` that this step's `sendAfterSync` may acknowledge. The
+  /// entry must be durable once this step's fsync, if any, has completed.
   public long acknowledgeable(long index) {
     return unsaved.isEmpty() ? Math.min(index, syncedIndex) : index;
   }
@@ -288,8 +290,9 @@ public final class ReplicatedLog {
     return window.holds(index);
   }
 
-  /// Reads entries from `fromIndex`: at most `entriesMax`, and at most `bytesMax` bytes of
-  /// commands, but at least one unless they are applied and damaged on disk.
+  /// Reads entries starting at `fromIndex`. Returns at most `entriesMax` entries and `bytesMax`
+  /// bytes of commands. Returns at least one entry, unless the first one is already applied and is
+  /// corrupt on disk.
   public List<LogEntry> entries(long fromIndex, int entriesMax, long bytesMax) {
     Check.that(
         fromIndex > compacted.index() && fromIndex <= last.index() && entriesMax >= 1,
@@ -315,27 +318,27 @@ public final class ReplicatedLog {
   }
 
   private List<LogEntry> entriesOnDisk(long fromIndex, int entriesMax, long bytesMax) {
-    // The disk may still have a tail that was replaced in memory, so never read as far as the
-    // window.
+    // The disk may still have a tail that was replaced in memory, so stop reading before the window
+    // starts.
     int max = (int) Math.min(entriesMax, window.firstIndex() - fromIndex);
     List<LogEntry> found = reader.read(fromIndex, max, bytesMax);
     Check.that(
         (!found.isEmpty() || fromIndex <= commitIndex) && found.size() <= max,
-        "%d entries of %d",
+        "read %d entries, expected 1 to %d",
         found.size(),
         max);
     for (int i = 0; i < found.size(); i++) {
       LogEntry entry = found.get(i);
       Check.that(
           entry.index() == fromIndex + i && matches(entry.position()),
-          "the disk has %s where %s belongs",
+          "read entry %s from disk, expected %s",
           entry,
           positionAt(fromIndex + i));
     }
     return found;
   }
 
-  public void compacted(LogPosition upTo) {
+  public void onCompacted(LogPosition upTo) {
     Check.that(
         upTo.index() <= cachedIndex && upTo.index() >= compacted.index() && matches(upTo),
         "compact to %s, applied and synced is %d, compacted %s",
@@ -367,7 +370,7 @@ public final class ReplicatedLog {
 
   private void removeFirst() {
     LogEntry removed = window.removeFirst();
-    Check.that(removed.index() <= cachedIndex, "entry %s leaves memory too early", removed);
+    Check.that(removed.index() <= cachedIndex, "entry %s was evicted before it was applied and synced", removed);
     cachedBytes -= removed.command().length;
   }
 
@@ -383,7 +386,7 @@ public final class ReplicatedLog {
         last);
     Check.that(
         syncedIndex <= last.index() - unsaved.size(),
-        "synced %d, last %s, %d not handed out",
+        "synced %d, last %s, %d unsaved",
         syncedIndex,
         last,
         unsaved.size());
@@ -396,15 +399,15 @@ public final class ReplicatedLog {
         last);
   }
 
-  /// This server's log, or the primary's, lacks entries that were acknowledged: a disk has lost
-  /// them, or is an older copy. A vote may be lost, too (Raft thesis §3.8).
+  /// Thrown if this server's log or the primary's lacks acknowledged entries, because a disk has
+  /// lost data or was restored from an older copy. A vote may have been lost, too (thesis §3.8).
   public static final class EntriesLostException extends IllegalStateException implements LostData {
     private static final long serialVersionUID = 1L;
 
-    /// @param acknowledged the index of the last entry that the primary knows to be here
+    /// @param acknowledged the last index that this server has acknowledged to the primary
     public EntriesLostException(long acknowledged, LogPosition last) {
       super(
-          "this server has acknowledged the log up to entry %d, but its disk has it up to %d: it was brought back from an older copy, or the disk has lost data; keep the directory, and replace this server (`holdfast replace`)"
+          "this server has acknowledged the log up to entry %d, but the log on its disk ends at entry %d: either the data directory was restored from an older copy, or the disk has lost data. Keep the directory, and replace this server (`holdfast replace`)"
               .formatted(acknowledged, last.index()));
     }
 
@@ -420,7 +423,7 @@ public final class ReplicatedLog {
 
   /// A contiguous range of entries in memory that grows at the end and shrinks at both ends.
   private static final class EntryWindow {
-    /// The number of free slots at the front from which the rest is moved down.
+    /// The number of free slots at the front above which the list is compacted.
     private static final int FREE_SLOTS_MAX = 1_024;
 
     /// A placeholder for removed entries, so that they can be garbage-collected.
@@ -435,12 +438,12 @@ public final class ReplicatedLog {
       this.firstIndex = firstIndex;
     }
 
-    /// The first entry's index; if empty, the index of the next entry.
+    /// Returns the index of the first entry, or of the next entry to append if the window is empty.
     long firstIndex() {
       return firstIndex;
     }
 
-    /// One past the last entry's index.
+    /// Returns the index after the last entry.
     long endIndex() {
       return firstIndex + slots.size() - head;
     }

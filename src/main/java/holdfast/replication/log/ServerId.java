@@ -2,11 +2,11 @@ package holdfast.replication.log;
 
 import holdfast.util.Check;
 
-/// A server's number, 1 to 4095. It is never assigned twice in a cluster. On the wire it is a
-/// decimal string.
+/// A server's id, from 1 to 4095. It is never reused within a cluster. On the wire it is a decimal
+/// string.
 public record ServerId(int value) implements Comparable<ServerId> {
-  /// The largest number. It has twelve bits, because a timeline's terms contain the number of its
-  /// founder (docs/DESIGN.md).
+  /// The largest id. Ids have twelve bits, because a timeline's terms contain the id of its creator
+  /// (docs/DESIGN.md).
   public static final int MAX = 4095;
 
   public ServerId {

@@ -3,15 +3,16 @@ package holdfast.replication.log;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// A part of a copy of a server's state. The receiver asks for the next part by returning `to`. Any
-/// server with the same history can answer, so a copy goes on after an election.
+/// One part of a snapshot. The receiver requests the next part by sending `to` back. Any server
+/// with the same history can respond, so a transfer can continue after an election.
 ///
-/// @param from how far the copy must have got, in the sender's words; empty: it has not begun
-/// @param to how far it has got with this part
-/// @param schema the version of the tables if the copy begins anew with this part; else 0
-/// @param last whether the copy is consistent with this part
-/// @param bytes the approximate size of the whole copy
-/// @param rows packed changes of the copy
+/// @param from the opaque position at which this part starts, or an empty string for the first part
+/// @param to the opaque position at which this part ends
+/// @param schema the schema version if the snapshot starts or restarts with this part, and 0
+///     otherwise
+/// @param last whether this part completes a consistent snapshot
+/// @param bytes the approximate size of the whole snapshot
+/// @param rows the packed row changes
 public record SnapshotPart(
     String from, String to, int schema, boolean last, long bytes, byte[] rows) {
   @Override

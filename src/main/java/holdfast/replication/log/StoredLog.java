@@ -2,24 +2,25 @@ package holdfast.replication.log;
 
 import java.util.List;
 
-/// The replication state that a server reads from its disk at the start.
+/// The replication state that a server reads from its disk at startup.
 ///
-/// @param hardState as last saved
-/// @param compacted the position before the first entry that is kept; `NONE` if nothing was
-///   compacted
-/// @param last the last entry's position; equals `compacted` if no entry is kept
+/// @param hardState the last saved term and vote
+/// @param compacted the position just before the first retained entry, or `NONE` if nothing was
+///     compacted
+/// @param last the position of the last entry, or `compacted` if no entry is retained
 /// @param terms the first position of each run of entries with the same term, ascending; covers
-///   `compacted.index()+1 .. last.index()`
-/// @param memberships the memberships up to `last` that are in force or may still be rolled back,
-///   ascending by index; the first may lie at or before `compacted`; empty if the cluster is not
-///   founded
-/// @param configured the members from the configuration file, in force while `memberships` is empty
+///     `compacted.index()+1 .. last.index()`
+/// @param memberships the memberships that are in effect or that a truncation may restore,
+///     ascending by index. The first may be at or before `compacted`. Empty before bootstrap.
+/// @param configured the members from the configuration file, in effect while `memberships` is
+///     empty
 /// @param appliedIndex the index of the last applied command
 /// @param commitIndex the last index known to be committed; at least `appliedIndex`
-/// @param hasState false if the server has lost its database and the log does not reach back to the
-///   first entry. Then it applies nothing, and `appliedIndex` equals `commitIndex`
-/// @param doubtTerm the server's term when it lost the end of its log to damage; 0 if it has not.
-///   It may have acknowledged entries up to that term that it no longer has
+/// @param hasState false if the server has lost its database and cannot rebuild it from the log. It
+///     then applies nothing, and `appliedIndex` equals `commitIndex`.
+/// @param lostTailTerm the server's term when it lost the end of its log to corruption, or 0 if
+///     that has not happened. It may have acknowledged entries of this or earlier terms that it no
+///     longer has.
 public record StoredLog(
     HardState hardState,
     LogPosition compacted,
@@ -36,7 +37,7 @@ public record StoredLog(
     memberships = List.copyOf(memberships);
   }
 
-  /// The state of a server that has never been part of a cluster.
+  /// Returns the state of a server that has never been part of a cluster.
   public static StoredLog empty(Membership configured) {
     LogPosition none = LogPosition.NONE;
     return new StoredLog(

@@ -1,5 +1,5 @@
-/// The replicated log as the core sees it, and the values it is made of: positions, entries, terms,
-/// timelines, and the memberships that log entries state.
+/// The core's view of the replicated log, and its value types: positions, entries, terms, timelines
+/// and memberships.
 ///
 /// Start with [ReplicatedLog].
 package holdfast.replication.log;

@@ -3,15 +3,15 @@ package holdfast.replication.member;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 
-/// A change of the membership that an operator, or a server that joins, asks for. It describes the
-/// result, not the steps: the caller repeats the request, to the current primary, until the answer
+/// A membership change that an operator or a joining server requests. It describes the desired
+/// result, not the steps. The caller resends the request to the current primary until the response
 /// is `ChangeStep.Done`.
 public sealed interface MemberChange {
-  /// The member that is changed.
+  /// Returns the member that the change affects.
   ServerId subject();
 
-  /// Makes `member` a member, at first as a learner. If it is one already, and `member` has a key,
-  /// its address is updated. A member without a key gets the first key that its server presents.
+  /// Adds `member`, initially as a learner. If it is already a member and `member` has a key, its
+  /// address is updated. A member without a key gets the first key that its server presents.
   record Add(Member member) implements MemberChange {
     @Override
     public ServerId subject() {

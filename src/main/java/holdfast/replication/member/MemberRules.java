@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The rules for membership changes (thesis §4.1–4.3), as decisions that change nothing.
+/// The rules for membership changes (thesis §4.1–4.3). The methods have no side effects.
 ///
-/// @param now the latest membership, which is committed
-/// @param answers whether a member acknowledged a heartbeat recently and is not known to have died
-/// @param inSync whether a member can acknowledge new entries now (`Replica.isInSync`)
-/// @param staysInSync whether a learner has been in sync for `ReplicaSettings.caughtUpTicks`
-/// @param survivor whether every voter of a new membership must be in sync, rather than a quorum:
-///   if one died while the change is pending, the others would stop (survivor rule 2)
+/// @param current the latest membership, which is committed
+/// @param responsive tests whether a member acknowledged a heartbeat recently and is not known to
+///     have died
+/// @param inSync tests whether a member can acknowledge new entries now (`Replica.isInSync`)
+/// @param staysInSync tests whether a learner has been in sync for `ReplicaSettings.caughtUpTicks`
+/// @param survivor whether all voters of a new membership must be in sync, and not just a quorum.
+///     In survivor mode, a voter that failed during the change would block the others (survivor
+///     rule 2).
 public record MemberRules(
     ServerId self,
     Membership now,
@@ -23,8 +25,8 @@ public record MemberRules(
     Predicate<ServerId> inSync,
     Predicate<ServerId> staysInSync,
     boolean survivor) {
-  /// Returns why `wanted` must not be appended next. At most one member may differ (thesis §4.1).
-  /// Besides, members without a key may get one.
+  /// Returns why `wanted` must not be appended next, or empty if it may be. At most one member may
+  /// differ (thesis §4.1). In addition, any member without a key may be given one.
   public Optional<ChangeDenial> denialOf(Membership wanted) {
     List<ServerId> changed = new ArrayList<>();
     for (Member member : wanted.members()) {
@@ -84,9 +86,9 @@ public record MemberRules(
         : Optional.empty();
   }
 
-  /// Returns whether enough voters of `wanted` are in sync to commit it, and what follows. A
-  /// learner that is promoted does not count, unless there is only one voter: if it died at once,
-  /// the others must be able to go on.
+  /// Returns whether enough voters of `wanted` are in sync to commit it and later entries. A
+  /// learner that is being promoted does not count, unless there is only one voter: if it failed
+  /// immediately, the others must be able to continue.
   private boolean isServed(Membership wanted) {
     if (survivor) {
       return wanted.voters().stream().allMatch(inSync);
@@ -95,7 +97,7 @@ public record MemberRules(
     return Quorum.reached(wanted, voter -> inSync.test(voter) && (oneVoter || now.isVoter(voter)));
   }
 
-  // ---- what is next
+  // ---- the next step of a change
 
   public ChangeStep toward(MemberChange change) {
     return switch (change) {
@@ -119,13 +121,13 @@ public record MemberRules(
         wanted.key().isPresent() && member.key().isPresent() && !wanted.key().equals(member.key());
     if (otherKey) {
       return new ChangeStep.Refused(
-          "server %s is a member already, with another data directory".formatted(wanted.id())
-              + ": this one may have forgotten votes and messages. Bring the old directory back; or,"
-              + " if it is lost, replace the member by a new one under an id never used before");
+          "server %s is already a member, with a different data directory".formatted(wanted.id())
+              + "; the new one may be missing votes and messages. Restore the old directory or,"
+              + " if it is lost, replace the member with a new server that has an unused id");
     }
     if (!member.sameAddress(wanted) && wanted.key().isEmpty()) {
       return new ChangeStep.Refused(
-          "server %s is a member already, at %s:%d:%d; to give it another address, move it"
+          "server %s is already a member at %s:%d:%d; to change its address, use `holdfast move`"
               .formatted(wanted.id(), member.host(), member.clientPort(), member.peerPort()));
     }
     Member next = member.movedTo(wanted.host(), wanted.clientPort(), wanted.peerPort());
@@ -138,11 +140,11 @@ public record MemberRules(
   private Optional<String> refusalToAdd(Member wanted) {
     if (now.isRetired(wanted.id())) {
       return Optional.of(
-          "the id %s belonged to another server: ids are never reused; choose a new one"
+          "the id %s belonged to a former member, and ids are never reused; choose a new one"
               .formatted(wanted.id()));
     }
     if (now.members().size() >= Membership.MEMBERS_MAX) {
-      return Optional.of("there are %d members: no more are taken".formatted(now.members().size()));
+      return Optional.of("the cluster already has the maximum of %d members".formatted(now.members().size()));
     }
     for (Member member : now.members()) {
       if (wanted.key().isPresent() && wanted.key().equals(member.key())) {
@@ -158,7 +160,7 @@ public record MemberRules(
     for (Member member : now.members()) {
       if (!member.id().equals(wanted.id()) && member.collidesWith(wanted)) {
         return Optional.of(
-            "a port of %s:%d:%d is that of server %s"
+            "the address %s:%d:%d shares a port with server %s"
                 .formatted(wanted.host(), wanted.clientPort(), wanted.peerPort(), member.id()));
       }
     }
@@ -201,18 +203,18 @@ public record MemberRules(
   private String tooFew(ServerId id, Membership wanted) {
     List<ServerId> voters = wanted.voters();
     if (voters.isEmpty()) {
-      return "server %s is the only voter: without it there is no cluster".formatted(id);
+      return "server %s is the only voter and cannot be removed".formatted(id);
     }
     List<String> remedies = new ArrayList<>();
     for (ServerId voter : voters) {
       if (!inSync.test(voter)) {
         remedies.add(
             answers.test(voter)
-                ? notInSync(voter) + ": wait until it is"
-                : "server %s does not answer: start it, or remove it first".formatted(voter));
+                ? notInSync(voter) + ": wait until it has caught up"
+                : "server %s is not responding: start it, or remove it first".formatted(voter));
       }
     }
-    return "server %s is needed: without it there would be %d voters, %d of which are in sync, and writes need %d; %s"
+    return "server %s is needed: without it there would be %d voters, %d of them in sync, and writes need %d; %s"
         .formatted(
             id,
             voters.size(),
@@ -225,8 +227,8 @@ public record MemberRules(
     return "server %s is not in sync yet (`status` shows its progress)".formatted(id);
   }
 
-  /// Removes the old member first. If it is dead, that leaves as many live voters as before, and
-  /// there is never one voter too many. A refusal of the successor is found before the removal.
+  /// Removes the old member first. If it is dead, the number of live voters stays the same, and the
+  /// quorum never grows. The successor is validated before the removal.
   private ChangeStep toReplace(ServerId id, Member successor) {
     if (id.equals(successor.id())) {
       return new ChangeStep.Refused(
@@ -251,11 +253,11 @@ public record MemberRules(
       return noMember(id);
     }
     if (!now.counts(id)) {
-      return new ChangeStep.Refused("server %s has no vote: it cannot be primary".formatted(id));
+      return new ChangeStep.Refused("server %s is not a voter, so it cannot be primary".formatted(id));
     }
     if (!answers.test(id)) {
       return new ChangeStep.Refused(
-          "server %s does not answer: it cannot be primary now".formatted(id));
+          "server %s is not responding, so it cannot be primary now".formatted(id));
     }
     return inSync.test(id)
         ? new ChangeStep.HandOver(Optional.of(id))
@@ -266,7 +268,8 @@ public record MemberRules(
     return new ChangeStep.Refused("server %s is not a member".formatted(id));
   }
 
-  /// The membership that demotes the first voter that is `gone`. At least two voters always stay.
+  /// Returns the membership that demotes the first voter that is `gone`. At least two voters always
+  /// remain.
   public Optional<Membership> demotion(Predicate<ServerId> gone) {
     for (Member member : now.members()) {
       Membership wanted = now.with(member.withVote(false));
@@ -278,7 +281,7 @@ public record MemberRules(
     return Optional.empty();
   }
 
-  /// The membership that promotes the first learner that may get a vote.
+  /// Returns the membership that promotes the first eligible learner.
   public Optional<Membership> promotion() {
     for (Member member : now.members()) {
       Membership wanted = now.with(member.withVote(true));
@@ -289,14 +292,15 @@ public record MemberRules(
     return Optional.empty();
   }
 
-  /// Why a primary refuses to append a new membership.
+  /// Why a primary rejects a new membership.
   public enum ChangeDenial {
-    /// The primary has committed no entry of its own term yet, or the cluster is not founded.
+    /// The primary has not committed an entry of its own term yet, or the cluster is not
+    /// bootstrapped.
     NOT_READY,
     /// The previous change is not committed.
     CHANGE_PENDING,
     HANDING_OVER,
-    /// More than one member differs, or the key of a member that has one.
+    /// More than one member differs, or an existing key would change.
     NOT_ONE_CHANGE,
     /// The id belonged to a former member.
     ID_RETIRED,
@@ -317,17 +321,17 @@ public record MemberRules(
     /// The change is made and committed.
     record Done() implements ChangeStep {}
 
-    /// The change cannot start yet, or is in progress: ask again.
+    /// The change cannot start yet, or is in progress. The caller must retry.
     record Later(String why) implements ChangeStep {}
 
-    /// Hand in `Event.ChangeProposed` with this membership, and ask again.
+    /// The caller must submit `Event.ChangeProposed` with this membership, and then retry.
     record Propose(Membership wanted) implements ChangeStep {}
 
-    /// Another server must be primary first: hand in `Event.TakeOverRequested`, and ask the new
-    /// primary.
+    /// Another server must become primary first. The caller must submit `Event.TakeOverRequested`,
+    /// and then retry at the new primary.
     record HandOver(Optional<ServerId> target) implements ChangeStep {}
 
-    /// The change is not allowed; `sentence` gives the reason with the numbers.
+    /// The change is not allowed. `reason` is a message for the operator.
     record Refused(String sentence) implements ChangeStep {}
   }
 }

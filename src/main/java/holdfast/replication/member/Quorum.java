@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Majorities. A quorum is more than half of *all* voters of a membership, but only voters that
-/// `Membership.counts` contribute to it.
+/// Computes majorities. A quorum is more than half of *all* voters of a membership, but only voters
+/// for which `Membership.counts` is true contribute to it.
 public final class Quorum {
   private Quorum() {}
 
@@ -25,14 +25,15 @@ public final class Quorum {
     return count >= membership.quorum();
   }
 
-  /// The highest index that a quorum of each list in force holds: the new commit index.
+  /// Returns the highest index that a quorum of both memberships holds. This is the candidate for
+  /// the new commit index.
   public static long index(JointMembership views, ToLongFunction<ServerId> match) {
     long index = index(views.latest(), match);
     return views.pending() ? Math.min(index, index(views.before(), match)) : index;
   }
 
-  /// The highest index that a quorum of `membership` holds, given each voter's match index; 0 if
-  /// there is no quorum.
+  /// Returns the highest index that a quorum of `membership` holds, given each voter's match index,
+  /// or 0 if there is no quorum.
   static long index(Membership membership, ToLongFunction<ServerId> match) {
     List<Long> held = new ArrayList<>();
     for (ServerId voter : membership.voters()) {

@@ -6,11 +6,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
 import java.util.Optional;
 
-/// How much a server's data directory has, so that two servers of different clusters can say which
-/// side has the messages.
+/// A summary of a server's data directory. When servers of different clusters meet, it shows the
+/// operator which of them has the messages.
 ///
 /// @param logEntries the index of the last log entry
-/// @param putAside older data beside an empty directory, or an unfinished restore; as named there
+/// @param putAside the name of quarantined data or of an unfinished restore, if the directory is
+///     otherwise empty
 /// @param databaseLost see `StoredLog.hasState`
 public record DirectoryContent(
     @JsonInclude(NON_DEFAULT) long logEntries,
@@ -23,7 +24,7 @@ public record DirectoryContent(
     this(logEntries, accounts, putAside, false);
   }
 
-  /// The amounts, for example `51,204 log entries and 12 accounts`.
+  /// Formats the counts, for example as `51,204 log entries and 12 accounts`.
   public String amounts() {
     return String.format(
         Locale.ROOT,

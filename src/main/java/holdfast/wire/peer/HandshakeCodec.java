@@ -11,13 +11,15 @@ import holdfast.wire.FrameException;
 import java.util.List;
 import java.util.Optional;
 
-/// The handshake's frames as bytes. Lines go in without their newline and come out with it.
+/// Encodes and decodes handshake frames. Input lines have no trailing newline; output lines end
+/// with one.
 public final class HandshakeCodec {
-  /// The versions of this protocol that this server speaks. Builds before Holdfast 1.0 spoke 1 and
-  /// 2, and numbered commands and frames differently: they must never be linked.
+  /// The peer protocol versions that this server supports. Builds before Holdfast 1.0 used versions
+  /// 1 and 2, with different command and frame numbering, and must never be able to connect.
   public static final HandshakeFrame.Versions PROTOCOL = new HandshakeFrame.Versions(3, 3);
 
-  /// JOIN_REPLY: the first two fields after `accepted` if that is true, else the last two.
+  /// The payload of JOIN_REPLY. It has `clusterId` and `members` if `accepted` is true, and `code`
+  /// and `reason` otherwise.
   private record JoinReply(
       boolean accepted,
       Optional<String> clusterId,
@@ -34,10 +36,10 @@ public final class HandshakeCodec {
 
   private HandshakeCodec() {}
 
-  /// A frame and the number that its sender claims.
+  /// A frame, and the server id that its sender claims to have.
   public record Received(int from, HandshakeFrame frame) {}
 
-  /// `self`: the sender's number.
+  /// Encodes a frame from the server with the id `self`.
   public static byte[] encode(int self, HandshakeFrame frame) {
     return PeerCodec.line(new ServerId(self), type(frame), 0, payload(frame));
   }
@@ -66,9 +68,9 @@ public final class HandshakeCodec {
     };
   }
 
-  /// Reads a frame.
+  /// Decodes a frame.
   ///
-  /// @throws FrameException if it is none of the handshake's
+  /// @throws FrameException if it is not a valid handshake frame
   public static Received decode(byte[] line) throws FrameException {
     Envelope frame = Envelope.of(line);
     return new Received(frame.sender().value(), frame(frame));
@@ -89,7 +91,7 @@ public final class HandshakeCodec {
         yield join;
       }
       case "JOIN_REPLY" -> frame.payload(JoinReply.class).frame();
-      default -> throw new FrameException(ErrorCode.UNKNOWN_TYPE, "no frame of the handshake");
+      default -> throw new FrameException(ErrorCode.UNKNOWN_TYPE, "not a handshake frame");
     };
   }
 }

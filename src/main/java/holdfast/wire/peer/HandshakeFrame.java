@@ -6,35 +6,39 @@ import holdfast.util.Max;
 import java.util.List;
 import java.util.Optional;
 
-/// The frames by which two servers prove the cluster's secret to each other, before anything else
-/// is read on the link. Each begins with a nonce for the other to prove itself over. The one that
-/// dialled proves first: a caller without the secret gets nothing for offline guessing. Then each
-/// tells who it is. A server that is to become a member says JOIN instead, and the connection ends
-/// with the answer.
+/// The frames with which two servers prove to each other that they know the cluster secret, before
+/// anything else is read from the link.
+///
+/// Each side first sends a nonce, which the other side's proof must cover. The dialer sends its
+/// proof first, so a caller without the secret gets no material for offline guessing. Then both
+/// sides send their identities. A server that wants to become a member sends JOIN instead, and the
+/// connection is closed after the response.
 public sealed interface HandshakeFrame {
-  /// PEER_HELLO, from the dialler.
+  /// PEER_HELLO, sent by the dialer.
   ///
-  /// @param cluster the cluster's name, for the log of a server that dials the wrong one
+  /// @param cluster the cluster's name, used in log messages when a server dials the wrong cluster
   record Hello(String nonce, String cluster, Versions protocol) implements HandshakeFrame {}
 
-  /// PEER_WELCOME, from the other.
+  /// PEER_WELCOME, sent by the acceptor.
   ///
-  /// @param salt with which the keys of both proofs are derived
+  /// @param salt the salt from which the keys of both proofs are derived
   record Welcome(String nonce, String salt) implements HandshakeFrame {}
 
-  /// PEER_PROOF, first the dialler's, then the other's.
+  /// PEER_PROOF, sent first by the dialer and then by the acceptor.
   ///
-  /// @param before the same with the secret that is being replaced; only from a dialler that has
-  ///   two
+  /// @param before a second proof that uses the previous secret, sent only by a dialer during
+  ///     secret rotation
   record Proof(String proof, Optional<String> before) implements HandshakeFrame {}
 
-  /// PEER_IDENTITY: who the dialler is; in return, who the other is, which accepts it.
+  /// PEER_IDENTITY, sent by the dialer. The acceptor accepts the link by responding with its own
+  /// identity.
   record Identity(@JsonUnwrapped PeerIdentity identity) implements HandshakeFrame {}
 
-  /// PEER_REFUSED, from the one that was dialled, at any time. `reason` is a sentence for the
-  /// operator, and empty before the proofs.
+  /// PEER_REFUSED, which the acceptor may send at any time.
   ///
-  /// @param identity after the proofs: who refuses, if it belongs to a cluster
+  /// @param reason a message for the operator; empty before the proofs are exchanged
+  /// @param identity the acceptor's identity, if the proofs were exchanged and it belongs to a
+  ///     cluster
   record Refused(String code, String reason, @JsonUnwrapped Optional<PeerIdentity> identity)
       implements HandshakeFrame {
     public Refused {
@@ -42,7 +46,7 @@ public sealed interface HandshakeFrame {
     }
   }
 
-  /// JOIN: who the dialler is, and where it is to be reached as a member.
+  /// JOIN: the dialer's identity, and the address that it will have as a member.
   record Join(
       @JsonUnwrapped PeerIdentity identity,
       String host,
@@ -50,19 +54,19 @@ public sealed interface HandshakeFrame {
       @Max(Max.PORT) int peerPort)
       implements HandshakeFrame {}
 
-  /// JOIN_REPLY with `accepted` true: it is a member now.
+  /// JOIN_REPLY with `accepted` true: the dialer is now a member.
   ///
-  /// @param members all of them, as the log states them
+  /// @param members all members, as recorded in the log
   record Joined(String clusterId, List<Member> members) implements HandshakeFrame {
     public Joined {
       members = List.copyOf(members);
     }
   }
 
-  /// JOIN_REPLY with `accepted` false: why not. `reason` is a sentence for the operator.
+  /// JOIN_REPLY with `accepted` false. `reason` is a message for the operator.
   record JoinRefused(String code, String reason) implements HandshakeFrame {}
 
-  /// The versions, oldest to newest, that a server can read.
+  /// The inclusive range of versions that a server can read.
   record Versions(int min, int max) {
     public boolean overlaps(Versions other) {
       return min <= other.max && other.min <= max;

@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
-/// The peer port's frames as bytes, after the handshake: `{type, term, server_id, payload}`, in
-/// this order. Lines go in without their newline and come out with it. A command is embedded as its
-/// own bytes, and sliced out as exactly those.
+/// Encodes and decodes the frames that servers exchange after the handshake: `{type, term,
+/// server_id, payload}`, in this order. Input lines have no trailing newline; output lines end with
+/// one. Commands are embedded and extracted byte for byte.
 public final class PeerCodec {
-  /// The beginnings of frames that a server sends only after it has received one.
+  /// The prefixes of the frames that a server sends only in response to another frame.
   private static final List<byte[]> RESPONSES =
       Stream.of("READ_INDEX_REPLY", "HEARTBEAT_ACK", "REPLICATE_ACK", "SNAPSHOT_ACK")
           .map(type -> ("{\"type\":\"" + type + '"').getBytes(StandardCharsets.US_ASCII))
@@ -27,8 +27,8 @@ public final class PeerCodec {
 
   private PeerCodec() {}
 
-  /// A frame and the server that says it sent it: the caller checks that this is the server its
-  /// link was authenticated as.
+  /// A frame and its claimed sender. The caller must check that the link was authenticated as that
+  /// sender.
   ///
   /// @param decoded the entries of a REPLICATE whose commands this version can read
   public record PeerReceived(ServerId from, PeerFrame frame, List<DecodedEntry> decoded) {}
@@ -68,13 +68,14 @@ public final class PeerCodec {
     };
   }
 
-  /// Encodes a request without effect that servers of every version and in every role respond to.
-  /// No read has the id 0, so the response is ignored.
+  /// Encodes a harmless request to which servers of every version and in every role respond. No
+  /// read has the id 0, so the response is ignored.
   public static byte[] probe(int self) {
     return encode(new ServerId(self), new PeerFrame.ReadIndex(0, 0));
   }
 
-  /// Whether a line shows that its sender receives this server's frames. Reads only its type.
+  /// Returns whether a line is a response, which proves that its sender receives this server's
+  /// frames. Reads only the type.
   public static boolean isResponse(byte[] line) {
     for (byte[] head : RESPONSES) {
       if (line.length > head.length && Arrays.equals(line, 0, head.length, head, 0, head.length)) {
@@ -100,9 +101,9 @@ public final class PeerCodec {
     Json.prepare(List.of(PeerFrame.Heartbeat.class, PeerFrame.HeartbeatAck.class));
   }
 
-  /// Reads a frame.
+  /// Decodes a frame.
   ///
-  /// @throws FrameException if it is none of ours; the link it came on is to be closed
+  /// @throws FrameException if the frame is invalid. The caller must then close the link
   public static PeerReceived decode(byte[] line) throws FrameException {
     return RawRows.isRaw(line) ? RawRows.decode(line) : PeerReader.read(line);
   }
@@ -120,13 +121,13 @@ public final class PeerCodec {
           streamed(self, "COMMIT", m.term(), json -> ReplicationCodecs.write(m, json));
       case PeerMessage.TakeOver _, PeerMessage.TakeMeIn _ -> bound(self, message.term(), message);
       case PeerMessage.Heartbeat _, PeerMessage.HeartbeatAck _, PeerMessage.VoteResponse _ -> {
-        Check.that(false, "heartbeats and votes travel as frames of their own");
+        Check.that(false, "heartbeats and votes must be sent as their own frame types");
         yield new byte[0];
       }
     };
   }
 
-  /// Returns a frame with its newline.
+  /// Encodes a frame, followed by a newline.
   static byte[] line(ServerId self, String type, long term, Object payload) {
     return Json.frame(type, json -> head(self, term, json).writePOJOProperty("payload", payload));
   }

@@ -19,39 +19,40 @@ import holdfast.replication.member.MemberChange;
 import java.util.List;
 import java.util.Optional;
 
-/// A frame of the peer port without its `type`, `term` and `server_id`. Core messages carry their
-/// term themselves.
+/// A frame between servers, without the envelope fields `type` and `server_id`. Its term, if it has
+/// one, is encoded in the envelope instead of the payload.
 @JsonIgnoreProperties(value = "term", allowSetters = true)
 public sealed interface PeerFrame {
-  /// A message between replicas; `HEARTBEAT`, `HEARTBEAT_ACK` and `VOTE_RESPONSE` travel with more,
-  /// see below.
+  /// A message of the replication core. HEARTBEAT, HEARTBEAT_ACK and VOTE_RESPONSE carry additional
+  /// fields, so they have their own records.
   record Core(PeerMessage message) implements PeerFrame {}
 
-  /// HEARTBEAT, at least once a second with what backups need for STATUS.
+  /// HEARTBEAT. At least once per second it includes the report that backups need for STATUS.
   record Heartbeat(
       @JsonUnwrapped PeerMessage.Heartbeat message, @JsonUnwrapped Optional<ClusterReport> report)
       implements PeerFrame {}
 
-  /// What the primary tells of the cluster.
+  /// The primary's report on the cluster.
   ///
   /// @param servers the table that STATUS shows
-  /// @param failuresTolerated how many more voters may fail
+  /// @param failuresTolerated how many more voter failures the cluster tolerates
   /// @param failuresAwaitingFiles see `OkPayload.Status`
-  /// @param time the cluster's, ms since the epoch
-  /// @param push absent: the primary does not know yet
+  /// @param time the cluster time, in milliseconds since the epoch
+  /// @param push the progress of push notifications, or empty if the primary does not know it yet
   record ClusterReport(
       List<ServerStatus> servers,
       @JsonInclude(NON_DEFAULT) int failuresTolerated,
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       long time,
       Optional<PushProgress> push) {
-    /// The report of a primary that does not know the progress of push notifications yet.
+    /// Creates the report of a primary that does not know the progress of push notifications yet.
     public ClusterReport(List<ServerStatus> servers, int failuresTolerated, long time) {
       this(servers, failuresTolerated, 0, time, Optional.empty());
     }
   }
 
-  /// Push notifications are sent for all messages up to the id `upTo`, except for `backlogs`.
+  /// Push notifications have been sent for all messages up to the id `upTo`, except for those in
+  /// `backlogs`.
   record PushProgress(long upTo, List<PushBacklog> backlogs) {}
 
   /// `account` has yet to be notified of the messages from the id `from` on.
@@ -60,25 +61,25 @@ public sealed interface PeerFrame {
   record HeartbeatAck(@JsonUnwrapped PeerMessage.HeartbeatAck message, @JsonUnwrapped Report report)
       implements PeerFrame {}
 
-  /// A vote.
+  /// A response to a vote request.
   ///
-  /// @param time the voter's wall clock, ms since the epoch
+  /// @param time the voter's wall-clock time, in milliseconds since the epoch
   record VoteResponse(PeerMessage.VoteResponse message, long time) implements PeerFrame {}
 
-  /// The sender's disk is full, so that it stores nothing, or has room again. It acknowledges no
-  /// heartbeats meanwhile, which could say so.
+  /// Reports whether the sender's disk is full. This needs its own frame, because a server with a
+  /// full disk does not acknowledge heartbeats.
   record DiskFull(@JacksonInject("term") long term, boolean full) implements PeerFrame {}
 
-  /// What a backup tells of itself.
+  /// A backup's report on itself.
   ///
-  /// @param time its wall clock, ms since the epoch
-  /// @param digestIndex a multiple of 1,000, or 0
-  /// @param digest running digest up to there, hex
-  /// @param syncMs how long its disk takes for a sync, ms; 0: less than 1
-  /// @param rescue absent: there is nothing of an earlier timeline
-  /// @param doubt absent: there is none
-  /// @param filesIndex it has the files of all commands up to this log index, except for lost ones.
-  ///   Version 1.0.0 does not say
+  /// @param time its wall-clock time, in milliseconds since the epoch
+  /// @param digestIndex the log index that `digest` covers: a multiple of 1,000, or 0
+  /// @param digest the running digest up to `digestIndex`, in hex
+  /// @param syncMs its fsync latency in milliseconds, rounded down
+  /// @param rescue its writes from an earlier timeline, if any
+  /// @param doubt known or suspected corruption of its database, if any
+  /// @param filesIndex the log index up to which it has the files of all commands, except for lost
+  ///     files. Version 1.0.0 does not send this field
   record Report(
       long lagMs,
       long time,
@@ -92,34 +93,41 @@ public sealed interface PeerFrame {
       Optional<Doubt> doubt,
       Optional<Long> filesIndex) {}
 
-  /// What a backup suspects or knows of its own database.
+  /// Known or suspected corruption of a backup's database.
   ///
-  /// @param damaged it needs a snapshot
-  /// @param request it asks for a comparison of all rows, once for each number; 0: for none
+  /// @param damaged whether the database is known to be corrupt, so that the backup needs a
+  ///     snapshot
+  /// @param request requests a comparison of all rows, once for each distinct value; 0 if no
+  ///     comparison is requested
   record Doubt(@JsonInclude(NON_DEFAULT) boolean damaged, @JsonInclude(NON_DEFAULT) long request) {
     public static final Doubt NONE = new Doubt(false, 0);
   }
 
-  /// How many writes of an earlier timeline a server has that are to be logged again (`waiting`),
-  /// and how many could not be.
+  /// Counts a server's writes from an earlier timeline: those that are `waiting` to be logged
+  /// again, and those that could not be replayed.
   record Rescue(@JsonProperty("rescuing") long waiting, long unreplayable) {
     public static final Rescue NONE = new Rescue(0, 0);
   }
 
-  /// A frame that takes a write or a read index to the primary, or its answer back.
+  /// A frame that carries a write or a read index request to the primary, or the response back.
   sealed interface RequestFrame extends PeerFrame {}
 
-  /// A client's write: `session` is the connection's number on the sender, `number` runs from 1 for
-  /// each session and term. `command` is the bytes of the command without time.
+  /// A client write that is forwarded to the primary.
+  ///
+  /// @param session identifies the client connection on the sender
+  /// @param number the sequence number, which starts at 1 for each session and term
+  /// @param command the encoded command, without a timestamp
   record Forward(long term, long session, long number, byte[] command, AckLevel ack)
       implements RequestFrame {}
 
-  /// Where it stands: with ack=all at commit, and how many voters have it; with ack=primary as soon
-  /// as it is on the primary's disk.
+  /// Reports the log position of a forwarded write. With ack=all it is sent on commit, and `acked`
+  /// is the number of voters that have the entry. With ack=primary it is sent as soon as the entry
+  /// is on the primary's disk.
   record Forwarded(long term, long session, long number, long index, long entryTerm, int acked)
       implements RequestFrame {}
 
-  /// The primary did not log it. GAP: an earlier number is missing, forward again from `expected`.
+  /// The primary did not append a forwarded write. The code `GAP` means that an earlier write is
+  /// missing, and that the sender must forward again from the number `expected`.
   record ForwardRefused(long term, long session, long number, String code, long expected)
       implements RequestFrame {
     public static final String GAP = "GAP";
@@ -127,72 +135,73 @@ public sealed interface PeerFrame {
 
   record ReadIndex(@JacksonInject("term") long term, long readId) implements RequestFrame {}
 
-  /// `index` is -1 when refused.
+  /// The response to READ_INDEX. `index` is -1 if the request was rejected.
   record ReadIndexReply(long term, long readId, long index) implements RequestFrame {}
 
   /// The primary offers a snapshot.
   ///
-  /// @param logTerm with `logIndex`: a member that has this entry needs no snapshot. For a member
-  ///   of an earlier timeline, `logIndex` is the last one before this timeline
-  /// @param replaces the member's log lacks nothing, but its database is lost or damaged. Version
-  ///   1.0.0 decides that for the member, as of `logIndex`; later ones send 0
+  /// @param logIndex a member that has the entry with this index and `logTerm` needs no snapshot.
+  ///     For a member of an earlier timeline, this is the last index before the current timeline
+  /// @param replaces whether the member's log is complete, but its database is lost or corrupt.
+  ///     Version 1.0.0 decides this for the member, as of `logIndex`; later versions send 0 as the
+  ///     index
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
 
-  /// The part of the snapshot that the member asked for.
+  /// The part of the snapshot that the member requested.
   record SnapshotRows(@JacksonInject("term") long term, @JsonUnwrapped SnapshotPart part)
       implements PeerFrame {}
 
   /// The receiver's progress with a snapshot.
   ///
-  /// @param reached how far it has got, in the words of the part that it received last
-  /// @param lastIndex the end of the receiver's log, if the snapshot has ended
+  /// @param reached the `SnapshotPart.to` position of the last part received
+  /// @param lastIndex the last index of the receiver's log, once the transfer has ended
   record SnapshotAck(@JacksonInject("term") long term, State state, String reached, long lastIndex)
       implements PeerFrame {
-    /// How far it is.
+    /// The state of the transfer.
     public enum State {
-      /// The part after `reached` is wanted.
+      /// The receiver requests the part after `reached`.
       RECEIVING,
-      /// All of it is there and is being verified.
+      /// The snapshot is complete and is being verified.
       PREPARING,
-      /// The server starts anew with it.
+      /// The receiver is restarting to install the snapshot.
       INSTALLING,
-      /// It is installed, or not needed.
+      /// The snapshot is installed, or is not needed.
       ENDED,
-      /// It cannot be taken now.
+      /// The receiver cannot accept a snapshot now.
       REFUSED
     }
   }
 
-  /// What somebody wants of the membership, passed on to the primary; asked again until the answer
-  /// is DONE or REFUSED.
+  /// A membership change that is forwarded to the primary. The sender retries until the response is
+  /// DONE or REFUSED.
   ///
-  /// @param changeId the sender's number for it
+  /// @param changeId the id that the sender assigned to the change
   record Change(long term, long changeId, MemberChange change) implements PeerFrame {}
 
-  /// How far the primary is with it.
+  /// The primary's response to CHANGE.
   ///
-  /// @param sentence why it is not done, empty if it is
+  /// @param sentence the reason why the change is not done, or an empty string if it is done
   record ChangeReply(
       @JacksonInject("term") long term,
       long changeId,
       Progress progress,
       @JsonProperty("reason") String sentence)
       implements PeerFrame {
-    /// How far it is.
+    /// The state of the change.
     public enum Progress {
-      /// The log states it, for good.
+      /// The change is committed.
       DONE,
-      /// It is under way, or waits; ask again.
+      /// The change is in progress or waiting. The sender must retry.
       LATER,
-      /// It may not be.
+      /// The change is not allowed.
       REFUSED
     }
   }
 
-  /// Who is online on the sender: with `all` the whole list (in parts; the first part has `first`),
-  /// else a change.
+  /// The accounts that are online on the sender. If `all` is true, this is a part of the complete
+  /// list, and `first` marks the first part. Otherwise it is an incremental update.
   record Presence(
       @JacksonInject("term") long term,
       boolean all,
@@ -201,8 +210,8 @@ public sealed interface PeerFrame {
       List<Long> offline)
       implements PeerFrame {}
 
-  /// What an operator should know of the sender, or, if it is primary, of the cluster. Sent again
-  /// while it lasts; empty: it is over.
+  /// The sender's warnings for operators. A primary includes warnings about the whole cluster. The
+  /// frame is resent while the warnings apply, and an empty list clears them.
   record Warnings(@JacksonInject("term") long term, List<String> warnings) implements PeerFrame {}
 
   /// `account` is typing in `conversation`.
@@ -212,15 +221,15 @@ public sealed interface PeerFrame {
   /// whereas a frame of an unknown type closes its link.
   record Obsolete() implements PeerFrame {}
 
-  /// A frame of the comparison of all rows, which the primary leads. Keys are decimal strings,
-  /// because they take all 64 bits.
+  /// A frame of a scrub, in which the primary compares the rows of all servers. Keys are decimal
+  /// strings, because they use all 64 bits.
   sealed interface ScrubFrame extends PeerFrame {
     @JacksonInject("term")
     long term();
   }
 
-  /// Asks for the digest of the slice of `table` that begins at the key `from`, as of the applied
-  /// index `index`. Only a server that runs `version` answers.
+  /// Requests the digest of the slice of `table` that begins at the key `from`, as of the applied
+  /// index `index`. Only servers that run `version` respond.
   record ScrubAsk(long term, long number, String version, long index, String table, String from)
       implements ScrubFrame {
     public ScrubAsk {
@@ -228,11 +237,11 @@ public sealed interface PeerFrame {
     }
   }
 
-  /// The reply to SCRUB_ASK.
+  /// The response to SCRUB_ASK.
   ///
-  /// @param digest absent: the sender's database is damaged
-  /// @param next the key at which the next slice begins; absent at the end of the table
-  /// @param tookUs how long hashing took
+  /// @param digest the digest of the slice, or empty if the sender's database is corrupt
+  /// @param next the first key of the next slice, or empty at the end of the table
+  /// @param tookUs how long hashing took, in microseconds
   /// @param unverified see `ScrubGroup`
   record ScrubReply(
       long term,
@@ -247,40 +256,44 @@ public sealed interface PeerFrame {
     }
   }
 
-  /// The result of the last whole round, which began at the log index `index`.
+  /// The result of the last complete scrub round, which began at the log index `index`.
   ///
-  /// @param number of the round's last question; 0: the round was in an earlier term
+  /// @param number the number of the round's last SCRUB_ASK, or 0 if the round ran in an earlier
+  ///     term
   record ScrubResult(
       long term, long index, List<ScrubGroup> groups, @JsonInclude(NON_DEFAULT) long number)
       implements ScrubFrame {}
 
-  /// Servers with the same `group` have equal rows, unless it is `DAMAGED`.
+  /// Assigns a server to a group. Servers in the same group have equal rows, unless the group is
+  /// `CORRUPT`.
   ///
-  /// @param unverified its rows came from a snapshot that no round has confirmed. They would repeat
-  ///   the sender's damage, so they do not count towards a majority
+  /// @param unverified whether the server's rows came from a snapshot that no round has confirmed
+  ///     yet. Such rows would share any corruption of their source, so they do not count towards a
+  ///     majority
   record ScrubGroup(ServerId serverId, int group, @JsonInclude(NON_DEFAULT) boolean unverified) {
     public static final int DAMAGED = 0;
   }
 
-  /// A frame about the files of messages. Files never change, so these frames need no term and hold
+  /// A frame about attached files. Files are immutable, so these frames need no term and are valid
   /// in every timeline.
   sealed interface FileFrame extends PeerFrame {}
 
-  /// The sender has a new file. The receiver fetches it, and answers FILE_HELD.
+  /// Announces a new file. The receiver fetches it, and responds with FILE_HELD.
   record FileOffer(StoredFile file) implements FileFrame {}
 
-  /// The sender has a durable copy, and keeps it for an hour even if no message names it.
+  /// Confirms that the sender has a durable copy. The sender keeps it for an hour even if no
+  /// message refers to it.
   record FileHeld(StoredFile file) implements FileFrame {}
 
-  /// Asks for up to `length` bytes from the offset `at`.
+  /// Requests up to `length` bytes from the offset `at`.
   record FileAsk(StoredFile file, long at, int length) implements FileFrame {}
 
-  /// The reply to FILE_ASK; without bytes if the sender has no intact copy.
+  /// The response to FILE_ASK. `bytes` is empty if the sender has no intact copy.
   record FilePiece(StoredFile file, long at, byte[] bytes) implements FileFrame {}
 
-  /// Asks for a FILE_REPORT.
+  /// Requests a FILE_REPORT.
   record FileQuery() implements FileFrame {}
 
-  /// How many files of the commands up to the id `asOf` the sender lacks.
+  /// Reports how many files the sender is missing, among those of the commands up to the id `asOf`.
   record FileReport(long asOf, int lacking) implements FileFrame {}
 }

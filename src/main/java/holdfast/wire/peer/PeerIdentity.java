@@ -9,15 +9,16 @@ import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import java.util.Optional;
 
-/// Who a server is beyond its number.
+/// The identity and capabilities that a server presents in the handshake.
 ///
-/// @param clusterId the cluster it belongs to; absent until it has applied the founding entry
-/// @param memberKey the random identity of its data directory, 128 bits, hex
-/// @param bootId random per process
-/// @param commandVersions those that it can read, from the one that its cluster uses
-/// @param frameVersion the newest version of the frames between servers that it can read
-/// @param address where it listens; absent: not told
-/// @param content how much its data directory has
+/// @param clusterId the id of its cluster, or empty until it has applied the bootstrap entry
+/// @param memberKey the random identity of its data directory, 128 bits in hex
+/// @param bootId a random id that changes with every restart
+/// @param commandVersions the command versions that it can read, starting with the version that its
+///     cluster uses
+/// @param frameVersion the newest peer frame version that it can read
+/// @param address its listening address, if it announces one
+/// @param content a summary of its data directory
 public record PeerIdentity(
     @JsonInclude(ALWAYS) Optional<String> clusterId,
     String memberKey,
@@ -26,23 +27,23 @@ public record PeerIdentity(
     int frameVersion,
     Optional<Address> address,
     @JsonUnwrapped DirectoryContent content) {
-  /// Where a server listens for clients and for its peers.
+  /// The address at which a server listens for clients and peers.
   public record Address(String host, int clientPort, int peerPort) {}
 
-  /// The newest version of the frames. A frame of a later version may be sent only to servers that
-  /// show that version (`PeerLinks.frameVersion`); a new field needs none.
+  /// The newest peer frame version. A new frame type may be sent only to servers that announce the
+  /// version that introduced it (see `PeerLinks.frameVersion`). A new field needs no new version.
   public static final int FRAME_VERSION = 2;
 
-  /// The version of the frames that introduced keepalives: empty lines from the dialler.
+  /// The frame version that introduced keepalives, which are empty lines from the dialer.
   private static final int KEEPALIVE_VERSION = 2;
 
-  /// The versions of commands of a server that has no cluster yet.
+  /// The command versions that a server announces while it belongs to no cluster.
   public static final Versions ALL_COMMANDS = new Versions(1, CommandCodec.VERSION);
 
-  /// Digits of a cluster's id in sentences.
+  /// The number of digits of a cluster id that messages show.
   private static final int SHORT_ID = 8;
 
-  /// A server that runs this version.
+  /// Creates the identity of a server that runs this version.
   public PeerIdentity(
       Optional<String> clusterId,
       String memberKey,
@@ -52,37 +53,39 @@ public record PeerIdentity(
     this(clusterId, memberKey, bootId, commandVersions, FRAME_VERSION, Optional.empty(), content);
   }
 
-  /// A server that has no cluster yet, or none that uses new commands.
+  /// Creates the identity of a server that has no cluster yet, or whose cluster uses command
+  /// version 1.
   public PeerIdentity(Optional<String> clusterId, String memberKey, String bootId) {
     this(clusterId, memberKey, bootId, ALL_COMMANDS, DirectoryContent.NOTHING);
   }
 
-  /// Returns a copy that announces `own` as this server's address; empty: none is announced.
+  /// Returns a copy that announces `own` as its address, or no address if `own` is empty.
   public PeerIdentity at(Optional<Address> own) {
     return new PeerIdentity(
         clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
   }
 
-  /// Whether the server sends and accepts keepalives, and stops its signs of life on a link that
-  /// carries none.
+  /// Returns whether the server sends and accepts keepalives. Such a server stops sending liveness
+  /// signals on a link on which no keepalives arrive.
   public boolean usesKeepalives() {
     return frameVersion >= KEEPALIVE_VERSION;
   }
 
-  /// Whether the server belongs to a cluster, or has an entry of one that is being founded.
+  /// Returns whether the server belongs to a cluster, or has a log entry of a cluster that is being
+  /// bootstrapped.
   public boolean hasCluster() {
     return clusterId.isPresent() || content.logEntries() > 0;
   }
 
-  /// Its cluster, for example `cluster ab12cd34`.
+  /// Names the server's cluster, for example `cluster ab12cd34`.
   public String clusterName() {
     return clusterId
         .map(id -> "cluster " + id.substring(0, Math.min(SHORT_ID, id.length())))
-        .orElse("a cluster that is being founded");
+        .orElse("a cluster that is being bootstrapped");
   }
 
-  /// Its cluster and how much it has, for example `cluster ab12cd34 with 51,204 log entries and 12
-  /// accounts`.
+  /// Describes the server's cluster and data, for example `cluster ab12cd34 with 51,204 log entries
+  /// and 12 accounts`.
   public String clusterText() {
     return clusterName() + " with " + content.amounts();
   }

@@ -58,7 +58,8 @@ final class PeerPayloads {
   }
 
   record Typing(long account, long low, long high) {
-    /// Fails while the payload is bound if the ids are not those of a conversation.
+    /// Validates the ids during binding, so that an invalid conversation is reported as an invalid
+    /// frame.
     Typing {
       ConversationId _ = new ConversationId(low, high);
     }
@@ -72,7 +73,8 @@ final class PeerPayloads {
     }
   }
 
-  /// FORWARD_REPLY: either `code` and `expected`, or the three fields before them.
+  /// The payload of FORWARD_REPLY. It has `index`, `entryTerm` and `acked` on success, and `code`
+  /// and `expected` on rejection.
   record ForwardReply(
       @Max(INTEGER_MAX) long session,
       @Max(INTEGER_MAX) long number,
@@ -118,7 +120,7 @@ final class PeerPayloads {
     }
   }
 
-  /// READ_INDEX_REPLY; `index` is `null` if it is refused.
+  /// The payload of READ_INDEX_REPLY. `index` is `null` if the request was rejected.
   record ReadIndexReply(
       @Max(INTEGER_MAX) long readId, @JsonInclude(ALWAYS) @Max(INTEGER_MAX) Optional<Long> index) {
     static ReadIndexReply of(PeerFrame.ReadIndexReply f) {
@@ -158,7 +160,7 @@ final class PeerPayloads {
             case "REPLACE" -> fields.replace(subject, memberKey);
             case "TRANSFER" -> new MemberChange.Transfer(subject);
             default ->
-                throw FrameException.badRequest("`change` is not one that this version knows");
+                throw FrameException.badRequest("`change` is not supported by this version");
           };
       return new PeerFrame.Change(term, changeId, asked);
     }

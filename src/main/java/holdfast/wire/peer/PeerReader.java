@@ -34,7 +34,7 @@ final class PeerReader {
           PeerFrame.Typing.class,
           PeerFrame.Change.class);
 
-  /// The frames that are bound directly, by `type`.
+  /// The frames that are bound directly to their records, by `type`.
   static final Map<String, Class<? extends PeerFrame>> BOUND =
       RecordShape.byTypeName(PeerFrame.class);
 

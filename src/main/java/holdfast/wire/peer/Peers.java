@@ -13,9 +13,9 @@ public interface Peers {
   /// Sends the queued frames. Never blocks.
   void flush();
 
-  /// Keeps links to exactly these members from now on.
+  /// Sets the members to which this server maintains links, and closes all other outgoing links.
   void dial(List<Member> members);
 
-  /// Replica thread: closes the link that `peer` has opened.
+  /// Closes the link that `peer` has opened. Called on the replica thread.
   void drop(ServerId peer);
 }

@@ -7,23 +7,24 @@ import holdfast.wire.FrameException;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/// SNAPSHOT_ROWS with its rows as bytes, for which base64 would take a third more: a zero byte, the
-/// frame as JSON with empty `rows`, another zero byte, and the rows. Bytes that end a line are
-/// escaped there.
+/// Encodes SNAPSHOT_ROWS with binary rows, because base64 would be a third larger. The line
+/// consists of a zero byte, the JSON frame with empty `rows`, another zero byte, and the rows. Line
+/// terminators within the rows are escaped.
 final class RawRows {
   private static final byte[] NO_ROWS = {};
 
-  /// Before and after the JSON text, which has none.
+  /// Encloses the JSON text, which never contains a zero byte.
   private static final byte BORDER = 0;
 
   private static final byte ESCAPE = 0x1b;
 
-  /// Makes another byte of an escaped one, and back.
+  /// An escaped byte is XORed with this mask.
   private static final byte CHANGE = 0x40;
 
   private RawRows() {}
 
-  /// Where the JSON text of such a line ends; 0 if it is another frame.
+  /// Returns the offset of the delimiter after the JSON text, or 0 if the line is not in this
+  /// format.
   private static int border(byte[] line) {
     if (line.length == 0 || line[0] != BORDER) {
       return 0;
@@ -52,7 +53,7 @@ final class RawRows {
     ByteArrayOutputStream line =
         new ByteArrayOutputStream(head.length + rows.length + rows.length / 50 + 2);
     line.write(BORDER);
-    // Without its newline.
+    // Omit the newline.
     line.write(head, 0, head.length - 1);
     line.write(BORDER);
     for (byte value : rows) {
@@ -94,7 +95,7 @@ final class RawRows {
   }
 
   private static FrameException bad() {
-    return new FrameException(ErrorCode.BAD_FRAME, "no SNAPSHOT_ROWS with bytes");
+    return new FrameException(ErrorCode.BAD_FRAME, "invalid binary SNAPSHOT_ROWS frame");
   }
 
   private static SnapshotPart withRows(SnapshotPart part, byte[] rows) {

@@ -19,8 +19,8 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
 /// Streaming codecs for the payloads of the frames that every write causes: FORWARD, REPLICATE,
-/// REPLICATE_ACK and COMMIT. A command is embedded as its own bytes, and sliced out of `line` as
-/// exactly those. An absent field is `null` while a payload is read.
+/// REPLICATE_ACK and COMMIT. Commands are embedded and extracted byte for byte. While a payload is
+/// read, absent fields are `null`.
 final class ReplicationCodecs {
   private ReplicationCodecs() {}
 
@@ -179,7 +179,7 @@ final class ReplicationCodecs {
     return Arrays.copyOfRange(line, start, (int) parser.currentLocation().getByteOffset());
   }
 
-  /// The core computes with these numbers. The bound keeps them from overflowing.
+  /// Reads a number that the core computes with. The upper bound prevents overflows.
   private static long count(JsonParser parser) {
     return JsonValues.count(parser, Json.INTEGER_MAX);
   }

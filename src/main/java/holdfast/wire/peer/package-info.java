@@ -1,4 +1,4 @@
-/// The frames between servers, and the handshake before them.
+/// The frames that servers exchange, and the handshake that precedes them.
 ///
 /// Start with [PeerFrame] and [PeerCodec].
 package holdfast.wire.peer;

@@ -153,14 +153,14 @@ final class ReplicatedLogTest {
     append(2, 5);
     sync();
     apply(8);
-    log.compacted(at(5, 2));
+    log.onCompacted(at(5, 2));
     assertEquals(at(5, 2), log.compacted());
     assertEquals(Optional.empty(), log.termAt(4));
     assertEquals(Optional.of(2L), log.termAt(5));
     assertEquals(Optional.of(2L), log.termAt(6));
     assertThrows(Check.Broken.class, () -> log.entries(5, 1, 1));
     assertTrue(log.matches(at(2, 1)), "what is compacted is committed and cannot differ");
-    log.compacted(at(8, 2));
+    log.onCompacted(at(8, 2));
     assertEquals(at(8, 2), log.last());
     append(3, 1);
     assertEquals(at(9, 3), log.last());
@@ -171,10 +171,10 @@ final class ReplicatedLogTest {
   void onlyAppliedAndSyncedEntriesAreCompacted() {
     append(1, 3);
     apply(2);
-    assertThrows(Check.Broken.class, () -> log.compacted(at(2, 1)));
+    assertThrows(Check.Broken.class, () -> log.onCompacted(at(2, 1)));
     sync();
-    log.compacted(at(2, 1));
-    assertThrows(Check.Broken.class, () -> log.compacted(at(3, 1)));
+    log.onCompacted(at(2, 1));
+    assertThrows(Check.Broken.class, () -> log.onCompacted(at(3, 1)));
   }
 
   @Test
@@ -236,7 +236,7 @@ final class ReplicatedLogTest {
         default -> {
           long most = Math.min(log.syncedIndex(), log.appliedIndex());
           if (most > log.compacted().index()) {
-            log.compacted(log.positionAt(random.nextLong(log.compacted().index(), most + 1)));
+            log.onCompacted(log.positionAt(random.nextLong(log.compacted().index(), most + 1)));
           }
         }
       }
